@@ -20,8 +20,15 @@ public interface ChangeFeed {
 
     /// Receives changes. It must not write to the store from these methods. If one of them throws, the node stops.
     interface Follower {
-        /// One key was changed.
+        /// One key of database 0 was changed. A key that holds a collection counts as absent.
         void changed(KeyChange change);
+
+        /// A key of any type and in any database was changed. This includes the changes that [#changed] reports.
+        default void happened(KeyEvent event) {}
+
+        /// All keys of one database were deleted, or exchanged with those of another one. For database 0, [#cleared] or
+        /// [#jumped] is called too.
+        default void replaced(int database, Revision at) {}
 
         /// All keys were deleted at once.
         void cleared(Revision at);

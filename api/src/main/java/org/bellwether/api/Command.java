@@ -321,7 +321,7 @@ public sealed interface Command extends StoreRequest {
         }
     }
 
-    /// Deletes all keys at once. The response is [Result.Done].
+    /// Deletes all keys of all databases at once. The response is [Result.Done].
     record Clear() implements Plain {
         @Override
         public boolean isUnconditional() {
@@ -331,6 +331,73 @@ public sealed interface Command extends StoreRequest {
         @Override
         public boolean onlyRemoves() {
             return true;
+        }
+    }
+
+    /// Performs a command of Redis, such as one for hashes or lists. [RedisCall] defines the response.
+    record Call(RedisCall call) implements Plain {
+        public Call {
+            if (!call.command().writes())
+                throw new IllegalArgumentException(call.command() + " is a read");
+        }
+
+        @Override
+        public List<Bytes> keys() {
+            return call.keys();
+        }
+
+        @Override
+        public long bytes() {
+            return call.bytes();
+        }
+
+        @Override
+        public @Nullable Refusal check(Limits limits) {
+            return call.check(limits);
+        }
+
+        @Override
+        public boolean onlyRemoves() {
+            return call.onlyRemoves();
+        }
+    }
+
+    /// Performs a command in one of the [Limits#DATABASES] databases. Without this wrapper, commands use database 0.
+    record InDatabase(int database, Plain command) implements Plain {
+        public InDatabase {
+            if (Objects.requireNonNull(command, "command") instanceof InDatabase)
+                throw new IllegalArgumentException("a command has one database");
+        }
+
+        @Override
+        public List<Bytes> keys() {
+            return command.keys();
+        }
+
+        @Override
+        public long bytes() {
+            return command.bytes();
+        }
+
+        @Override
+        public @Nullable Refusal check(Limits limits) {
+            var refusal = Limits.checkDatabase(database);
+            return refusal != null ? refusal : command.check(limits);
+        }
+
+        @Override
+        public int valuesMax() {
+            return command.valuesMax();
+        }
+
+        @Override
+        public int parts() {
+            return command.parts();
+        }
+
+        @Override
+        public boolean onlyRemoves() {
+            return command.onlyRemoves();
         }
     }
 

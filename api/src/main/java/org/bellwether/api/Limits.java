@@ -151,6 +151,13 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     /// Stored values that one command or transaction changes, together. A deleted value counts for an eighth, and a value that
     /// is changed again for a quarter.
     public static final int CHANGED_BYTES_MAX = 64 * 1024 * 1024;
+    /// Number of databases, which are numbered from 0.
+    public static final int DATABASES = 16;
+    /// Work of one [RedisCall] on the event loop, in the unit of [Draft#addSteps], …
+    public static final int CALL_STEPS_MAX = 1_000_000;
+    /// … and this much more for each of its arguments. All nodes must agree on both.
+    public static final int ARGUMENT_STEPS = 400;
+
     /// Keys of one [Read.Scan].
     public static final int SCAN_KEYS_MAX = 1_000;
     /// Values in the response to one read or transaction, which must fit into a frame. The last value may exceed the limit.
@@ -328,6 +335,13 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
         return bytes <= batchBytesMax
                 ? null
                 : new Refusal.OverLimit(what, bytes, batchBytesMax, "bytes");
+    }
+
+    static @Nullable Refusal checkDatabase(int database) {
+        return database >= 0 && database < DATABASES
+                ? null
+                : new Refusal.Malformed("a database has a number from 0 to " + (DATABASES - 1)
+                        + ", not " + database);
     }
 
     static long bytes(Condition condition) {

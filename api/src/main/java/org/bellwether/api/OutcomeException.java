@@ -41,6 +41,7 @@ public final class OutcomeException extends RuntimeException {
             case Refusal.OverLimit over -> over.toString();
             case Refusal.Malformed(var what) -> what;
             case Refusal.Conflict(var what) -> what;
+            case Refusal.Rejected(var error) -> error;
             case Refusal.StorageFull(var what) -> what;
             case Refusal.Forbidden(var what) -> what;
             case Refusal.Lost(var write) -> "the write " + write + " was lost in a failover";

@@ -9,7 +9,8 @@ public sealed interface Read extends StoreRequest {
     /// A read that can also be a step of a [Command.Transaction].
     sealed interface Plain extends Read, Step {}
 
-    /// Reads the value of one key. The response is [Result.Found] or [Result.Absent].
+    /// Reads the value of one key. The response is [Result.Found] or [Result.Absent]; for a collection it is
+    /// [Refusal#WRONG_TYPE].
     record Get(Bytes key) implements Plain {
         public Get {
             Objects.requireNonNull(key, "key");
@@ -32,7 +33,7 @@ public sealed interface Read extends StoreRequest {
     }
 
     /// Reads the values of several keys. The response is a [Result.Batch] with the result of a [Get] for each key. The
-    /// read is refused if the values exceed [Limits#ANSWER_BYTES_MAX] together.
+    /// read is refused if the values exceed [Limits#ANSWER_BYTES_MAX] together. A collection counts as absent.
     record GetMany(List<Bytes> keys) implements Plain {
         public GetMany {
             keys = List.copyOf(keys);
@@ -74,6 +75,101 @@ public sealed interface Read extends StoreRequest {
     /// Counts all keys. The response is [Result.Amount]. Expired keys that are not removed yet are subtracted, up to
     /// [Limits#DUE_KEYS_MAX] of them.
     record Size() implements Plain {}
+
+    /// Like [Get], but the response for a collection is [Result.Described].
+    record Describe(Bytes key) implements Plain {
+        public Describe {
+            Objects.requireNonNull(key, "key");
+        }
+
+        @Override
+        public List<Bytes> keys() {
+            return List.of(key);
+        }
+
+        @Override
+        public int valuesMax() {
+            return 1;
+        }
+    }
+
+    /// Performs a command of Redis that only reads. [RedisCall] defines the response.
+    ///
+    /// @param nowMillis [KeyValueStore#clusterMillis], for durations in the reply
+    /// @param seed      for commands that choose elements at random
+    record Query(RedisCall call, long nowMillis, long seed) implements Plain {
+        public Query {
+            if (call.command().writes())
+                throw new IllegalArgumentException(call.command() + " is a write");
+        }
+
+        @Override
+        public List<Bytes> keys() {
+            return call.keys();
+        }
+
+        @Override
+        public long bytes() {
+            return call.bytes();
+        }
+
+        @Override
+        public @Nullable Refusal check(Limits limits) {
+            return call.check(limits);
+        }
+
+        @Override
+        public int valuesMax() {
+            return 1;
+        }
+    }
+
+    /// Checks that a key is unchanged. The response is [Result.Done] or [Refusal.ConditionFailed]. As a step of a
+    /// [Command.Transaction], it is checked with the watches, before all steps. So it can watch a key [InDatabase].
+    record Unchanged(Watch watch) implements Plain {
+        public Unchanged {
+            Objects.requireNonNull(watch, "watch");
+        }
+
+        @Override
+        public List<Bytes> keys() {
+            return List.of(watch.key());
+        }
+    }
+
+    /// Performs a read in one of the [Limits#DATABASES] databases. Without this wrapper, reads use database 0.
+    record InDatabase(int database, Plain read) implements Plain {
+        public InDatabase {
+            if (Objects.requireNonNull(read, "read") instanceof InDatabase)
+                throw new IllegalArgumentException("a read has one database");
+        }
+
+        @Override
+        public List<Bytes> keys() {
+            return read.keys();
+        }
+
+        @Override
+        public long bytes() {
+            return read.bytes();
+        }
+
+        @Override
+        public @Nullable Refusal check(Limits limits) {
+            var refusal = Limits.checkDatabase(database);
+            return refusal != null ? refusal : read.check(limits);
+        }
+
+        @Override
+        public int valuesMax() {
+            return read.valuesMax();
+        }
+
+        @Override
+        public int parts() {
+            return read.parts();
+        }
+    }
 
     /// A program that only reads. The node that is asked runs it with its [ProgramRunner], on one state of the keys. The response
     /// is [Result.Output].

@@ -4,6 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Why a request was refused. A refused request has changed nothing.
 public sealed interface Refusal {
+    /// The key holds another type than the request needs: for example a hash instead of a plain value.
+    Malformed WRONG_TYPE = new Malformed("the key holds another type of value");
+
     /// The condition did not hold when the command was applied.
     ///
     /// @param current the current value of the key; null if the key is absent
@@ -44,6 +47,11 @@ public sealed interface Refusal {
 
     /// The leader's disk is full. Reads continue; writes are refused until there is free space.
     record StorageFull(String what) implements Refusal {}
+
+    /// A [RedisCall] is invalid, or impossible for the stored data.
+    ///
+    /// @param error Redis's error reply, such as `ERR syntax error`; each char is one byte
+    record Rejected(String error) implements Refusal {}
 
     /// The addition is impossible.
     ///

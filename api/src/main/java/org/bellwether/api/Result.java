@@ -86,6 +86,15 @@ public sealed interface Result {
         }
     }
 
+    /// The key holds a collection.
+    ///
+    /// @param history  its revisions and its expiry time, with an empty value
+    /// @param type     as Redis's `TYPE` names it
+    /// @param encoding as Redis's `OBJECT ENCODING` names it
+    /// @param bytes    an estimate of its size
+    record Described(Versioned history, String type, String encoding,
+            long bytes) implements Result {}
+
     /// The key does not exist.
     record Absent() implements Result {
         public static final Absent ABSENT = new Absent();
@@ -152,7 +161,7 @@ public sealed interface Result {
         }
     }
 
-    /// The output of the [ProgramRunner].
+    /// The output of the [ProgramRunner], or the reply to a [RedisCall].
     record Output(Bytes bytes) implements Result {
         @Override
         public long valueBytes() {

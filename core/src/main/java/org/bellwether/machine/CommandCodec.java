@@ -8,6 +8,8 @@ import org.bellwether.api.Command.Expire.When;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Read;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisCommand;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
@@ -33,6 +35,8 @@ public final class CommandCodec {
     private static final int CLEAR = 10;
     private static final int TRANSACTION = 11;
     private static final int PROGRAM = 12;
+    private static final int CALL = 13;
+    private static final int IN_DATABASE = 14;
 
     private static final int JOIN = 16;
     private static final int REMOVE = 17;
@@ -49,6 +53,10 @@ public final class CommandCodec {
     private static final int GET_MANY = 33;
     private static final int COUNT = 34;
     private static final int SIZE = 35;
+    private static final int DESCRIBE = 36;
+    private static final int QUERY = 37;
+    private static final int UNCHANGED = 38;
+    private static final int READ_IN_DATABASE = 39;
 
     private static final int ALWAYS = 0;
     private static final int ABSENT = 1;
@@ -145,7 +153,16 @@ public final class CommandCodec {
             case Command.Copy(var from, var to, boolean replaces) ->
                 into.u8(COPY).bytes(from).bytes(to).bool(replaces);
             case Command.Clear() -> into.u8(CLEAR);
+            case Command.Call(var call) -> write(call, into.u8(CALL));
+            case Command.InDatabase(int database, var inner) ->
+                writePlain(inner, into.u8(IN_DATABASE).u8(database));
         }
+    }
+
+    private static void write(RedisCall call, FieldWriter into) {
+        into.text(call.command().name()).bool(call.isResp3()).i32(call.arguments().size());
+        for (var argument : call.arguments())
+            into.bytes(argument);
     }
 
     private static void writeSingle(Command.Single single, FieldWriter into) {
@@ -179,6 +196,15 @@ public final class CommandCodec {
                     into.bytes(key);
             }
             case Read.Size() -> into.u8(SIZE);
+            case Read.Describe(var key) -> into.u8(DESCRIBE).bytes(key);
+            case Read.Query(var call, long nowMillis, long seed) -> {
+                write(call, into.u8(QUERY));
+                into.i64(nowMillis).i64(seed);
+            }
+            case Read.Unchanged(var watch) ->
+                into.u8(UNCHANGED).bytes(watch.key()).i64(watch.modified().number());
+            case Read.InDatabase(int database, var inner) ->
+                write(inner, into.u8(READ_IN_DATABASE).u8(database));
         }
     }
 
@@ -274,17 +300,39 @@ public final class CommandCodec {
     }
 
     private static Step readStep(int code, FieldReader from) {
+        if (code == READ_IN_DATABASE)
+            return new Read.InDatabase(from.u8(), readRead(from.u8(), from));
+        return code >= GET ? readRead(code, from) : readPlain(code, from);
+    }
+
+    private static Read.Plain readRead(int code, FieldReader from) {
         return switch (code) {
             case GET -> new Read.Get(from.bytes());
             case GET_MANY -> new Read.GetMany(from.list(4, "keys", from::bytes));
             case COUNT -> new Read.Count(from.list(4, "keys", from::bytes));
             case SIZE -> new Read.Size();
-            default -> readPlain(code, from);
+            case DESCRIBE -> new Read.Describe(from.bytes());
+            case QUERY -> new Read.Query(readCall(from), from.i64(), from.i64());
+            case UNCHANGED -> new Read.Unchanged(new Watch(from.bytes(), from.revision()));
+            default -> throw new IllegalArgumentException("no read has code " + code);
         };
     }
 
+    private static RedisCall readCall(FieldReader from) {
+        var command = RedisCommand.valueOf(from.text());
+        boolean isResp3 = from.bool();
+        return new RedisCall(command, from.list(4, "arguments", from::bytes), isResp3);
+    }
+
     private static Command.Plain readPlain(int code, FieldReader from) {
+        return code == IN_DATABASE
+                ? new Command.InDatabase(from.u8(), readWithoutDatabase(from.u8(), from))
+                : readWithoutDatabase(code, from);
+    }
+
+    private static Command.Plain readWithoutDatabase(int code, FieldReader from) {
         return switch (code) {
+            case CALL -> new Command.Call(readCall(from));
             case BATCH ->
                 new Command.Batch(from.list(1, "commands", () -> readSingle(from.u8(), from)));
             case EDIT -> {

@@ -64,7 +64,7 @@ public final class DryRun {
                 return new Run(new Outcome.Applied(new Result.Output(output), execution.revision()),
                         draft.effects(), draft.steps);
             }
-            refusal = ExpiringTable.tooLong(output.length());
+            refusal = KeyReader.tooLong(output.length());
         } catch (RuntimeException failed) {
             // The runner may have caught or wrapped it.
             if (draft.broken != null) throw draft.broken;
@@ -90,7 +90,8 @@ public final class DryRun {
         }
 
         @Override
-        public Outcome perform(Step step) {
+        public Outcome perform(Step asked) {
+            var step = execution.hasCollections() ? asked : Machine.inOlderRules(asked);
             if (isDiscarded) throw new IllegalStateException("the changes were discarded");
             steps += (long) KEY_STEPS * step.parts() + step.bytes() / STEP_BYTES;
             var refusal = refusal(step);
@@ -98,11 +99,14 @@ public final class DryRun {
             try {
                 var before = execution.revision();
                 long touched = execution.touchedBytes();
+                long callSteps = execution.callSteps();
                 var outcome = switch (step) {
                     case Command.Plain command -> execution.perform(command);
                     case Read.Plain read -> execution.answer(read);
                 };
-                steps += (execution.touchedBytes() - touched) / STEP_BYTES;
+                // A command of Redis counts its own bytes.
+                steps += Math.max(execution.callSteps() - callSteps,
+                        (execution.touchedBytes() - touched) / STEP_BYTES);
                 if (!execution.revision().equals(before)) record(step, outcome);
                 return outcome;
             } catch (StorageException unreadable) {
@@ -126,7 +130,7 @@ public final class DryRun {
                         limits.batchBytesMax(), "bytes");
             }
             return answerBytes > Limits.ANSWER_BYTES_MAX
-                    ? ExpiringTable.tooLong(answerBytes)
+                    ? KeyReader.tooLong(answerBytes)
                     : null;
         }
 

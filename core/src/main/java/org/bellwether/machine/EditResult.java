@@ -9,6 +9,8 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.Fault;
 import org.bellwether.api.Result;
+import org.bellwether.machine.call.Integers;
+import org.bellwether.machine.call.LongDouble;
 import org.jspecify.annotations.Nullable;
 
 /// The result of applying an [Amendment] to a value.
@@ -18,9 +20,6 @@ sealed interface EditResult {
     record Unchanged(Result result) implements EditResult {}
 
     record Refused(Refusal why) implements EditResult {}
-
-    /// Length of the longest 64-bit number, with its sign.
-    int INTEGER_CHARS_MAX = 20;
 
     /// @param before null if the key is absent
     static EditResult of(@Nullable Bytes before, Amendment how, Limits limits) {
@@ -37,30 +36,12 @@ sealed interface EditResult {
     }
 
     private static EditResult add(@Nullable Bytes before, long number) {
-        var old = before == null ? Long.valueOf(0) : integer(before.array());
+        var old = before == null ? Long.valueOf(0) : Integers.parse(before.array());
         if (old == null) return fault(Fault.NOT_AN_INTEGER);
         long sum = old + number;
         // An overflow: both numbers have a different sign than the sum.
         if (((old ^ sum) & (number ^ sum)) < 0) return fault(Fault.OVERFLOW);
         return new Made(Bytes.utf8(Long.toString(sum)), new Result.Amount(sum));
-    }
-
-    /// Parses an integer as strictly as Redis: an optional minus and digits, without leading zeros or spaces.
-    private static @Nullable Long integer(byte[] digits) {
-        if (digits.length == 0 || digits.length > INTEGER_CHARS_MAX) return null;
-        boolean negative = digits[0] == '-';
-        int first = negative ? 1 : 0;
-        if (first == digits.length) return null;
-        if (digits[first] == '0') return digits.length == 1 ? 0L : null;
-        // Negative, because there is one more negative number than positive ones.
-        long sum = 0;
-        for (int i = first; i < digits.length; i++) {
-            int digit = digits[i] - '0';
-            if (digit < 0 || digit > 9 || sum < (Long.MIN_VALUE + digit) / 10) return null;
-            sum = 10 * sum - digit;
-        }
-        if (negative) return sum;
-        return sum == Long.MIN_VALUE ? null : Long.valueOf(-sum);
     }
 
     private static EditResult addDecimal(@Nullable Bytes before, Bytes number) {

@@ -1,9 +1,7 @@
 package org.bellwether.machine;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
@@ -13,327 +11,200 @@ import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.Refusal;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
-import org.bellwether.api.Watch;
-import org.bellwether.storage.CommitMetadata;
-import org.bellwether.storage.RowStorage;
-import org.bellwether.storage.RowStorage.Change;
-import org.bellwether.storage.Stamp;
-import org.bellwether.storage.TableChecksum;
+import org.bellwether.machine.keyspace.ChangeNotifier;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
+import org.bellwether.machine.keyspace.CollectionRow;
 import org.jspecify.annotations.Nullable;
 
-/// Executes the commands of one entry. Each command sees the changes of the previous ones; they become visible to
-/// others with [#commit].
-final class EntryExecution implements ExpiringTable {
-    private final RowStorage storage;
+/// Executes the commands of one entry. Each command sees the changes of the previous ones.
+final class EntryExecution {
+    private final ChangedKeyspace keyspace;
     private final Limits limits;
     private final int version;
-    private final Stamp now;
+    private final CallRunner calls;
+    private final KeyReader reader;
     private final ChangeNotifier notifier;
-    /// Changed rows, in the order of their first change.
-    private final Map<Bytes, Row> rows;
-    /// The row that was read last, because a command reads the same row several times.
-    private @Nullable Row lastRow;
-    /// Whether all rows in the storage were deleted by this entry.
-    private boolean cleared;
-    private int expiredKeys;
-    private long touchedBytes;
-    /// Without the changes of this entry, but after [Command.Clear].
-    private TableChecksum.Sum sum;
-    private long keys;
-    private Revision revision;
 
-    /// A key with its value before this entry and its current value.
-    private static final class Row {
-        final Bytes key;
-        final @Nullable Versioned before;
-        @Nullable
-        Versioned now;
-
-        Row(Bytes key, @Nullable Versioned before) {
-            this.key = key;
-            this.before = before;
-            this.now = before;
-        }
-    }
-
-    /// @param commands expected number of commands
-    /// @param version  version of the rules in effect
-    /// @param now      the cluster's clocks at this entry
-    EntryExecution(RowStorage storage, Limits limits, int commands, int version, Stamp now,
-            ChangeNotifier log) {
-        this.storage = storage;
-        this.rows = LinkedHashMap.newLinkedHashMap(commands);
+    /// @param version version of the rules in effect
+    EntryExecution(ChangedKeyspace keyspace, Limits limits, int version) {
+        this.keyspace = keyspace;
         this.limits = limits;
         this.version = version;
-        this.notifier = log;
-        var before = storage.metadata();
-        this.now = now;
-        this.sum = new TableChecksum.Sum(before.checksum());
-        this.keys = before.keys();
-        this.revision = before.revision();
+        this.calls = new CallRunner(limits);
+        this.reader = new KeyReader(keyspace, calls);
+        this.notifier = keyspace.notifier();
     }
 
-    /// @param nextVersion version of the rules for the next entry
-    void commit(long applied, int nextVersion) {
-        var all = new ArrayList<Change>(rows.size());
-        for (var row : rows.values()) {
-            all.add(new Change(row.key, row.before, row.now));
-            // Only now, because an entry may change a long value many times.
-            if (row.before != null) sum.remove(row.key, row.before);
-            if (row.now != null) sum.add(row.key, row.now);
-        }
-        var metadata = new CommitMetadata(applied, revision, nextVersion, now, sum.checksum());
-        if (cleared)
-            storage.replace(all, metadata);
-        else
-            storage.commit(all, metadata);
-        notifier.notifyFollowers();
+    boolean hasCollections() {
+        return keyspace.catalog().hasSpaces();
     }
 
-    // Reading.
-
-    private Row row(Bytes key) {
-        var last = lastRow;
-        if (last != null && last.key.equals(key)) return last;
-        var row = rows.get(key);
-        if (row == null) {
-            row = new Row(key, cleared ? null : storage.get(key));
-            if (row.before != null) touchedBytes += row.before.value().length();
-        }
-        lastRow = row;
-        return row;
-    }
-
-    @Override
-    public @Nullable Versioned get(Bytes key) {
-        return shown(stored(key));
-    }
-
-    /// Returns the row with its deadline; null if the key is absent or has expired.
-    private @Nullable Versioned stored(Bytes key) {
-        var row = row(key).now;
-        return row == null || now.isPast(row.expires()) ? null : row;
-    }
-
-    private @Nullable Versioned shown(@Nullable Versioned row) {
-        return row == null ? null : now.shown(row);
-    }
-
-    @Override
-    public long size() {
-        long size = keys;
-        if (cleared) return size;
-        for (var key : storage.expiredKeys(now, Limits.DUE_KEYS_MAX)) {
-            if (hasExpired(key)) size--;
-        }
-        return size;
-    }
-
-    private boolean hasExpired(Bytes key) {
-        var row = row(key).now;
-        return row != null && now.isPast(row.expires());
-    }
-
-    @Override
-    public Revision revision() {
-        return revision;
+    Revision revision() {
+        return keyspace.revision();
     }
 
     /// Returns the size of all values that were read from the tables or written so far.
     long touchedBytes() {
-        return touchedBytes;
+        return keyspace.touchedBytes();
     }
 
-    // Writing.
-
-    private void change(Bytes key, @Nullable Versioned after) {
-        var row = row(key);
-        if (row.now != null) keys--;
-        if (after != null) {
-            keys++;
-            touchedBytes += after.value().length();
-        }
-        row.now = after;
-        rows.put(row.key, row);
+    /// Returns the work of all commands of Redis so far.
+    long callSteps() {
+        return calls.steps();
     }
 
-    /// @return whether anything has changed; false if the deadline has passed and the key was absent
-    private boolean set(Bytes key, Bytes value, long deadline, Revision at) {
-        if (now.isPast(deadline)) return remove(key);
-        var current = stored(key);
-        // The old row has expired but is still stored, and this write replaces it.
-        if (hasExpired(key)) {
-            notifier.add(Kind.EXPIRED, key, at, null);
-            expiredKeys++;
-        }
-        change(key, current == null
-                ? new Versioned(value, at, at, 1, deadline)
-                : new Versioned(value, current.created(), at, current.version() + 1, deadline));
-        return true;
+    /// Deletes the rows that the leader has named, and runs the timers among them.
+    void removeDue(List<Bytes> rowKeys) {
+        for (var key : keyspace.removeDue(rowKeys))
+            calls.onTimer(keyspace, key);
     }
 
-    /// @return whether the key existed
-    private boolean remove(Bytes key) {
-        if (stored(key) == null) return false;
-        change(key, null);
-        return true;
+    Outcome answer(Read.Plain read) {
+        return reader.answer(0, read);
     }
-
-    /// @param current the stored row; null if the key is absent
-    private long deadline(Expiry expiry, @Nullable Versioned current) {
-        return switch (expiry) {
-            case Expiry.Never _ -> Versioned.NEVER;
-            case Expiry.Keep _ -> current == null ? Versioned.NEVER : current.expires();
-            case Expiry.At(long millis) -> now.deadlineAt(millis);
-            case Expiry.In(long millis) -> now.deadlineIn(millis);
-        };
-    }
-
-    /// Returns the number of keys that were removed because they had expired.
-    int expiredKeys() {
-        return expiredKeys;
-    }
-
-    /// Deletes keys that the leader found to be expired, unless they have been written again.
-    void removeExpired(List<Bytes> keys) {
-        boolean changed = false;
-        for (var key : keys) {
-            if (!hasExpired(key)) continue;
-            change(key, null);
-            notifier.add(Kind.EXPIRED, key, revision.next(), null);
-            expiredKeys++;
-            changed = true;
-        }
-        if (changed) revision = revision.next();
-    }
-
-    // Commands.
 
     Outcome perform(Command command) {
         int needed = Machine.requiredVersion(command);
         if (needed > version) return new Outcome.Refused(Machine.needsNewerRules(needed, version));
         return switch (command) {
-            case Command.Plain plain -> performPlain(plain);
+            case Command.Plain plain -> perform(0, plain);
             case Command.Transaction transaction -> perform(transaction);
             case Command.Change _, Command.Program _ ->
                 throw new IllegalArgumentException("not a command for the tables: " + command);
         };
     }
 
-    private Outcome performPlain(Command.Plain command) {
+    private Outcome perform(int database, Command.Plain command) {
         return switch (command) {
-            case Command.Single single -> performSingle(single);
-            case Command.Batch(var commands) -> performBatch(commands);
-            case Command.Edit edit -> perform(edit);
-            case Command.Expire expire -> perform(expire);
-            case Command.Rename(var from, var to, boolean replaces) -> {
-                var outcome = copy(from, to, replaces);
-                if (outcome instanceof Outcome.Applied && !from.equals(to)) {
-                    remove(from);
-                    notifier.add(Kind.RENAMED_FROM, from, revision, null);
-                    notifier.add(Kind.RENAMED_TO, to, revision, get(to));
-                }
-                yield outcome;
+            case Command.Single single -> performSingle(database, single);
+            case Command.Batch(var commands) -> performBatch(database, commands);
+            case Command.Edit edit -> edit(database, edit);
+            case Command.Expire expire -> expire(database, expire);
+            case Command.Rename rename -> rename(database, rename);
+            case Command.Copy copy -> copy(database, copy);
+            case Command.Clear _ -> {
+                keyspace.clear();
+                yield reader.applied(Result.Done.DONE);
             }
-            case Command.Copy(var from, var to, boolean replaces) -> {
-                var outcome = copy(from, to, replaces);
-                if (outcome instanceof Outcome.Applied && !from.equals(to))
-                    notifier.add(Kind.COPIED_TO, to, revision, get(to));
-                yield outcome;
-            }
-            case Command.Clear _ -> clear();
+            case Command.Call(var call) -> calls.write(keyspace, database, call);
+            case Command.InDatabase(int other, var inner) -> perform(other, inner);
         };
-    }
-
-    private Outcome applied(Result result) {
-        return new Outcome.Applied(result, revision);
-    }
-
-    /// @param current the stored row
-    private Outcome failed(@Nullable Versioned current) {
-        return new Outcome.Refused(new Refusal.ConditionFailed(shown(current), revision));
     }
 
     /// A command that changes nothing takes no revision.
     private Outcome applied(Result result, boolean changed) {
-        if (changed) revision = revision.next();
-        return applied(result);
+        if (changed) keyspace.advance();
+        return reader.applied(result);
     }
 
-    private Outcome performSingle(Command.Single command) {
-        var current = stored(command.key());
-        if (!holds(command.condition(), current)) return failed(current);
-        boolean changed = change(command, current, revision.next());
-        return applied(command.result(shown(current)), changed);
+    /// @param current the stored row; null if the key is absent
+    private long deadline(Expiry expiry, @Nullable Versioned current) {
+        return ChangedKeyspace.deadline(expiry,
+                current == null ? Versioned.NEVER : current.expires(), keyspace.now());
+    }
+
+    /// Returns why a command on one key is refused, or null.
+    ///
+    /// @param needsValue whether the command needs a plain value, apart from its condition
+    private @Nullable Outcome refusal(Condition condition, boolean needsValue,
+            @Nullable Versioned current) {
+        if (CollectionRow.isIn(current) && (needsValue || condition instanceof Condition.ValueIs
+                || condition instanceof Condition.ValueIsNot))
+            return KeyReader.WRONG_TYPE;
+        return holds(condition, current) ? null : reader.failed(current);
+    }
+
+    private Outcome performSingle(int database, Command.Single command) {
+        var current = keyspace.stored(database, command.key());
+        var refusal = refusal(command.condition(), command.givesBack(), current);
+        if (refusal != null) return refusal;
+        boolean changed = change(database, command, current);
+        return applied(command.result(keyspace.shown(current)), changed);
     }
 
     /// Checks all conditions against the state before the batch, and then makes all changes at one revision.
-    private Outcome performBatch(List<Command.Single> commands) {
+    private Outcome performBatch(int database, List<Command.Single> commands) {
         for (var command : commands) {
-            var current = stored(command.key());
-            if (!holds(command.condition(), current)) return failed(current);
+            var refusal = refusal(command.condition(), false,
+                    keyspace.stored(database, command.key()));
+            if (refusal != null) return refusal;
         }
         boolean changed = false;
         var results = new ArrayList<Result>(commands.size());
         for (var command : commands) {
-            var current = stored(command.key());
-            changed |= change(command, current, revision.next());
-            results.add(command.result(shown(current)));
+            var current = keyspace.stored(database, command.key());
+            changed |= change(database, command, current);
+            results.add(command.result(keyspace.shown(current)));
         }
         return applied(new Result.Batch(results), changed);
     }
 
-    private boolean change(Command.Single command, @Nullable Versioned current, Revision at) {
+    private boolean change(int database, Command.Single command, @Nullable Versioned current) {
+        var key = command.key();
+        keyspace.release(current);
         boolean changed = switch (command) {
-            case Command.Put put ->
-                set(put.key(), put.value(), deadline(put.expiry(), current), at);
-            case Command.Delete delete -> remove(delete.key());
+            case Command.Put put -> keyspace.write(database, key, new RowValue(put.value(), false),
+                    deadline(put.expiry(), current));
+            case Command.Delete _ -> keyspace.unlink(database, key);
         };
-        if (changed) {
+        if (changed && notifier.hasFollowers()) {
             boolean keepsEnd = command instanceof Command.Put put
                     && put.expiry() instanceof Expiry.Keep;
-            notifier.set(command.key(), at, shown(row(command.key()).now), !keepsEnd);
+            notifier.set(new Location(database, key), revision().next(),
+                    keyspace.stored(database, key), !keepsEnd);
         }
         return changed;
     }
 
-    private Outcome perform(Command.Edit edit) {
-        var current = stored(edit.key());
-        if (!holds(edit.condition(), current)) return failed(current);
+    private Outcome edit(int database, Command.Edit edit) {
+        var key = edit.key();
+        var current = keyspace.stored(database, key);
+        var refusal = refusal(edit.condition(), true, current);
+        if (refusal != null) return refusal;
         return switch (EditResult.of(current == null ? null : current.value(), edit.how(),
                 limits)) {
             case EditResult.Made(var value, var result) -> {
-                var at = revision.next();
-                set(edit.key(), value, deadline(Expiry.KEEP, current), at);
-                notifier.edited(edit.key(), edit.how(), at, get(edit.key()));
+                keyspace.write(database, key, new RowValue(value, false),
+                        deadline(Expiry.KEEP, current));
+                notifier.edited(new Location(database, key), edit.how(), revision().next(),
+                        keyspace.stored(database, key));
                 yield applied(result, true);
             }
-            case EditResult.Unchanged(var result) -> applied(result);
+            case EditResult.Unchanged(var result) -> reader.applied(result);
             case EditResult.Refused(var why) -> new Outcome.Refused(why);
         };
     }
 
-    private Outcome perform(Command.Expire expire) {
-        var current = stored(expire.key());
-        if (current == null)
-            return applied(expire.givesBack() ? new Result.Before(null) : new Result.Timed(false));
+    private Outcome expire(int database, Command.Expire expire) {
+        var key = expire.key();
+        var current = keyspace.stored(database, key);
+        if (current == null) {
+            return reader.applied(
+                    expire.givesBack() ? new Result.Before(null) : new Result.Timed(false));
+        }
+        if (expire.givesBack() && CollectionRow.isIn(current)) return KeyReader.WRONG_TYPE;
         long end = deadline(expire.expiry(), current);
         boolean stays = current.expires() == Versioned.NEVER;
+        var now = keyspace.now();
         boolean done = isConditionMet(expire.when(), now.expiryOf(current.expires()),
                 now.expiryOf(end))
                 && !(stays && end == Versioned.NEVER);
         boolean changed = done && end != current.expires()
-                && set(expire.key(), current.value(), end, revision.next());
-        if (changed)
-            notifier.expiryChanged(expire.key(), revision.next(),
-                    shown(row(expire.key()).now));
-        return applied(
-                expire.givesBack() ? new Result.Before(shown(current)) : new Result.Timed(done),
-                changed);
+                && keyspace.write(database, key, RowValue.of(current), end);
+        if (changed) {
+            notifier.expiryChanged(new Location(database, key), revision().next(),
+                    keyspace.stored(database, key));
+        }
+        return applied(expire.givesBack()
+                ? new Result.Before(keyspace.shown(current))
+                : new Result.Timed(done), changed);
     }
 
     private static boolean isConditionMet(When when, long now, long next) {
@@ -351,52 +222,83 @@ final class EntryExecution implements ExpiringTable {
         };
     }
 
-    private Outcome copy(Bytes from, Bytes to, boolean replaces) {
-        var source = stored(from);
-        if (source == null) return failed(null);
-        var target = stored(to);
-        if (target != null && !replaces) return failed(target);
-        boolean changed = !from.equals(to)
-                && set(to, source.value(), source.expires(), revision.next());
-        return applied(new Result.Written(target == null), changed);
+    private Outcome rename(int database, Command.Rename rename) {
+        var outcome = transfer(database, rename.from(), rename.to(), rename.replaces());
+        if (outcome instanceof Outcome.Applied && !rename.from().equals(rename.to())) {
+            keyspace.unlink(database, rename.from());
+            notifier.add(Kind.RENAMED_FROM, new Location(database, rename.from()), revision(),
+                    null);
+            notifyTarget(Kind.RENAMED_TO, database, rename.to());
+        }
+        return outcome;
     }
 
-    private Outcome clear() {
-        boolean changed = keys > 0;
-        cleared = true;
-        rows.clear();
-        lastRow = null;
-        sum = new TableChecksum.Sum();
-        keys = 0;
-        if (changed) notifier.cleared(revision.next());
-        return applied(Result.Done.DONE, changed);
+    private Outcome copy(int database, Command.Copy copy) {
+        boolean isSameKey = copy.from().equals(copy.to());
+        var target = keyspace.stored(database, copy.to());
+        if (!isSameKey && (target == null || copy.replaces())
+                && CollectionRow.isIn(keyspace.stored(database, copy.from()))) {
+            // The copy needs blocks of its own.
+            var outcome = calls.write(keyspace, database, new RedisCall(RedisCommand.COPY,
+                    List.of(copy.from(), copy.to(), Bytes.utf8("replace")), false));
+            return outcome instanceof Outcome.Applied
+                    ? reader.applied(new Result.Written(target == null))
+                    : outcome;
+        }
+        var outcome = transfer(database, copy.from(), copy.to(), copy.replaces());
+        if (outcome instanceof Outcome.Applied && !isSameKey)
+            notifyTarget(Kind.COPIED_TO, database, copy.to());
+        return outcome;
+    }
+
+    /// Gives a key the row of another one.
+    private Outcome transfer(int database, Bytes from, Bytes to, boolean replaces) {
+        var source = keyspace.stored(database, from);
+        if (source == null) return reader.failed(null);
+        var target = keyspace.stored(database, to);
+        if (target != null && !replaces) return reader.failed(target);
+        boolean changes = !from.equals(to);
+        if (changes) {
+            keyspace.release(target);
+            keyspace.write(database, to, RowValue.of(source), source.expires());
+        }
+        return applied(new Result.Written(target == null), changes);
+    }
+
+    private void notifyTarget(Kind kind, int database, Bytes key) {
+        notifier.add(kind, new Location(database, key), revision(), keyspace.stored(database, key));
     }
 
     private Outcome perform(Command.Transaction transaction) {
-        for (var watch : transaction.watches()) {
-            var current = stored(watch.key());
-            if (!isAsWatched(watch, current)) return failed(current);
+        for (var watch : transaction.watches())
+            if (reader.check(0, watch) instanceof Outcome.Refused changed) return changed;
+        for (var step : transaction.steps()) {
+            if (step instanceof Read.Plain read && isWatch(read)
+                    && answer(read) instanceof Outcome.Refused changed)
+                return changed;
         }
         var outcomes = new ArrayList<Outcome>(transaction.steps().size());
         long bytes = 0;
         for (var step : transaction.steps()) {
             Outcome outcome;
             if (bytes > Limits.ANSWER_BYTES_MAX) {
-                outcome = new Outcome.Refused(ExpiringTable.tooLong(bytes));
+                outcome = new Outcome.Refused(KeyReader.tooLong(bytes));
             } else {
                 outcome = switch (step) {
-                    case Command.Plain command -> performPlain(command);
-                    case Read.Plain read -> answer(read);
+                    case Command.Plain command -> perform(0, command);
+                    case Read.Plain read ->
+                        isWatch(read) ? reader.applied(Result.Done.DONE) : answer(read);
                 };
             }
             bytes += outcome.valueBytes();
             outcomes.add(outcome);
         }
-        return applied(new Result.Steps(outcomes));
+        return reader.applied(new Result.Steps(outcomes));
     }
 
-    private static boolean isAsWatched(Watch watch, @Nullable Versioned current) {
-        return watch.modified().equals(current == null ? Revision.NONE : current.modified());
+    private static boolean isWatch(Read.Plain read) {
+        return read instanceof Read.Unchanged
+                || read instanceof Read.InDatabase(var _, Read.Unchanged _);
     }
 
     private static boolean holds(Condition condition, @Nullable Versioned current) {

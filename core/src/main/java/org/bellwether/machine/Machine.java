@@ -9,10 +9,15 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.keyspace.AppliedKeyspace;
+import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.machine.keyspace.ChangeNotifier;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
@@ -26,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The time comes from the entries. A key expires, for commands and reads alike, when an entry with a later cluster
 /// time is applied. Its row is deleted when an entry names the key.
-public final class Machine implements ExpiringTable, ChangeFeed {
+public final class Machine implements ChangeFeed {
     /// The newest version of the rules by which commands change the state. Every program supports all versions up to
     /// its newest one, so that a log has the same effect everywhere. A new version comes into effect through a log
     /// entry, when all nodes support it. A new cluster starts with the newest version.
@@ -47,7 +52,9 @@ public final class Machine implements ExpiringTable, ChangeFeed {
     private final RowStorage storage;
     private final int versionMax;
     private final Limits limits;
-    private long lookedUpBytes;
+    private final AppliedKeyspace applied;
+    private final CallRunner calls;
+    private final KeyReader reader;
     private long expiredKeys;
     private final List<ChangeFeed.Follower> followers = new ArrayList<>();
 
@@ -61,6 +68,9 @@ public final class Machine implements ExpiringTable, ChangeFeed {
         this.storage = storage;
         this.versionMax = versionMax;
         this.limits = limits;
+        this.applied = new AppliedKeyspace(storage);
+        this.calls = new CallRunner(limits);
+        this.reader = new KeyReader(applied, calls);
     }
 
     /// Whether the cluster still has to get its first rules. A cluster of the first release has them before its first write.
@@ -84,6 +94,7 @@ public final class Machine implements ExpiringTable, ChangeFeed {
             case Command.SetLeaseReads _ -> LEASE_READS_VERSION;
             case Command.SetSecurity _ -> SECURITY_VERSION;
             case Command.Program _, Command.SetScripts _ -> PROGRAMS_VERSION;
+            case Command.Call _, Command.InDatabase _ -> Catalog.VERSION;
             case Command.Put put -> requiredVersion(put.expiry());
             case Command.Expire expire -> requiredVersion(expire.expiry());
             case Command.Batch(var commands) -> requiredVersion(commands);
@@ -104,10 +115,32 @@ public final class Machine implements ExpiringTable, ChangeFeed {
     private static int requiredVersion(List<? extends Step> steps) {
         int version = 1;
         for (var step : steps) {
-            if (step instanceof Command command)
-                version = Math.max(version, requiredVersion(command));
+            version = Math.max(version, switch (step) {
+                case Command.Plain command -> requiredVersion(command);
+                case Read.Get _, Read.GetMany _, Read.Count _, Read.Size _ -> 1;
+                case Read.Describe _, Read.Query _, Read.Unchanged _, Read.InDatabase _ ->
+                    Catalog.VERSION;
+            });
         }
         return version;
+    }
+
+    /// Returns a command with the same effect that the rules in effect support, or the command itself. Before there are
+    /// collections and databases, `FLUSHDB` deletes all keys, and every key has a plain value.
+    public Command inCurrentRules(Command command) {
+        if (version() >= Catalog.VERSION || isNew()) return command;
+        if (command instanceof Command.Transaction(var watches, var steps)) {
+            return new Command.Transaction(watches,
+                    steps.stream().map(Machine::inOlderRules).toList());
+        }
+        return command instanceof Step step ? (Command) inOlderRules(step) : command;
+    }
+
+    static Step inOlderRules(Step step) {
+        if (step instanceof Read.Describe(var key)) return new Read.Get(key);
+        return step instanceof Command.Call(var call) && call.command() == RedisCommand.FLUSHDB
+                ? new Command.Clear()
+                : step;
     }
 
     /// Whether the leader may run the first release, which cannot read commands that need this version.
@@ -134,17 +167,23 @@ public final class Machine implements ExpiringTable, ChangeFeed {
             throw new IllegalStateException(tooNew(entry.newVersion()));
         // Two leaders may both have appended an upgrade to the same version.
         int nextVersion = Math.max(version(), entry.newVersion());
-        var execution = new EntryExecution(storage, limits, entry.commands().size(), version(),
-                clocksAt(entry.stamp(), nextVersion), new ChangeNotifier(List.copyOf(followers)));
-        execution.removeExpired(entry.expiredKeys());
+        var now = clocksAt(entry.stamp(), nextVersion);
+        var notifier = new ChangeNotifier(List.copyOf(followers), now);
+        var keyspace = new ChangedKeyspace(storage, applied.catalog(), entry.commands().size(), now,
+                notifier);
+        var execution = new EntryExecution(keyspace, limits, version());
+        execution.removeDue(entry.expiredKeys());
         var outcomes = new ArrayList<Outcome>(entry.commands().size());
         var commands = entry.commands();
         for (int i = 0; i < commands.size(); i++) {
             if (i % PREFETCH_MAX == 0) prefetch(commands, i);
             outcomes.add(execution.perform(commands.get(i)));
         }
-        execution.commit(index, nextVersion);
-        expiredKeys += execution.expiredKeys();
+        boolean keepsRules = nextVersion == version();
+        keyspace.commit(index, nextVersion, commands.isEmpty() && !Payload.isMarker(payload));
+        if (keepsRules) applied.committed(keyspace.catalog());
+        expiredKeys += keyspace.expiredKeys();
+        notifier.notifyFollowers();
         return outcomes;
     }
 
@@ -161,8 +200,9 @@ public final class Machine implements ExpiringTable, ChangeFeed {
     }
 
     private DryRun dryRunAt(Stamp now) {
-        return new DryRun(new EntryExecution(storage, limits, 0, version(), now,
-                new ChangeNotifier(List.of())), limits);
+        var keyspace = new ChangedKeyspace(storage, applied.catalog(), 0, now,
+                new ChangeNotifier(List.of(), now));
+        return new DryRun(new EntryExecution(keyspace, limits, version()), limits);
     }
 
     /// Returns the cluster's clocks after an entry.
@@ -217,31 +257,29 @@ public final class Machine implements ExpiringTable, ChangeFeed {
 
     /// Reads the current state.
     public Outcome read(Read.Plain read) {
-        return answer(read);
+        return reader.answer(0, read);
     }
 
     /// Returns the size of all values that were looked up so far.
     public long lookedUpBytes() {
-        return lookedUpBytes;
+        return applied.lookedUpBytes();
     }
 
-    @Override
+    /// Returns the plain value of a key in database 0; null if the key is absent or holds a collection.
     public @Nullable Versioned get(Bytes key) {
-        var row = storage.get(key);
-        if (row != null) lookedUpBytes += row.value().length();
-        if (row == null) return null;
-        var now = storage.metadata().stamp();
-        return now.isPast(row.expires()) ? null : now.shown(row);
+        return reader.get(0, key);
     }
 
-    @Override
+    /// Returns the number of keys in database 0, as defined for [Read.Size].
     public long size() {
-        var metadata = storage.metadata();
-        return metadata.keys()
-                - storage.expiredKeys(metadata.stamp(), Limits.DUE_KEYS_MAX).size();
+        return applied.size(0);
     }
 
-    @Override
+    /// Returns the catalog of the current state.
+    public Catalog catalog() {
+        return applied.catalog();
+    }
+
     public Revision revision() {
         return storage.revision();
     }

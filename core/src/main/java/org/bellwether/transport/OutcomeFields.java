@@ -39,6 +39,7 @@ final class OutcomeFields {
     private static final int STEPS = 13;
     private static final int REPLICATED = 14;
     private static final int OUTPUT = 15;
+    private static final int DESCRIBED = 16;
 
     private static final int CONDITION_FAILED = 1;
     private static final int OVER_LIMIT = 2;
@@ -49,6 +50,7 @@ final class OutcomeFields {
     private static final int LOST = 7;
     private static final int FORGOTTEN = 8;
     private static final int FORBIDDEN = 9;
+    private static final int REJECTED = 10;
 
     private static final int NOT_AN_INTEGER = 1;
     private static final int OVERFLOW = 2;
@@ -128,6 +130,10 @@ final class OutcomeFields {
                 }
             }
             case Result.Found(var value) -> write(out.u8(FOUND), value);
+            case Result.Described(var history, var type, var encoding, long bytes) -> {
+                write(out.u8(DESCRIBED), history);
+                out.text(type).text(encoding).i64(bytes);
+            }
             case Result.Absent() -> out.u8(ABSENT);
             case Result.Joined(var node, var cluster, var bootstrap, var members) -> {
                 out.u8(JOINED).node(node).uuid(cluster.uuid()).bytes(bootstrap)
@@ -184,6 +190,8 @@ final class OutcomeFields {
                 yield new Result.Batch(in.list(1, "results", () -> readResult(in, Inside.BATCH)));
             }
             case FOUND -> new Result.Found(readVersioned(in));
+            case DESCRIBED ->
+                new Result.Described(readVersioned(in), in.text(), in.text(), in.i64());
             case ABSENT -> Result.Absent.ABSENT;
             case JOINED -> new Result.Joined(in.node(), new ClusterId(in.uuid()), in.bytes(),
                     in.list(MEMBER_BYTES_MIN, "members", () -> readMember(in)));
@@ -246,6 +254,7 @@ final class OutcomeFields {
             case Refusal.Forgotten(var token, long base) ->
                 write(out.u8(FORGOTTEN), token).i64(base);
             case Refusal.Arithmetic(var fault) -> out.u8(ARITHMETIC).u8(code(fault));
+            case Refusal.Rejected(var error) -> out.u8(REJECTED).text(error);
             case Refusal.Forbidden(var what) -> out.u8(FORBIDDEN).text(what);
         }
     }
@@ -264,6 +273,7 @@ final class OutcomeFields {
             case LOST -> new Refusal.Lost(readToken(in));
             case FORGOTTEN -> new Refusal.Forgotten(readToken(in), in.natural());
             case ARITHMETIC -> new Refusal.Arithmetic(readFault(in));
+            case REJECTED -> new Refusal.Rejected(in.text());
             case FORBIDDEN -> new Refusal.Forbidden(in.text());
             default -> throw new IllegalArgumentException("no refusal has code " + type);
         };

@@ -50,7 +50,8 @@ public record ValueUse(Bytes key, @Nullable Bytes source, long added, long reach
                 for (var step : transaction.steps())
                     if (step instanceof Command part) add(part, uses);
             }
-            case Command.Clear _, Command.Change _, Command.Program _ -> {
+            case Command.InDatabase(var _, var inner) -> add(inner, uses);
+            case Command.Call _, Command.Clear _, Command.Change _, Command.Program _ -> {
             }
         }
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
+import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.node.parts.ClusterClock;
 import org.bellwether.node.parts.Loop;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// wall clock was set.
 public final class ClusterTime {
     private final RowStorage storage;
+    private final Machine machine;
     private final NodeContext context;
     private final Loop loop;
     private final Limits limits;
@@ -36,6 +38,7 @@ public final class ClusterTime {
 
     public ClusterTime(NodeParts parts, NodeContext context) {
         this.storage = parts.storage();
+        this.machine = parts.machine();
         this.context = context;
         this.loop = parts.loop();
         this.limits = parts.limits();
@@ -118,7 +121,8 @@ public final class ClusterTime {
         var now = stamp();
         var applied = storage.metadata().stamp();
         var expired = storage.expiredKeys(latest(now, applied), Limits.DUE_KEYS_MAX);
-        boolean isDue = !expired.isEmpty() || now.differsInDate(applied);
+        boolean isDue = !expired.isEmpty() || now.differsInDate(applied)
+                || machine.catalog().hasGarbage();
         if (isDue && context.propose(Payload.expiredKeys(now, fittingInEntry(expired))))
             pace.removed(core.last().index(), expired.size() == Limits.DUE_KEYS_MAX, keys);
     }

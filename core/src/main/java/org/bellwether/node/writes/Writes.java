@@ -99,7 +99,8 @@ public final class Writes {
 
     /// Adds a write of a client of this node.
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
-        inbox.add(new PendingWrite(CommandCodec.encode(command), command, ack, 0, deadlineNanos,
+        var known = parts.machine().inCurrentRules(command);
+        inbox.add(new PendingWrite(CommandCodec.encode(known), known, ack, 0, deadlineNanos,
                 reply));
         context.scheduleTurn();
     }

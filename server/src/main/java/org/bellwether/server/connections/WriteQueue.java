@@ -100,7 +100,8 @@ public final class WriteQueue {
                 yield Math.min(values * valueBytesMax, Limits.ANSWER_BYTES_MAX + valueBytesMax);
             }
             // Most programs return a number. The leader limits the outputs of one turn together.
-            case Command.Program _ -> 0;
+            case Command.Program _, Command.Call _ -> 0;
+            case Command.InDatabase(var _, var inner) -> valuesBytesMax(inner);
             case Command.Batch _, Command.Edit _, Command.Rename _, Command.Copy _, Command.Clear _, Command.Change _ ->
                 0;
         };

@@ -103,7 +103,11 @@ final class ProblemResponse {
             case Refusal.OverLimit over -> overLimit(over.what().equals("key")
                     ? HttpResponseStatus.REQUEST_URI_TOO_LONG
                     : HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, over);
-            case Refusal.Malformed(var what) -> badRequest(what);
+            case Refusal.Malformed malformed -> malformed.equals(Refusal.WRONG_TYPE)
+                    ? of(HttpResponseStatus.CONFLICT, "wrong_type",
+                            "the key holds a collection, which only Redis clients can use")
+                    : badRequest(malformed.what());
+            case Refusal.Rejected(var error) -> badRequest(error);
             case Refusal.Conflict(var what) -> of(HttpResponseStatus.CONFLICT, "conflict", what);
             case Refusal.Lost(var write) -> of(HttpResponseStatus.CONFLICT, "write_lost",
                     "the write " + write + " was lost in a failover");

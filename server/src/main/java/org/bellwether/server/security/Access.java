@@ -7,6 +7,8 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Read;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Step;
 import org.jspecify.annotations.Nullable;
@@ -133,7 +135,22 @@ public final class Access {
             case Command.Clear() -> allows(CommandKind.FLUSHALL) || allows(CommandKind.FLUSHDB)
                     ? check(Right.WRITE, Bytes.EMPTY)
                     : forbidden("delete all keys");
+            case Command.Call(var call) -> check(call);
+            case Command.InDatabase(var _, var inner) -> check(inner);
         };
+    }
+
+    private Refusal.@Nullable Forbidden check(RedisCall call) {
+        if (call.command() == RedisCommand.FLUSHDB || call.command() == RedisCommand.SWAPDB)
+            return check((Command.Plain) new Command.Clear());
+        var refusal = call.readsOtherKeys() ? check(Right.READ, Bytes.EMPTY) : null;
+        for (var key : call.readKeys()) {
+            refusal = first(refusal,
+                    call.command().writes() ? check(key, true, false) : check(Right.READ, key));
+        }
+        for (var key : call.writtenKeys())
+            refusal = first(refusal, check(Right.WRITE, key));
+        return refusal;
     }
 
     private Refusal.@Nullable Forbidden checkSingle(Command.Single single, boolean givesBack) {
@@ -163,7 +180,9 @@ public final class Access {
         return switch (read) {
             case Read.Get(var key) -> check(Right.READ, key);
             case Read.GetMany(var keys) -> checkEach(keys);
-            case Read.Count(var keys) -> checkEach(keys);
+            case Read.Count _, Read.Describe _, Read.Unchanged _ -> checkEach(read.keys());
+            case Read.Query query -> check(query.call());
+            case Read.InDatabase(var _, var inner) -> check((Read) inner);
             // The number of all keys tells something about those of other users.
             case Read.Size() -> check(Right.READ, Bytes.EMPTY);
             case Read.Program _ -> null;

@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
-import org.bellwether.machine.LongDouble;
+import org.bellwether.machine.call.LongDouble;
 import org.bellwether.server.resp.commands.CommandCommandTest;
 import org.bellwether.server.resp.commands.CommandTableTest;
 import org.bellwether.server.resp.connection.CommandInfo;

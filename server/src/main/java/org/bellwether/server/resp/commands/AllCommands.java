@@ -28,7 +28,10 @@ public final class AllCommands {
                 ServerCommands.rows(), CommandCommand.rows(), ConfigCommand.rows(),
                 InfoCommand.rows(scripts), LeadershipCommands.rows(), WaitCommands.rows(),
                 ClusterCommands.rows(), SentinelCommands.rows(), AclCommands.rows(),
-                ScriptCommands.rows(scripts), FunctionCommands.rows(scripts))
+                ScriptCommands.rows(scripts), FunctionCommands.rows(scripts), HashCommands.rows(),
+                ListCommands.rows(), UnorderedSetCommands.rows(), SortedSetCommands.rows(),
+                StreamCommands.rows(), GeoCommands.rows(), BitmapCommands.rows(),
+                HyperLogLogCommands.rows(), AnyTypeCommands.rows())
                 .flatMap(List::stream).toList());
     }
 }

@@ -147,7 +147,7 @@ final class ExpiryCommands {
     ///
     /// @param reply computes the reply from the expiry in milliseconds since 1970
     private static CommandPlan expiry(Arguments arguments, LongUnaryOperator reply) {
-        return new CommandPlan(new Read.Get(arguments.bytes(1)), (result, out) -> {
+        return new CommandPlan(new Read.Describe(arguments.bytes(1)), (result, out) -> {
             var value = ReplyFormats.value(result);
             if (value == null) {
                 out.integer(-2);

@@ -44,7 +44,11 @@ final class KeyCommands {
         default -> deletedCount(List.of(result));
     });
     private static final ReplyFormat TYPE = (result, out) -> out
-            .simpleString(ReplyFormats.value(result) == null ? "none" : "string");
+            .simpleString(switch (result) {
+                case Result.Described collection -> collection.type();
+                case Result.Found _ -> "string";
+                default -> "none";
+            });
 
     private KeyCommands() {}
 
@@ -112,7 +116,7 @@ final class KeyCommands {
     }
 
     private static CommandPlan type(CommandContext context, Arguments arguments) {
-        return new CommandPlan(new Read.Get(arguments.bytes(1)), TYPE);
+        return new CommandPlan(new Read.Describe(arguments.bytes(1)), TYPE);
     }
 
     private static CommandPlan dbsize(CommandContext context, Arguments arguments) {

@@ -5,7 +5,7 @@ import static org.bellwether.server.resp.connection.CommandFlag.READONLY;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Read;
-import org.bellwether.api.Versioned;
+import org.bellwether.api.Result;
 import org.bellwether.server.resp.connection.AclCategory;
 import org.bellwether.server.resp.connection.CommandContext;
 import org.bellwether.server.resp.connection.CommandInfo;
@@ -15,7 +15,6 @@ import org.bellwether.server.resp.connection.CommandRow.Group;
 import org.bellwether.server.resp.connection.KeyFlag;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.ReplyFormats;
 import org.bellwether.server.resp.protocol.RespWriter;
 import org.bellwether.server.resp.protocol.WholeNumber;
 
@@ -34,7 +33,7 @@ final class ObjectCommands {
 
     @FunctionalInterface
     private interface Answer {
-        void write(Versioned value, RespWriter out);
+        void write(Result.Described value, RespWriter out);
     }
 
     static List<CommandInfo> rows() {
@@ -63,7 +62,7 @@ final class ObjectCommands {
     }
 
     private static CommandPlan encoding(CommandContext context, Arguments arguments) {
-        return about(arguments, (value, out) -> out.bulkString(encoding(value.value())));
+        return about(arguments, (value, out) -> out.bulkString(value.encoding()));
     }
 
     private static String encoding(Bytes value) {
@@ -92,12 +91,12 @@ final class ObjectCommands {
     }
 
     private static CommandPlan about(Arguments arguments, Answer answer) {
-        return new CommandPlan(new Read.Get(arguments.bytes(2)), (result, out) -> {
-            var value = ReplyFormats.value(result);
-            if (value == null) {
-                out.nullBulkString();
-            } else {
-                answer.write(value, out);
+        return new CommandPlan(new Read.Describe(arguments.bytes(2)), (result, out) -> {
+            switch (result) {
+                case Result.Described collection -> answer.write(collection, out);
+                case Result.Found(var string) -> answer.write(new Result.Described(string,
+                        "string", encoding(string.value()), string.value().length()), out);
+                default -> out.nullBulkString();
             }
         });
     }
@@ -108,6 +107,6 @@ final class ObjectCommands {
         if (sampled && WholeNumber.parse(arguments.get(4)) < 0) throw CommandError.syntax();
         long key = arguments.bytes(2).length();
         return about(arguments, (value, out) -> out
-                .integer(key + value.value().length() + ROW_BYTES));
+                .integer(key + value.bytes() + ROW_BYTES));
     }
 }

@@ -23,6 +23,7 @@ import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.Session;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.CommandError;
+import org.bellwether.server.resp.protocol.ReplyFormats;
 import org.bellwether.server.resp.protocol.RespWriter;
 import org.bellwether.server.resp.scripts.NodeScripts;
 import org.jspecify.annotations.Nullable;
@@ -104,15 +105,14 @@ final class TransactionCommands {
         void start() {
             for (int i = 0; i < modified.length; i++) {
                 int index = i;
-                request.read(new Read.Get(keys.get(i)), outcome -> accept(index, outcome));
+                request.read(new Read.Describe(keys.get(i)), outcome -> accept(index, outcome));
             }
         }
 
         private void accept(int index, Outcome outcome) {
             if (outcome instanceof Outcome.Applied(var result, var at)) {
-                modified[index] = result instanceof Result.Found(var value)
-                        ? value.modified()
-                        : Revision.NONE;
+                var value = ReplyFormats.value(result);
+                modified[index] = value == null ? Revision.NONE : value.modified();
                 seen = at;
             } else if (failure == null) {
                 failure = outcome;

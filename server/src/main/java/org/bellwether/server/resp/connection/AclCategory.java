@@ -7,7 +7,7 @@ import java.util.Set;
 
 /// The categories by which Redis grants permissions, in its order.
 public enum AclCategory {
-    KEYSPACE, READ, WRITE, STRING, PUBSUB, ADMIN, FAST, SLOW, DANGEROUS, CONNECTION, TRANSACTION, SCRIPTING;
+    KEYSPACE, READ, WRITE, SET, SORTEDSET, LIST, HASH, STRING, BITMAP, HYPERLOGLOG, GEO, STREAM, PUBSUB, ADMIN, FAST, SLOW, BLOCKING, DANGEROUS, CONNECTION, TRANSACTION, SCRIPTING;
 
     /// The names of all categories of Redis, in its order. Those without a constant have no commands here.
     public static final List<String> OF_REDIS = List.of("keyspace", "read", "write", "set",
@@ -26,6 +26,7 @@ public enum AclCategory {
                 case READONLY -> implied.add(READ);
                 case PUBSUB -> implied.add(PUBSUB);
                 case FAST -> implied.add(FAST);
+                case BLOCKING -> implied.add(BLOCKING);
                 case ADMIN -> {
                     implied.add(ADMIN);
                     implied.add(DANGEROUS);

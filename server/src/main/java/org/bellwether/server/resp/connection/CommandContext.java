@@ -12,6 +12,9 @@ public interface CommandContext {
     /// See [org.bellwether.api.KeyValueStore#clusterMillis].
     long clusterMillis();
 
+    /// Whether the reply is written in version 3 of the protocol.
+    boolean isResp3();
+
     /// Whether the client uses the port for Redis Cluster clients.
     boolean isOnClusterPort();
 

@@ -16,6 +16,8 @@ public enum CommandFlag {
     PUBSUB,
     /// Scripts cannot call it.
     NOSCRIPT,
+    /// Can wait for data.
+    BLOCKING,
     /// Runs while data is loading.
     LOADING,
     /// A replica runs it without a leader.

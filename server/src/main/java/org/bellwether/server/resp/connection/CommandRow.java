@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.bellwether.api.RedisCommand;
 import org.bellwether.server.security.CommandKind;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,14 @@ public final class CommandRow {
             row.flags.addAll(List.of(flags));
             return row.in(categories);
         }
+
+        /// Begins the row of a command that the state machine performs as it is.
+        public CommandRow call(RedisCommand command, CommandFlag... flags) {
+            var row = command(command.redisName(), command.arity(), flags);
+            row.flags.add(command.writes() ? CommandFlag.WRITE : CommandFlag.READONLY);
+            var planner = new CallPlanner(command);
+            return command.writes() ? row.writes(planner) : row.reads(planner);
+        }
     }
 
     public CommandRow in(AclCategory... more) {
@@ -59,6 +68,11 @@ public final class CommandRow {
     /// The first argument is a key, and so is every `step`th argument after it.
     public CommandRow keysEvery(int step, KeyFlag... keyFlags) {
         return keys(new KeySpec(1, -1, step, setOf(keyFlags), "", false));
+    }
+
+    /// @param last see [KeySpec#last]
+    public CommandRow keyRange(int first, int last, KeyFlag... keyFlags) {
+        return keys(new KeySpec(first, last, 1, setOf(keyFlags), "", false));
     }
 
     /// The argument at this position is the number of keys, and they follow it.

@@ -110,6 +110,11 @@ public final class Session implements CommandContext {
     }
 
     @Override
+    public boolean isResp3() {
+        return connection.out().isResp3();
+    }
+
+    @Override
     public boolean isOnClusterPort() {
         return server.config().cluster();
     }

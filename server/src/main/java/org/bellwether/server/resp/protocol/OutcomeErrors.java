@@ -31,7 +31,10 @@ public final class OutcomeErrors {
             case Refusal.ConditionFailed _ -> throw new IllegalArgumentException(
                     "each command has its own reply for a failed condition");
             case Refusal.OverLimit over -> "ERR " + over;
-            case Refusal.Malformed(var what) -> "ERR " + what;
+            case Refusal.Malformed malformed -> malformed.equals(Refusal.WRONG_TYPE)
+                    ? "WRONGTYPE Operation against a key holding the wrong kind of value"
+                    : "ERR " + malformed.what();
+            case Refusal.Rejected(var error) -> error;
             case Refusal.Conflict(var what) -> "ERR " + what;
             case Refusal.Lost(var write) -> "ERR the write " + write + " was lost in a failover";
             case Refusal.Forgotten(var write, var _) -> "ERR whether the write " + write

@@ -72,6 +72,7 @@ public enum ReplyFormats implements ReplyFormat {
         return switch (result) {
             case Result.Found(var found) -> found;
             case Result.Before(var before) -> before;
+            case Result.Described described -> described.history();
             default -> null;
         };
     }

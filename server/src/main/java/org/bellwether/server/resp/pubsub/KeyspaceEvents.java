@@ -6,7 +6,7 @@ import java.io.ByteArrayOutputStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyChange;
-import org.bellwether.api.KeyChange.Kind;
+import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Revision;
 
 /// Keyspace notifications: publishes the changes that this node applies to its own clients, on the channels
@@ -64,9 +64,12 @@ public final class KeyspaceEvents implements ChangeFeed.Follower {
     }
 
     @Override
-    public void changed(KeyChange change) {
-        if (!flags.contains(ALL) && !has(classOf(change.kind()))) return;
-        var event = bytes(event(change.kind()));
+    public void changed(KeyChange change) {}
+
+    @Override
+    public void happened(KeyEvent change) {
+        if (!flags.contains(ALL) && !has(change.group())) return;
+        var event = bytes(change.name());
         if (has('K')) channels.published(joined(ChannelRights.KEYSPACE, change.key()), event);
         if (has('E')) channels.published(joined(ChannelRights.KEYEVENT, event), change.key());
     }
@@ -78,31 +81,6 @@ public final class KeyspaceEvents implements ChangeFeed.Follower {
     /// Redis has no event for missed changes.
     @Override
     public void jumped(Revision to) {}
-
-    private static char classOf(Kind kind) {
-        return switch (kind) {
-            case SET, ADDED_TO, DECIMAL_ADDED_TO, APPENDED_TO, OVERWRITTEN -> '$';
-            case EXPIRED -> 'x';
-            case DELETED, EXPIRY_SET, EXPIRY_REMOVED, RENAMED_FROM, RENAMED_TO, COPIED_TO -> 'g';
-        };
-    }
-
-    private static String event(Kind kind) {
-        return switch (kind) {
-            case SET -> "set";
-            case ADDED_TO -> "incrby";
-            case DECIMAL_ADDED_TO -> "incrbyfloat";
-            case APPENDED_TO -> "append";
-            case OVERWRITTEN -> "setrange";
-            case EXPIRED -> "expired";
-            case DELETED -> "del";
-            case EXPIRY_SET -> "expire";
-            case EXPIRY_REMOVED -> "persist";
-            case RENAMED_FROM -> "rename_from";
-            case RENAMED_TO -> "rename_to";
-            case COPIED_TO -> "copy_to";
-        };
-    }
 
     private static Bytes bytes(String text) {
         return Bytes.wrap(text.getBytes(ISO_8859_1));

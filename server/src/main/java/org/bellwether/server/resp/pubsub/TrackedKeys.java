@@ -9,6 +9,7 @@ import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyChange;
+import org.bellwether.api.KeyEvent;
 import org.bellwether.api.NodeView;
 import org.bellwether.api.Revision;
 
@@ -30,6 +31,7 @@ public final class TrackedKeys implements ChangeFeed.Follower {
     /// In the order of the first read.
     private final Map<Bytes, Set<Tracking>> readers = new LinkedHashMap<>();
     private long bytes;
+    private Revision replacedAt = Revision.NONE;
     private boolean cutOff;
 
     /// @param bytesMax memory limit; above it, the keys that were read first are invalidated
@@ -108,20 +110,32 @@ public final class TrackedKeys implements ChangeFeed.Follower {
     }
 
     @Override
-    public void changed(KeyChange change) {
-        invalidate(change.key());
+    public void changed(KeyChange change) {}
+
+    /// Like Redis, does not distinguish between databases.
+    @Override
+    public void happened(KeyEvent event) {
+        invalidate(event.key());
         for (var client : broadcastClients)
-            client.onChanged(change.key());
+            client.onChanged(event.key());
+    }
+
+    @Override
+    public void replaced(int database, Revision at) {
+        // One command may replace several databases.
+        if (!at.equals(replacedAt)) invalidateAll();
+        replacedAt = at;
     }
 
     @Override
     public void cleared(Revision at) {
-        invalidateAll();
+        replaced(0, at);
     }
 
     @Override
     public void jumped(Revision to) {
         invalidateAll();
+        replacedAt = to;
     }
 
     private void invalidateAll() {

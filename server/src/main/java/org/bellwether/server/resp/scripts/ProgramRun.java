@@ -10,7 +10,6 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
-import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
 import org.bellwether.api.Watch;
@@ -50,6 +49,8 @@ final class ProgramRun implements CommandContext {
     private long outputBytes;
     /// Whether the running script must not write.
     private boolean isReadOnly;
+    /// The protocol of the current command: a script chooses its own.
+    private boolean isResp3;
     /// Zero until a command needs it. Keys do not expire while a program runs, so their time to live stands still too.
     private long clusterMillis;
 
@@ -91,13 +92,8 @@ final class ProgramRun implements CommandContext {
 
     boolean isUnchanged(Watch watch) {
         charge(0);
-        var read = new Read.Get(watch.key());
-        if (access.check((Read) read) != null
-                || !(draft.perform(read) instanceof Outcome.Applied(var result, var _)))
-            return false;
-        return watch.modified().equals(result instanceof Result.Found(var value)
-                ? value.modified()
-                : Revision.NONE);
+        var read = new Read.Unchanged(watch);
+        return access.check((Read) read) == null && draft.perform(read) instanceof Outcome.Applied;
     }
 
     /// Performs a command that stands beside a script in a transaction.
@@ -106,6 +102,7 @@ final class ProgramRun implements CommandContext {
     void performQueued(CommandInfo command, Arguments arguments, RespWriter out) {
         var planner = plannerOf(command.actionFor(arguments));
         if (planner == null) throw new IllegalArgumentException(command.name() + " has no plan");
+        isResp3 = out.isResp3();
         var plan = planner.plan(this, arguments);
         var forbidden = access.check(plan.step());
         plan.format().writeStep(
@@ -146,6 +143,7 @@ final class ProgramRun implements CommandContext {
         var planner = plannerOf(action);
         if (planner == null) throw notAllowed(command);
         if (isReadOnly && command.is(CommandFlag.WRITE)) throw new CommandError(NO_WRITES);
+        isResp3 = out.isResp3();
         var plan = planner.plan(this, arguments);
         if (access.check(plan.step()) != null) throw denied(Denial.Kind.KEY);
         var outcome = perform(plan.step());
@@ -224,6 +222,11 @@ final class ProgramRun implements CommandContext {
     public long clusterMillis() {
         if (clusterMillis == 0) clusterMillis = host.store().clusterMillis();
         return clusterMillis;
+    }
+
+    @Override
+    public boolean isResp3() {
+        return isResp3;
     }
 
     @Override

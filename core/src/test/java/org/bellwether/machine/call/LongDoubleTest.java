@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.machine.call;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,0 +1,70 @@
+package org.bellwether.api;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A command of Redis with its arguments, for a [Command.Call] or a [Read.Query].
+///
+/// The response is a [Result.Output] with the reply in Redis's protocol, or [Refusal.Rejected] with Redis's error. A blocking
+/// command that finds nothing gets [Result.Absent].
+///
+/// @param arguments without the command's name; the name of a subcommand is the first
+/// @param isResp3   whether the reply is in version 3 of the protocol, and not in version 2
+public record RedisCall(RedisCommand command, List<Bytes> arguments, boolean isResp3) {
+    /// @throws IllegalArgumentException if the command does not take this number of arguments
+    public RedisCall {
+        arguments = List.copyOf(arguments);
+        int arity = command.arity();
+        if (arity > 0 ? arguments.size() + 1 != arity : arguments.size() + 1 < -arity) {
+            throw new IllegalArgumentException(
+                    command + " does not take " + arguments.size() + " arguments");
+        }
+    }
+
+    /// Returns a call whose arguments are texts, with a reply in version 2 of the protocol.
+    public static RedisCall of(RedisCommand command, String... arguments) {
+        return new RedisCall(command, Stream.of(arguments).map(Bytes::utf8).toList(), false);
+    }
+
+    /// Returns the keys among the arguments.
+    public List<Bytes> keys() {
+        return command.layout.keys(arguments);
+    }
+
+    /// Returns the keys whose values the reply or another key may show.
+    public List<Bytes> readKeys() {
+        return command.effect.read(keys());
+    }
+
+    /// Returns the keys that the call may change.
+    public List<Bytes> writtenKeys() {
+        return command.effect.written(keys());
+    }
+
+    /// Whether the call may read keys that it does not name: `SORT` with a pattern after `BY` or `GET`.
+    public boolean readsOtherKeys() {
+        if (command != RedisCommand.SORT && command != RedisCommand.SORT_RO) return false;
+        return arguments.stream().skip(1)
+                .anyMatch(each -> KeyLayout.isWord(each, "by") || KeyLayout.isWord(each, "get"));
+    }
+
+    boolean onlyRemoves() {
+        return command.effect == KeyEffect.REMOVES || command.effect == KeyEffect.TAKES;
+    }
+
+    long bytes() {
+        long bytes = 0;
+        for (var argument : arguments)
+            bytes += Integer.BYTES + argument.length();
+        return bytes;
+    }
+
+    @Nullable
+    Refusal check(Limits limits) {
+        var refusal = limits.checkEach(keys());
+        return refusal != null
+                ? refusal
+                : Limits.firstRefusal(arguments, each -> limits.checkValue(each.length()));
+    }
+}

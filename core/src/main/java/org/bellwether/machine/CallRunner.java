@@ -1,0 +1,133 @@
+package org.bellwether.machine;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisCommand;
+import org.bellwether.api.Refusal;
+import org.bellwether.machine.bits.Bitmaps;
+import org.bellwether.machine.call.CallError;
+import org.bellwether.machine.call.Handler;
+import org.bellwether.machine.call.Invocation;
+import org.bellwether.machine.call.Invocation.Setting;
+import org.bellwether.machine.dump.Dumps;
+import org.bellwether.machine.geo.Places;
+import org.bellwether.machine.hash.Hashes;
+import org.bellwether.machine.hyperloglog.HyperLogLogs;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Keyspace;
+import org.bellwether.machine.list.Lists;
+import org.bellwether.machine.set.Sets;
+import org.bellwether.machine.sort.Sorting;
+import org.bellwether.machine.stream.Streams;
+import org.bellwether.machine.string.Strings;
+import org.bellwether.machine.tree.Work;
+import org.bellwether.machine.tree.WorkLimitException;
+import org.bellwether.machine.zset.SortedSets;
+import org.bellwether.storage.StorageException;
+import org.jspecify.annotations.Nullable;
+
+/// Performs the commands of Redis for which a package of this module has a [Handler], each within its limit of work.
+final class CallRunner {
+    private static final Map<RedisCommand, Handler> HANDLERS = handlers();
+
+    private final Limits limits;
+    private long steps;
+
+    CallRunner(Limits limits) {
+        this.limits = limits;
+    }
+
+    private static Map<RedisCommand, Handler> handlers() {
+        var handlers = new EnumMap<RedisCommand, Handler>(RedisCommand.class);
+        Hashes.register(handlers);
+        Lists.register(handlers);
+        Sets.register(handlers);
+        SortedSets.register(handlers);
+        Places.register(handlers);
+        Streams.register(handlers);
+        Bitmaps.register(handlers);
+        HyperLogLogs.register(handlers);
+        Sorting.register(handlers);
+        Dumps.register(handlers);
+        Strings.register(handlers);
+        DatabaseCalls.register(handlers);
+        return handlers;
+    }
+
+    /// Returns the work of all calls so far.
+    long steps() {
+        return steps;
+    }
+
+    Outcome read(Keyspace keyspace, int database, Read.Query query) {
+        var call = query.call();
+        long nowMillis = Math.max(query.nowMillis(), keyspace.now().clockMillis());
+        var invocation = new Invocation(call, keyspace, new Setting(database, nowMillis,
+                query.seed(), workFor(call), Limits.ANSWER_BYTES_MAX, limits));
+        var refusal = run(handlerOf(call), invocation);
+        return outcome(refusal, invocation, keyspace);
+    }
+
+    Outcome write(ChangedKeyspace keyspace, int database, RedisCall call) {
+        return write(keyspace, database, call, handlerOf(call));
+    }
+
+    /// Lets a collection do the work that it has set its timer for.
+    void onTimer(ChangedKeyspace keyspace, Location key) {
+        write(keyspace, key.database(),
+                new RedisCall(RedisCommand.HLEN, List.of(key.key()), false), Hashes::onTimer);
+    }
+
+    private Outcome write(ChangedKeyspace keyspace, int database, RedisCall call, Handler handler) {
+        var now = keyspace.now();
+        long seed = keyspace.revision().number() << Integer.SIZE ^ now.elapsedMillis();
+        var invocation = new Invocation(call, keyspace, new Setting(database, now.clockMillis(),
+                seed, workFor(call), Limits.ANSWER_BYTES_MAX, limits));
+        var refusal = run(handler, invocation);
+        if (refusal == null) invocation.commit(keyspace);
+        return outcome(refusal, invocation, keyspace);
+    }
+
+    private static Handler handlerOf(RedisCall call) {
+        return HANDLERS.getOrDefault(call.command(), _ -> {
+            throw new CallError("ERR not implemented");
+        });
+    }
+
+    private static Work workFor(RedisCall call) {
+        return new Work(
+                Limits.CALL_STEPS_MAX + (long) Limits.ARGUMENT_STEPS * call.arguments().size());
+    }
+
+    private @Nullable Refusal run(Handler handler, Invocation invocation) {
+        try {
+            handler.perform(invocation);
+            return null;
+        } catch (CallError error) {
+            return error.refusal();
+        } catch (WorkLimitException tooMuch) {
+            return tooMuch.refusal();
+        } catch (StorageException unreadable) {
+            throw unreadable;
+        } catch (RuntimeException bug) {
+            // It happens alike on all nodes and has changed nothing. Stopping would stop them all, at every start.
+            return new Refusal.Rejected("ERR " + invocation.command().redisName()
+                    + " has failed because of a bug, and changed nothing: " + bug);
+        } finally {
+            steps += invocation.work().steps();
+        }
+    }
+
+    private static Outcome outcome(@Nullable Refusal refusal, Invocation invocation,
+            Keyspace keyspace) {
+        return refusal == null
+                ? new Outcome.Applied(invocation.result(), keyspace.revision())
+                : new Outcome.Refused(refusal);
+    }
+}

@@ -1,0 +1,106 @@
+package org.bellwether.machine;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Versioned;
+import org.bellwether.api.Watch;
+import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.Keyspace;
+import org.jspecify.annotations.Nullable;
+
+/// Answers reads from one state of the keys.
+final class KeyReader {
+    static final Outcome WRONG_TYPE = new Outcome.Refused(Refusal.WRONG_TYPE);
+
+    private final Keyspace keyspace;
+    private final CallRunner calls;
+
+    KeyReader(Keyspace keyspace, CallRunner calls) {
+        this.keyspace = keyspace;
+        this.calls = calls;
+    }
+
+    Outcome answer(int database, Read.Plain read) {
+        return switch (read) {
+            case Read.Get(var key) -> {
+                var row = keyspace.stored(database, key);
+                yield CollectionRow.isIn(row) ? WRONG_TYPE : applied(described(row));
+            }
+            case Read.GetMany(var keys) -> getMany(database, keys);
+            case Read.Count(var keys) -> applied(new Result.Amount(count(database, keys)));
+            case Read.Size() -> applied(new Result.Amount(keyspace.size(database)));
+            case Read.Describe(var key) -> applied(described(keyspace.stored(database, key)));
+            case Read.Query query -> calls.read(keyspace, database, query);
+            case Read.Unchanged(var watch) -> check(database, watch);
+            case Read.InDatabase(int other, var inner) -> answer(other, inner);
+        };
+    }
+
+    /// Returns the plain value of a key; null if the key is absent or holds a collection.
+    @Nullable
+    Versioned get(int database, Bytes key) {
+        var row = keyspace.stored(database, key);
+        return CollectionRow.isIn(row) ? null : keyspace.shown(row);
+    }
+
+    private Result described(@Nullable Versioned row) {
+        var shown = keyspace.shown(row);
+        if (row == null || shown == null) return Result.Absent.ABSENT;
+        return CollectionRow.isIn(row)
+                ? CollectionRow.decode(row.value()).describe(shown)
+                : new Result.Found(shown);
+    }
+
+    /// Returns a refusal if the key has changed.
+    Outcome check(int database, Watch watch) {
+        var current = keyspace.stored(database, watch.key());
+        return watch.modified().equals(current == null ? Revision.NONE : current.modified())
+                ? applied(Result.Done.DONE)
+                : failed(current);
+    }
+
+    /// @param current the stored row
+    Outcome failed(@Nullable Versioned current) {
+        return new Outcome.Refused(
+                new Refusal.ConditionFailed(keyspace.shown(current), keyspace.revision()));
+    }
+
+    /// A key that is named twice counts twice, but is read only once, because its value may be large and on the disk.
+    private long count(int database, List<Bytes> keys) {
+        var isThere = new HashMap<Bytes, Boolean>();
+        long count = 0;
+        for (var key : keys) {
+            if (isThere.computeIfAbsent(key, it -> keyspace.stored(database, it) != null)) count++;
+        }
+        return count;
+    }
+
+    private Outcome getMany(int database, List<Bytes> keys) {
+        var results = new ArrayList<Result>(keys.size());
+        long bytes = 0;
+        for (var key : keys) {
+            var value = get(database, key);
+            var result = value == null ? Result.Absent.ABSENT : new Result.Found(value);
+            results.add(result);
+            bytes += result.valueBytes();
+            if (bytes > Limits.ANSWER_BYTES_MAX) return new Outcome.Refused(tooLong(bytes));
+        }
+        return applied(new Result.Batch(results));
+    }
+
+    static Refusal tooLong(long bytes) {
+        return new Refusal.OverLimit("answer", bytes, Limits.ANSWER_BYTES_MAX, "bytes");
+    }
+
+    Outcome applied(Result result) {
+        return new Outcome.Applied(result, keyspace.revision());
+    }
+}

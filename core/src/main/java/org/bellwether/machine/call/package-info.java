@@ -1,0 +1,5 @@
+/// What the commands of all value types need: arguments, the keys of a database, and a reply in Redis's protocol.
+@NullMarked
+package org.bellwether.machine.call;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,68 @@
+package org.bellwether.machine.keyspace;
+
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Versioned;
+import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.RowStorage;
+import org.bellwether.storage.Stamp;
+import org.jspecify.annotations.Nullable;
+
+/// The keys as the last applied entry has left them.
+public final class AppliedKeyspace implements Keyspace {
+    private final RowStorage storage;
+    private long lookedUpBytes;
+    private Catalog catalog = Catalog.read(1, _ -> null);
+    /// The state that the catalog belongs to. A snapshot can replace the tables at any time.
+    private @Nullable CommitMetadata catalogAt;
+
+    public AppliedKeyspace(RowStorage storage) {
+        this.storage = storage;
+    }
+
+    @Override
+    public @Nullable Versioned row(Bytes rowKey) {
+        var row = storage.get(rowKey);
+        if (row != null) lookedUpBytes += row.value().length();
+        return row;
+    }
+
+    /// Returns the size of all values that were looked up so far.
+    public long lookedUpBytes() {
+        return lookedUpBytes;
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    public Catalog catalog() {
+        var metadata = storage.metadata();
+        if (metadata != catalogAt) committed(Catalog.read(metadata.version(), storage::get));
+        return catalog;
+    }
+
+    /// Saves the lookup of the catalog after a commit that kept the version of the rules.
+    public void committed(Catalog now) {
+        catalog = now;
+        catalogAt = storage.metadata();
+    }
+
+    @Override
+    public Stamp now() {
+        return storage.metadata().stamp();
+    }
+
+    @Override
+    public Revision revision() {
+        return storage.revision();
+    }
+
+    @Override
+    public long size(int database) {
+        var current = catalog();
+        long size = current.keys(database, storage.metadata().keys());
+        for (var rowKey : storage.expiredKeys(now(), Limits.DUE_KEYS_MAX))
+            if (current.databaseOf(rowKey) == database) size--;
+        return size;
+    }
+}

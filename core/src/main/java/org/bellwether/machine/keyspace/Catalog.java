@@ -1,0 +1,157 @@
+package org.bellwether.machine.keyspace;
+
+import java.util.Arrays;
+import java.util.function.Function;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Versioned;
+import org.bellwether.fields.FieldReader;
+import org.bellwether.fields.FieldWriter;
+import org.jspecify.annotations.Nullable;
+
+/// The row that says which *space* of rows each database uses, and counts the rows. `SWAPDB` exchanges two spaces, and
+/// `FLUSHDB` takes a new one, so neither touches a key. Tables that hold only plain values in database 0 have no such row.
+///
+/// A catalog changes only while its entry is applied.
+public final class Catalog {
+    /// The first version of the state machine's rules with collections and databases.
+    public static final int VERSION = 4;
+
+    /// The result of [#databaseOf] for a row that belongs to no database.
+    public static final int NO_DATABASE = -1;
+
+    /// Under older rules, every row is a key of database 0.
+    private static final Catalog OF_OLDER_RULES = new Catalog();
+    private static final Catalog EMPTY = new Catalog();
+
+    private final int[] spaces = new int[Limits.DATABASES];
+    /// The keys of each database, unless it uses space 0: plain keys must not change the catalog.
+    private final long[] keys = new long[Limits.DATABASES];
+    private int nextSpace = Limits.DATABASES;
+    /// All rows that are not keys of space 0.
+    long otherRows;
+    /// Keys in spaces above 0 that no database uses any more.
+    private long flushedKeys;
+    long nextBlock = 1;
+    /// The ID of the first row of [Garbage]; 0 if there is none.
+    long garbage;
+
+    private Catalog() {
+        Arrays.setAll(spaces, database -> database);
+    }
+
+    /// @param version of the state machine's rules
+    /// @param rows    returns the row with a key, or null
+    public static Catalog read(int version, Function<Bytes, @Nullable Versioned> rows) {
+        if (version < VERSION) return OF_OLDER_RULES;
+        var row = rows.apply(RowKeys.CATALOG);
+        return row == null || row.version() != ChangedRows.OWN_ROW ? EMPTY : decode(row.value());
+    }
+
+    private static Catalog decode(Bytes row) {
+        var in = new FieldReader(row.array());
+        var catalog = new Catalog();
+        catalog.otherRows = in.i64();
+        catalog.flushedKeys = in.i64();
+        catalog.nextBlock = in.i64();
+        catalog.garbage = in.i64();
+        catalog.nextSpace = in.i32();
+        for (int i = 0; i < Limits.DATABASES; i++) {
+            catalog.spaces[i] = in.i32();
+            catalog.keys[i] = in.i64();
+        }
+        return catalog;
+    }
+
+    Bytes encode() {
+        var out = new FieldWriter(36 + 12 * Limits.DATABASES).i64(otherRows).i64(flushedKeys)
+                .i64(nextBlock).i64(garbage).i32(nextSpace);
+        for (int i = 0; i < Limits.DATABASES; i++)
+            out.i32(spaces[i]).i64(keys[i]);
+        return Bytes.wrap(out.toBytes());
+    }
+
+    Catalog copy() {
+        return decode(encode());
+    }
+
+    /// Returns the catalog of tables without rows, under the same rules.
+    Catalog cleared() {
+        return hasSpaces() ? EMPTY : this;
+    }
+
+    /// Whether the rules have collections and databases.
+    @SuppressWarnings("ReferenceEquality")
+    public boolean hasSpaces() {
+        return this != OF_OLDER_RULES;
+    }
+
+    public int space(int database) {
+        return spaces[database];
+    }
+
+    public Bytes rowKey(int database, Bytes key) {
+        return hasSpaces() ? RowKeys.ofKey(spaces[database], key) : key;
+    }
+
+    /// Returns the key of a row that belongs to a database.
+    public Bytes keyOf(Bytes rowKey) {
+        return hasSpaces() ? RowKeys.keyOf(rowKey) : rowKey;
+    }
+
+    public int databaseOf(Bytes rowKey) {
+        return hasSpaces() ? databaseWith(RowKeys.spaceOf(rowKey)) : 0;
+    }
+
+    private int databaseWith(int space) {
+        for (int i = 0; i < spaces.length; i++)
+            if (spaces[i] == space) return i;
+        return NO_DATABASE;
+    }
+
+    /// Returns the number of keys in a database, including expired ones.
+    ///
+    /// @param rows the number of all rows
+    public long keys(int database, long rows) {
+        return spaces[database] == 0 ? rows - otherRows : keys[database];
+    }
+
+    /// Returns the number of rows of keys that `FLUSHDB` has left behind.
+    public long flushedKeys(long rows) {
+        return flushedKeys + (databaseWith(0) == NO_DATABASE ? rows - otherRows : 0);
+    }
+
+    /// Whether blocks of deleted collections are still stored.
+    public boolean hasGarbage() {
+        return garbage != 0;
+    }
+
+    /// Counts a new or a deleted row that is not a key of space 0.
+    ///
+    /// @param added 1 or -1
+    void count(int space, int added) {
+        otherRows += added;
+        if (space == RowKeys.NO_SPACE) return;
+        int database = databaseWith(space);
+        if (database == NO_DATABASE) {
+            flushedKeys += added;
+        } else {
+            keys[database] += added;
+        }
+    }
+
+    void flush(int database) {
+        flushedKeys += keys[database];
+        keys[database] = 0;
+        spaces[database] = nextSpace++;
+    }
+
+    void swap(int one, int other) {
+        int space = spaces[one];
+        spaces[one] = spaces[other];
+        spaces[other] = space;
+        long count = keys[one];
+        keys[one] = keys[other];
+        keys[other] = count;
+    }
+}

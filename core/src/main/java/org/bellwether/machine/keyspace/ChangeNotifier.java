@@ -1,0 +1,133 @@
+package org.bellwether.machine.keyspace;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.api.Amendment;
+import org.bellwether.api.ChangeFeed;
+import org.bellwether.api.KeyChange;
+import org.bellwether.api.KeyChange.Kind;
+import org.bellwether.api.KeyEvent;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Versioned;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.storage.Stamp;
+import org.jspecify.annotations.Nullable;
+
+/// Collects the changes of one entry, and reports them after they are in the tables. Without followers it does
+/// nothing.
+public final class ChangeNotifier {
+    private final List<ChangeFeed.Follower> followers;
+    private final Stamp now;
+    private final List<Notification> notifications = new ArrayList<>();
+
+    @FunctionalInterface
+    private interface Notification {
+        void sendTo(ChangeFeed.Follower follower);
+    }
+
+    /// @param followers the current followers, which must not change
+    /// @param now       the cluster's clocks at this entry
+    public ChangeNotifier(List<ChangeFeed.Follower> followers, Stamp now) {
+        this.followers = followers;
+        this.now = now;
+    }
+
+    public boolean hasFollowers() {
+        return !followers.isEmpty();
+    }
+
+    /// Reports a change as a [KeyChange] and as a [KeyEvent].
+    ///
+    /// @param after the stored row; null if the key is absent
+    public void add(Kind kind, Location key, Revision at, @Nullable Versioned after) {
+        if (followers.isEmpty()) return;
+        addChange(kind, key, at, after);
+        addEvent(new KeyEvent(key.database(), key.key(), groupOf(kind), nameOf(kind), at));
+    }
+
+    /// Reports a change to the followers that know only the plain values of database 0.
+    public void addChange(Kind kind, Location key, Revision at, @Nullable Versioned after) {
+        if (followers.isEmpty() || key.database() != 0) return;
+        boolean isCollection = CollectionRow.isIn(after);
+        // The collection may have replaced a plain value.
+        if (isCollection && kind != Kind.RENAMED_TO && kind != Kind.COPIED_TO) return;
+        var change = isCollection
+                ? new KeyChange(Kind.DELETED, key.key(), at, null)
+                : new KeyChange(kind, key.key(), at, after == null ? null : now.shown(after));
+        notifications.add(follower -> follower.changed(change));
+    }
+
+    public void addEvent(KeyEvent event) {
+        if (!followers.isEmpty()) notifications.add(follower -> follower.happened(event));
+    }
+
+    /// @param timed whether the command set an expiry time
+    public void set(Location key, Revision at, @Nullable Versioned after, boolean timed) {
+        add(after == null ? Kind.DELETED : Kind.SET, key, at, after);
+        if (after != null && timed && after.expires() != Versioned.NEVER)
+            add(Kind.EXPIRY_SET, key, at, after);
+    }
+
+    public void edited(Location key, Amendment how, Revision at, @Nullable Versioned after) {
+        add(switch (how) {
+            case Amendment.Add _ -> Kind.ADDED_TO;
+            case Amendment.AddDecimal _ -> Kind.DECIMAL_ADDED_TO;
+            case Amendment.Append _ -> Kind.APPENDED_TO;
+            case Amendment.Overwrite _ -> Kind.OVERWRITTEN;
+        }, key, at, after);
+    }
+
+    public void expiryChanged(Location key, Revision at, @Nullable Versioned after) {
+        if (after == null) {
+            add(Kind.DELETED, key, at, null);
+        } else {
+            add(after.expires() == Versioned.NEVER ? Kind.EXPIRY_REMOVED : Kind.EXPIRY_SET, key, at,
+                    after);
+        }
+    }
+
+    void cleared(Revision at) {
+        for (int database = 0; database < Limits.DATABASES; database++)
+            replaced(database, at, true);
+    }
+
+    void replaced(int database, Revision at, boolean isEmpty) {
+        if (followers.isEmpty()) return;
+        if (database == 0)
+            notifications.add(isEmpty ? each -> each.cleared(at) : each -> each.jumped(at));
+        notifications.add(follower -> follower.replaced(database, at));
+    }
+
+    public void notifyFollowers() {
+        for (var note : notifications) {
+            for (var follower : followers)
+                note.sendTo(follower);
+        }
+    }
+
+    private static char groupOf(Kind kind) {
+        return switch (kind) {
+            case SET, ADDED_TO, DECIMAL_ADDED_TO, APPENDED_TO, OVERWRITTEN -> '$';
+            case EXPIRED -> 'x';
+            case DELETED, EXPIRY_SET, EXPIRY_REMOVED, RENAMED_FROM, RENAMED_TO, COPIED_TO -> 'g';
+        };
+    }
+
+    private static String nameOf(Kind kind) {
+        return switch (kind) {
+            case SET -> "set";
+            case ADDED_TO -> "incrby";
+            case DECIMAL_ADDED_TO -> "incrbyfloat";
+            case APPENDED_TO -> "append";
+            case OVERWRITTEN -> "setrange";
+            case EXPIRED -> "expired";
+            case DELETED -> "del";
+            case EXPIRY_SET -> "expire";
+            case EXPIRY_REMOVED -> "persist";
+            case RENAMED_FROM -> "rename_from";
+            case RENAMED_TO -> "rename_to";
+            case COPIED_TO -> "copy_to";
+        };
+    }
+}

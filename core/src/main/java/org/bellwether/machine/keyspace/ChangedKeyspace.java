@@ -1,0 +1,260 @@
+package org.bellwether.machine.keyspace;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Expiry;
+import org.bellwether.api.KeyChange.Kind;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Versioned;
+import org.bellwether.machine.tree.Block;
+import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.RowStorage;
+import org.bellwether.storage.Stamp;
+import org.bellwether.storage.TableChecksum;
+import org.jspecify.annotations.Nullable;
+
+/// The keys with the changes of one entry. They become visible to others with [#commit].
+public final class ChangedKeyspace implements Keyspace {
+    /// Blocks of [Garbage] that an entry removes, beside as many as it adds.
+    private static final int GARBAGE_PER_ENTRY = 16;
+    /// The same for an entry without commands, which the leader appends at each tick while there is garbage.
+    private static final int GARBAGE_PER_TICK = 256;
+
+    private final ChangedRows rows;
+    private final Stamp now;
+    private final ChangeNotifier notifier;
+    private final long firstNewBlock;
+    private Revision revision;
+    private int expiredKeys;
+
+    /// A value as its row holds it.
+    ///
+    /// @param bytes a plain value, or an encoded [CollectionRow]
+    public record RowValue(Bytes bytes, boolean isCollection) {
+        public static RowValue of(Versioned row) {
+            return new RowValue(row.value(), CollectionRow.isIn(row));
+        }
+    }
+
+    /// A key of a database.
+    public record Location(int database, Bytes key) {}
+
+    /// @param commands expected number of commands
+    /// @param now      the cluster's clocks at this entry
+    public ChangedKeyspace(RowStorage storage, Catalog catalog, int commands, Stamp now,
+            ChangeNotifier notifier) {
+        this.rows = new ChangedRows(storage, catalog, commands);
+        this.now = now;
+        this.notifier = notifier;
+        this.firstNewBlock = catalog.nextBlock;
+        this.revision = storage.revision();
+    }
+
+    /// @param nextVersion version of the rules for the next entry
+    /// @param isTick      whether the entry only sets the clocks and removes expired keys
+    public void commit(long applied, int nextVersion, boolean isTick) {
+        if (catalog().hasGarbage()) {
+            long added = Math.max(0, catalog().nextBlock - firstNewBlock);
+            Garbage.remove(this, rows, added + (isTick ? GARBAGE_PER_TICK : GARBAGE_PER_ENTRY));
+        }
+        rows.commit(new CommitMetadata(applied, revision, nextVersion, now, TableChecksum.NONE));
+    }
+
+    // Reading.
+
+    @Override
+    public @Nullable Versioned row(Bytes rowKey) {
+        return rows.get(rowKey);
+    }
+
+    @Override
+    public Catalog catalog() {
+        return rows.catalog();
+    }
+
+    @Override
+    public Stamp now() {
+        return now;
+    }
+
+    @Override
+    public Revision revision() {
+        return revision;
+    }
+
+    @Override
+    public long size(int database) {
+        long size = catalog().keys(database, rows.count());
+        for (var rowKey : rows.expiredKeys(now)) {
+            if (catalog().databaseOf(rowKey) == database && hasExpired(rowKey)) size--;
+        }
+        return size;
+    }
+
+    private boolean hasExpired(Bytes rowKey) {
+        var row = rows.get(rowKey);
+        return row != null && now.isPast(row.expires());
+    }
+
+    ChangedRows rows() {
+        return rows;
+    }
+
+    public ChangeNotifier notifier() {
+        return notifier;
+    }
+
+    /// Returns the size of all values that were read from the tables or written so far.
+    public long touchedBytes() {
+        return rows.touchedBytes();
+    }
+
+    /// Returns the number of keys that were removed because they had expired.
+    public int expiredKeys() {
+        return expiredKeys;
+    }
+
+    /// Returns the deadline that a key gets.
+    ///
+    /// @param current its deadline now; [Versioned#NEVER] if the key is absent
+    public static long deadline(Expiry expiry, long current, Stamp now) {
+        return switch (expiry) {
+            case Expiry.Never _ -> Versioned.NEVER;
+            case Expiry.Keep _ -> current;
+            case Expiry.At(long millis) -> now.deadlineAt(millis);
+            case Expiry.In(long millis) -> now.deadlineIn(millis);
+        };
+    }
+
+    // Writing. All changes of one command get the next revision, and then it calls `advance`.
+
+    /// Ends a command that has changed something.
+    public void advance() {
+        revision = revision.next();
+    }
+
+    /// Sets the value of a key. If the key holds another collection, [#release] it first.
+    ///
+    /// @return whether anything has changed; false if the deadline has passed and the key was absent
+    public boolean write(int database, Bytes key, RowValue value, long deadline) {
+        if (now.isPast(deadline)) {
+            if (value.isCollection) release(value.bytes);
+            return unlink(database, key);
+        }
+        var rowKey = catalog().rowKey(database, key);
+        // The old row has expired but is still stored, and this write replaces it.
+        if (hasExpired(rowKey)) removeExpired(database, rowKey);
+        var current = rows.get(rowKey);
+        var at = revision.next();
+        long version = current == null ? 1 : Math.abs(current.version()) + 1;
+        put(rowKey, new Versioned(value.bytes, current == null ? at : current.created(), at,
+                value.isCollection ? -version : version, deadline));
+        return true;
+    }
+
+    /// Deletes a key, but keeps the blocks of its collection.
+    ///
+    /// @return whether the key existed
+    public boolean unlink(int database, Bytes key) {
+        if (stored(database, key) == null) return false;
+        put(catalog().rowKey(database, key), null);
+        return true;
+    }
+
+    /// Gives up the blocks of a collection whose row is replaced or deleted next. For other rows it does nothing.
+    public void release(@Nullable Versioned row) {
+        if (row != null && CollectionRow.isIn(row)) release(row.value());
+    }
+
+    private void release(Bytes collection) {
+        Garbage.add(rows, Garbage.childrenOf(new Block(collection.array())));
+    }
+
+    private void put(Bytes rowKey, @Nullable Versioned after) {
+        long timerBefore = timerOf(rows.get(rowKey));
+        long timer = timerOf(after);
+        rows.put(rowKey, after);
+        if (timer != timerBefore) {
+            rows.put(RowKeys.ofTimer(rowKey),
+                    timer == Versioned.NEVER ? null : ChangedRows.ownRow(Bytes.EMPTY, timer));
+        }
+    }
+
+    private static long timerOf(@Nullable Versioned row) {
+        return row != null && CollectionRow.isIn(row)
+                ? CollectionRow.decode(row.value()).timer()
+                : Versioned.NEVER;
+    }
+
+    /// Deletes the rows that the leader has named, if they have expired or belong to no database any more.
+    ///
+    /// @return the keys whose [timer][CollectionRow#timer] is due
+    public List<Location> removeDue(List<Bytes> rowKeys) {
+        var timers = new ArrayList<Location>(0);
+        int before = expiredKeys;
+        for (var named : rowKeys) {
+            var owner = catalog().hasSpaces() ? RowKeys.ownerOfTimer(named) : null;
+            var rowKey = owner == null ? named : owner;
+            int database = catalog().databaseOf(rowKey);
+            if (database == Catalog.NO_DATABASE) {
+                if (RowKeys.spaceOf(rowKey) != RowKeys.NO_SPACE || hasExpired(rowKey))
+                    remove(rowKey);
+            } else if (hasExpired(rowKey)) {
+                removeExpired(database, rowKey);
+            } else if (owner != null && hasExpired(named)) {
+                timers.add(new Location(database, catalog().keyOf(rowKey)));
+            }
+        }
+        if (expiredKeys > before) advance();
+        return timers;
+    }
+
+    private void removeExpired(int database, Bytes rowKey) {
+        remove(rowKey);
+        notifier.add(Kind.EXPIRED, new Location(database, catalog().keyOf(rowKey)), revision.next(),
+                null);
+        expiredKeys++;
+    }
+
+    private void remove(Bytes rowKey) {
+        release(rows.get(rowKey));
+        put(rowKey, null);
+    }
+
+    // Whole databases. These methods take a revision themselves.
+
+    /// Deletes all keys of all databases.
+    public void clear() {
+        boolean changes = rows.count() > 0;
+        rows.clear();
+        if (!changes) return;
+        advance();
+        notifier.cleared(revision);
+    }
+
+    /// Deletes all keys of one database. If others have keys too, its rows stay until the leader names them.
+    public void flush(int database) {
+        long allKeys = 0;
+        for (int i = 0; i < Limits.DATABASES; i++)
+            allKeys += catalog().keys(i, rows.count());
+        long keys = catalog().keys(database, rows.count());
+        if (keys == 0) return;
+        if (keys == allKeys) {
+            rows.clear();
+        } else {
+            rows.editCatalog().flush(database);
+        }
+        advance();
+        notifier.replaced(database, revision, true);
+    }
+
+    public void swap(int one, int other) {
+        if (one == other) return;
+        rows.editCatalog().swap(one, other);
+        advance();
+        notifier.replaced(one, revision, false);
+        notifier.replaced(other, revision, false);
+    }
+}

@@ -1,0 +1,156 @@
+package org.bellwether.machine.keyspace;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Versioned;
+import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.RowStorage;
+import org.bellwether.storage.RowStorage.Change;
+import org.bellwether.storage.Stamp;
+import org.bellwether.storage.TableChecksum;
+import org.jspecify.annotations.Nullable;
+
+/// The rows with the changes of one entry. They become visible to others with [#commit].
+final class ChangedRows {
+    /// The [Versioned#version] of the rows that are no keys.
+    static final long OWN_ROW = 0;
+
+    private final RowStorage storage;
+    /// In the order of their first change.
+    private final Map<Bytes, Row> rows;
+    /// The row that was read last, because a command reads the same row several times.
+    private @Nullable Row lastRow;
+    /// Whether all rows in the storage were deleted by this entry.
+    private boolean cleared;
+    private long touchedBytes;
+    private long count;
+    private Catalog catalog;
+    private boolean isCatalogChanged;
+
+    /// A key with its value before this entry and its current value.
+    private static final class Row {
+        final Bytes key;
+        final @Nullable Versioned before;
+        @Nullable
+        Versioned now;
+
+        Row(Bytes key, @Nullable Versioned before) {
+            this.key = key;
+            this.before = before;
+            this.now = before;
+        }
+    }
+
+    /// @param expected number of changed rows
+    ChangedRows(RowStorage storage, Catalog catalog, int expected) {
+        this.storage = storage;
+        this.catalog = catalog;
+        this.rows = LinkedHashMap.newLinkedHashMap(expected);
+        this.count = storage.metadata().keys();
+    }
+
+    static Versioned ownRow(Bytes value, long deadline) {
+        return new Versioned(value, Revision.NONE, Revision.NONE, OWN_ROW, deadline);
+    }
+
+    private Row row(Bytes key) {
+        var last = lastRow;
+        if (last != null && last.key.equals(key)) return last;
+        var row = rows.get(key);
+        if (row == null) {
+            row = new Row(key, cleared ? null : storage.get(key));
+            if (row.before != null) touchedBytes += row.before.value().length();
+        }
+        lastRow = row;
+        return row;
+    }
+
+    @Nullable
+    Versioned get(Bytes key) {
+        return row(key).now;
+    }
+
+    /// @param after null to delete the row
+    void put(Bytes key, @Nullable Versioned after) {
+        var row = row(key);
+        int added = (after == null ? 0 : 1) - (row.now == null ? 0 : 1);
+        count += added;
+        if (added != 0 && catalog.hasSpaces()) {
+            int space = RowKeys.spaceOf(key);
+            if (space != 0) editCatalog().count(space, added);
+        }
+        if (after != null) touchedBytes += after.value().length();
+        row.now = after;
+        rows.put(row.key, row);
+    }
+
+    /// @param bytes null to delete the block
+    void putBlock(long id, byte @Nullable [] bytes) {
+        put(RowKeys.ofBlock(id), bytes == null ? null : ownRow(Bytes.wrap(bytes), Versioned.NEVER));
+    }
+
+    /// Adds a block with a new ID, which needs no lookup.
+    void addBlock(long id, byte[] bytes) {
+        lastRow = new Row(RowKeys.ofBlock(id), null);
+        putBlock(id, bytes);
+    }
+
+    /// Returns the keys of some rows in the storage that have expired. This entry may have changed them since.
+    List<Bytes> expiredKeys(Stamp now) {
+        return cleared ? List.of() : storage.expiredKeys(now, Limits.DUE_KEYS_MAX);
+    }
+
+    long count() {
+        return count;
+    }
+
+    long touchedBytes() {
+        return touchedBytes;
+    }
+
+    Catalog catalog() {
+        return catalog;
+    }
+
+    Catalog editCatalog() {
+        if (!isCatalogChanged) catalog = catalog.copy();
+        isCatalogChanged = true;
+        return catalog;
+    }
+
+    void clear() {
+        cleared = true;
+        rows.clear();
+        lastRow = null;
+        count = 0;
+        catalog = catalog.cleared();
+        isCatalogChanged = false;
+    }
+
+    /// @param metadata its checksum is replaced
+    void commit(CommitMetadata metadata) {
+        if (isCatalogChanged) {
+            // The catalog counts its own row.
+            put(RowKeys.CATALOG, ownRow(Bytes.EMPTY, Versioned.NEVER));
+            put(RowKeys.CATALOG, ownRow(catalog.encode(), Versioned.NEVER));
+        }
+        var sum = new TableChecksum.Sum(
+                cleared ? TableChecksum.NONE : storage.metadata().checksum());
+        var all = new ArrayList<Change>(rows.size());
+        for (var row : rows.values()) {
+            all.add(new Change(row.key, row.before, row.now));
+            // Only now, because an entry may change a long value many times.
+            if (row.before != null) sum.remove(row.key, row.before);
+            if (row.now != null) sum.add(row.key, row.now);
+        }
+        if (cleared)
+            storage.replace(all, metadata.withChecksum(sum.checksum()));
+        else
+            storage.commit(all, metadata.withChecksum(sum.checksum()));
+    }
+}

@@ -1,0 +1,65 @@
+package org.bellwether.machine.keyspace;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Result;
+import org.bellwether.api.Versioned;
+import org.bellwether.machine.tree.Block;
+import org.jspecify.annotations.Nullable;
+
+/// The value in the row of a key that holds a collection; see `docs/formats.md`. Such a row has a negative
+/// [Versioned#version].
+///
+/// @param isLarge whether Redis would have left its compact encoding, which decides about the order in some replies
+/// @param timer   the deadline at which the collection has work to do, such as an expiring field; or [Versioned#NEVER]
+/// @param numbers what the type keeps beside its elements
+@SuppressWarnings("ArrayRecordComponent")
+public record CollectionRow(ValueType type, Block root, boolean isLarge, long timer,
+        long[] numbers) {
+    private static final List<ValueType> TYPES = List.of(ValueType.values());
+    private static final int LARGE = 1;
+    private static final int HAS_TIMER = 2;
+    /// For the size of a collection that has more than one block.
+    private static final int ELEMENT_BYTES_ASSUMED = 48;
+
+    public static boolean isIn(@Nullable Versioned row) {
+        return row != null && row.version() < 0;
+    }
+
+    public static CollectionRow decode(Bytes value) {
+        var root = new Block(value.array());
+        var in = ByteBuffer.wrap(value.array()).position(root.length());
+        var type = TYPES.get(in.get());
+        int flags = in.get();
+        long timer = (flags & HAS_TIMER) == 0 ? Versioned.NEVER : in.getLong();
+        var numbers = new long[in.get()];
+        for (int i = 0; i < numbers.length; i++)
+            numbers[i] = in.getLong();
+        return new CollectionRow(type, root, (flags & LARGE) != 0, timer, numbers);
+    }
+
+    public Bytes encode() {
+        boolean hasTimer = timer != Versioned.NEVER;
+        int length = root.length() + 3 + Long.BYTES * (numbers.length + (hasTimer ? 1 : 0));
+        var out = ByteBuffer.allocate(Block.padded(length)).put(root.array(), 0, root.length())
+                .put((byte) type.ordinal())
+                .put((byte) ((isLarge ? LARGE : 0) | (hasTimer ? HAS_TIMER : 0)));
+        if (hasTimer) out.putLong(timer);
+        out.put((byte) numbers.length);
+        for (long number : numbers)
+            out.putLong(number);
+        return Bytes.wrap(out.array());
+    }
+
+    /// Returns an estimate of the size of all rows of the collection.
+    public long estimatedBytes() {
+        return root.length() + (root.isLeaf() ? 0 : root.size() * ELEMENT_BYTES_ASSUMED);
+    }
+
+    /// @param history see [Keyspace#shown]
+    public Result.Described describe(Versioned history) {
+        return new Result.Described(history, type.redisName(), type.encoding(isLarge),
+                estimatedBytes());
+    }
+}

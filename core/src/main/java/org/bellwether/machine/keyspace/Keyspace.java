@@ -1,0 +1,46 @@
+package org.bellwether.machine.keyspace;
+
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Versioned;
+import org.bellwether.storage.Stamp;
+import org.bellwether.storage.StorageDamagedException;
+import org.jspecify.annotations.Nullable;
+
+/// The keys of all databases at one moment of cluster time. Expired keys are absent, whether their rows were deleted or not.
+public interface Keyspace {
+    @Nullable
+    Versioned row(Bytes rowKey);
+
+    Catalog catalog();
+
+    Stamp now();
+
+    Revision revision();
+
+    /// Returns the number of keys in a database, as defined for [org.bellwether.api.Read.Size].
+    long size(int database);
+
+    /// Returns the row of a key, with its deadline; null if the key is absent or has expired.
+    default @Nullable Versioned stored(int database, Bytes key) {
+        var row = row(catalog().rowKey(database, key));
+        return row == null || now().isPast(row.expires()) ? null : row;
+    }
+
+    /// Returns a stored row as clients see it. A collection has an empty value.
+    default @Nullable Versioned shown(@Nullable Versioned row) {
+        if (row == null) return null;
+        return now().shown(CollectionRow.isIn(row)
+                ? new Versioned(Bytes.EMPTY, row.created(), row.modified(), -row.version(),
+                        row.expires())
+                : row);
+    }
+
+    /// Returns the bytes of a block, or of a row of [Garbage].
+    default byte[] block(long id) {
+        var row = row(RowKeys.ofBlock(id));
+        if (row == null)
+            throw new StorageDamagedException("block " + id + " of a collection is missing");
+        return row.value().array();
+    }
+}

@@ -1,0 +1,80 @@
+package org.bellwether.machine.keyspace;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HexFormat;
+import org.bellwether.api.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/// The keys of rows; see `docs/formats.md`. A key of space 0, where database 0 begins, is its own row key. All other rows
+/// begin with eight bytes that no text has.
+public final class RowKeys {
+    /// The result of [#spaceOf] for a row that is no key.
+    public static final int NO_SPACE = -1;
+
+    /// All rows but those of the keys of space 0 begin with this. So does the row of a key of that space that begins with it
+    /// itself, so the keys of each space keep their order.
+    public static final Bytes PREFIX = Bytes.wrap(HexFormat.of().parseHex("ffff42579c1ee705"));
+
+    private static final int KIND_AT = PREFIX.length();
+    private static final int KEY_AT = KIND_AT + 1 + Integer.BYTES;
+
+    private static final byte BLOCK = 'b';
+    private static final byte KEY = 'k';
+    private static final byte TIMER = 't';
+
+    static final Bytes CATALOG = Bytes.wrap(begin((byte) 'c', 0).array());
+
+    private RowKeys() {}
+
+    private static ByteBuffer begin(byte kind, int moreBytes) {
+        return ByteBuffer.allocate(KIND_AT + 1 + moreBytes).put(PREFIX.array()).put(kind);
+    }
+
+    private static boolean isKind(Bytes rowKey, byte kind) {
+        return rowKey.length() > KIND_AT && rowKey.array()[KIND_AT] == kind
+                && rowKey.startsWith(PREFIX);
+    }
+
+    /// Whether the row's key begins with [#PREFIX]. The first byte nearly always decides.
+    static boolean hasPrefix(Bytes rowKey) {
+        return rowKey.length() >= KIND_AT && rowKey.array()[0] == PREFIX.array()[0]
+                && rowKey.startsWith(PREFIX);
+    }
+
+    public static Bytes ofKey(int space, Bytes key) {
+        if (space == 0 && !hasPrefix(key)) return key;
+        return Bytes.wrap(
+                begin(KEY, Integer.BYTES + key.length()).putInt(space).put(key.array()).array());
+    }
+
+    public static int spaceOf(Bytes rowKey) {
+        if (!hasPrefix(rowKey)) return 0;
+        return isKind(rowKey, KEY) && rowKey.length() > KEY_AT
+                ? ByteBuffer.wrap(rowKey.array()).getInt(KIND_AT + 1)
+                : NO_SPACE;
+    }
+
+    /// Returns the key of a row that has a space.
+    public static Bytes keyOf(Bytes rowKey) {
+        return hasPrefix(rowKey) ? from(rowKey, KEY_AT) : rowKey;
+    }
+
+    static Bytes ofBlock(long id) {
+        return Bytes.wrap(begin(BLOCK, Long.BYTES).putLong(id).array());
+    }
+
+    /// Returns the key of the row that expires when the timer of a collection is due.
+    static Bytes ofTimer(Bytes rowKey) {
+        return Bytes.wrap(begin(TIMER, rowKey.length()).put(rowKey.array()).array());
+    }
+
+    /// Returns the row key of a timer's collection; null if the row is no timer.
+    static @Nullable Bytes ownerOfTimer(Bytes rowKey) {
+        return isKind(rowKey, TIMER) ? from(rowKey, KIND_AT + 1) : null;
+    }
+
+    private static Bytes from(Bytes rowKey, int at) {
+        return Bytes.wrap(Arrays.copyOfRange(rowKey.array(), at, rowKey.length()));
+    }
+}

@@ -1,0 +1,104 @@
+package org.bellwether.machine.keyspace;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.bellwether.machine.tree.Block;
+import org.bellwether.machine.tree.BlockStore;
+import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.Work;
+import org.jspecify.annotations.Nullable;
+
+/// The blocks as one command sees and changes them. The changes count only after [#commit], so a command that fails leaves
+/// nothing behind.
+public final class StagedBlocks implements BlockStore {
+    /// Finding a row, and for a changed one its checksum and its way into the tables.
+    private static final int ROW_STEPS = 30;
+
+    private final Keyspace keyspace;
+    private final Work work;
+    private final long firstNewId;
+    private final Map<Long, Block> known = new HashMap<>();
+    /// Null for a removed block.
+    private final Map<Long, @Nullable Block> changed = new LinkedHashMap<>();
+    private final List<Long> discarded = new ArrayList<>(0);
+    private long nextId;
+
+    public StagedBlocks(Keyspace keyspace, Work work) {
+        this.keyspace = keyspace;
+        this.work = work;
+        this.firstNewId = keyspace.catalog().nextBlock;
+        this.nextId = firstNewId;
+    }
+
+    public Tree tree(Block root) {
+        return new Tree(root, this, work, Tree.BLOCK_BYTES_MAX);
+    }
+
+    @Override
+    public Block read(long id) {
+        var block = known.get(id);
+        if (block == null) {
+            block = new Block(keyspace.block(id));
+            known.put(id, block);
+            countRow(block);
+        }
+        return block;
+    }
+
+    private void countRow(Block block) {
+        work.add(ROW_STEPS);
+        work.addBytes(block.length());
+    }
+
+    @Override
+    public long add(Block block) {
+        write(nextId, block);
+        return nextId++;
+    }
+
+    @Override
+    public void write(long id, Block block) {
+        known.put(id, block);
+        if (changed.put(id, block) == null) countRow(block);
+    }
+
+    @Override
+    public void remove(long id) {
+        known.remove(id);
+        if (id >= firstNewId) {
+            changed.remove(id);
+        } else {
+            changed.put(id, null);
+        }
+    }
+
+    @Override
+    public void discard(long id) {
+        work.add(1);
+        discarded.add(id);
+    }
+
+    /// Discards all blocks below a root. They can be read until the command ends.
+    public void discardBelow(Block root) {
+        Garbage.childrenOf(root).forEach(this::discard);
+    }
+
+    /// Must precede all other changes of the command.
+    public void commit(ChangedKeyspace to) {
+        var rows = to.rows();
+        if (nextId != firstNewId) rows.editCatalog().nextBlock = nextId;
+        changed.forEach((id, block) -> {
+            if (block == null) {
+                rows.putBlock(id, null);
+            } else if (id >= firstNewId) {
+                rows.addBlock(id, block.array());
+            } else {
+                rows.putBlock(id, block.array());
+            }
+        });
+        Garbage.add(rows, discarded);
+    }
+}

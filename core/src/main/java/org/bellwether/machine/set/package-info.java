@@ -1,0 +1,5 @@
+/// The commands on sets.
+@NullMarked
+package org.bellwether.machine.set;
+
+import org.jspecify.annotations.NullMarked;

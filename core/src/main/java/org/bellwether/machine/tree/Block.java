@@ -1,0 +1,258 @@
+package org.bellwether.machine.tree;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+
+/// One node of a [Tree], in the format in which it is stored; see `docs/formats.md`. It is searched without decoding.
+///
+/// A leaf has level 0 and holds elements. An inner block has one element for each child: its key is a lower bound for the
+/// child's keys, and its value is the child's ID and the number of elements below it. The first child's key has no meaning.
+public final class Block {
+    public static final Block EMPTY = new Block(new byte[3]);
+
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class,
+            ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class,
+            ByteOrder.BIG_ENDIAN);
+
+    /// The level, and the number of elements.
+    private static final int HEADER_BYTES = 3;
+    /// For each element, the offset of its end.
+    private static final int END_BYTES = 4;
+    /// As the length of a key, this says that the real length follows in four bytes.
+    private static final int LONG_KEY = 0xff;
+    private static final int CHILD_BYTES = 16;
+    /// Both storages overwrite a row in place if its length stays the same.
+    private static final int PADDING_STEP = 128;
+
+    private final byte[] bytes;
+    private final int count;
+    private final int dataAt;
+    /// Whether the array was made by this command, so that it can be changed in place.
+    private boolean isNew;
+
+    /// @param bytes begin with a block
+    public Block(byte[] bytes) {
+        this.bytes = bytes;
+        this.count = (bytes[1] & 0xff) << 8 | bytes[2] & 0xff;
+        this.dataAt = HEADER_BYTES + END_BYTES * count;
+    }
+
+    /// Returns the length of a row for this many bytes. Short rows are not padded.
+    public static int padded(int length) {
+        return length <= 2 * PADDING_STEP
+                ? length
+                : Math.ceilDiv(length, PADDING_STEP) * PADDING_STEP;
+    }
+
+    static Block of(int level, List<Element> elements) {
+        int dataBytes = 0;
+        for (var element : elements)
+            dataBytes += bytesOf(element) - END_BYTES;
+        var block = allocate(level, elements.size(), dataBytes);
+        for (int i = 0; i < elements.size(); i++)
+            block.write(i, elements.get(i));
+        return block;
+    }
+
+    /// Returns the element that refers to a child.
+    static Element child(byte[] key, long id, long size) {
+        return new Element(key, ByteBuffer.allocate(CHILD_BYTES).putLong(id).putLong(size).array());
+    }
+
+    /// Returns the bytes that an element adds to a block.
+    static int bytesOf(Element element) {
+        int keyBytes = element.key().length;
+        return END_BYTES + (keyBytes < LONG_KEY ? 1 : 5) + keyBytes + element.value().length;
+    }
+
+    private static Block allocate(int level, int count, int dataBytes) {
+        var bytes = new byte[padded(HEADER_BYTES + END_BYTES * count + dataBytes)];
+        bytes[0] = (byte) level;
+        bytes[1] = (byte) (count >> 8);
+        bytes[2] = (byte) count;
+        var block = new Block(bytes);
+        block.isNew = true;
+        return block;
+    }
+
+    // Reading.
+
+    /// Returns the array, whose first [#length] bytes are the block.
+    public byte[] array() {
+        return bytes;
+    }
+
+    public int length() {
+        return start(count);
+    }
+
+    public int level() {
+        return bytes[0];
+    }
+
+    public boolean isLeaf() {
+        return bytes[0] == 0;
+    }
+
+    /// Returns the number of elements or children.
+    public int count() {
+        return count;
+    }
+
+    /// Returns the number of elements in all leaves below this block.
+    public long size() {
+        return sizeBefore(count);
+    }
+
+    long sizeBefore(int index) {
+        if (isLeaf()) return index;
+        long size = 0;
+        for (int i = 0; i < index; i++)
+            size += childSize(i);
+        return size;
+    }
+
+    public long childId(int index) {
+        return (long) LONGS.get(bytes, start(index + 1) - CHILD_BYTES);
+    }
+
+    long childSize(int index) {
+        return (long) LONGS.get(bytes, start(index + 1) - Long.BYTES);
+    }
+
+    byte[] key(int index) {
+        return Arrays.copyOfRange(bytes, keyAt(index), valueAt(index));
+    }
+
+    byte[] value(int index) {
+        return Arrays.copyOfRange(bytes, valueAt(index), start(index + 1));
+    }
+
+    boolean hasValue(int index, byte[] value) {
+        return Arrays.equals(bytes, valueAt(index), start(index + 1), value, 0, value.length);
+    }
+
+    /// Returns the index of the key in a leaf, or the complement of the index that it would get.
+    int search(byte[] key) {
+        return search(0, key);
+    }
+
+    /// Returns the index of the child that holds the key, if any does.
+    int childFor(byte[] key) {
+        int found = search(1, key);
+        return found >= 0 ? found : ~found - 1;
+    }
+
+    private int search(int first, byte[] key) {
+        int low = first;
+        int high = count - 1;
+        while (low <= high) {
+            int middle = (low + high) >>> 1;
+            int order = Arrays.compareUnsigned(bytes, keyAt(middle), valueAt(middle), key, 0,
+                    key.length);
+            if (order == 0) return middle;
+            if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return ~low;
+    }
+
+    /// Returns the index of the first element that begins in the second half of the bytes.
+    int middle() {
+        int half = (dataAt + length()) / 2;
+        int index = 0;
+        while (start(index) < half)
+            index++;
+        return index;
+    }
+
+    private int start(int index) {
+        return index == 0
+                ? dataAt
+                : dataAt + (int) INTS.get(bytes, HEADER_BYTES + END_BYTES * (index - 1));
+    }
+
+    private int keyAt(int index) {
+        int start = start(index);
+        return start + ((bytes[start] & 0xff) == LONG_KEY ? 5 : 1);
+    }
+
+    private int valueAt(int index) {
+        int start = start(index);
+        int length = bytes[start] & 0xff;
+        return length == LONG_KEY
+                ? start + 5 + (int) INTS.get(bytes, start + 1)
+                : start + 1 + length;
+    }
+
+    // Making changed blocks.
+
+    /// Returns a block in which these elements replace those from `from` to `to`, exclusive.
+    Block splice(int from, int to, List<Element> elements) {
+        int dataBytes = length() - dataAt - (start(to) - start(from));
+        for (var element : elements)
+            dataBytes += bytesOf(element) - END_BYTES;
+        var block = allocate(level(), count - (to - from) + elements.size(), dataBytes);
+        block.copy(0, this, 0, from);
+        for (int i = 0; i < elements.size(); i++)
+            block.write(from + i, elements.get(i));
+        block.copy(from + elements.size(), this, to, count);
+        return block;
+    }
+
+    Block slice(int from, int to) {
+        var block = allocate(level(), to - from, start(to) - start(from));
+        block.copy(0, this, from, to);
+        return block;
+    }
+
+    Block followedBy(Block next) {
+        var block = allocate(level(), count + next.count,
+                length() - dataAt + next.length() - next.dataAt);
+        block.copy(0, this, 0, count);
+        block.copy(count, next, 0, next.count);
+        return block;
+    }
+
+    /// Returns this block or a copy, with another ID and size for one child.
+    Block withChild(int index, long id, long size) {
+        var block = isNew ? this : slice(0, count);
+        int end = block.start(index + 1);
+        LONGS.set(block.bytes, end - CHILD_BYTES, id);
+        LONGS.set(block.bytes, end - Long.BYTES, size);
+        return block;
+    }
+
+    private void copy(int index, Block source, int from, int to) {
+        int at = start(index);
+        int sourceAt = source.start(from);
+        System.arraycopy(source.bytes, sourceAt, bytes, at, source.start(to) - sourceAt);
+        for (int i = from; i < to; i++)
+            setEnd(index + i - from, at + source.start(i + 1) - sourceAt);
+    }
+
+    private void write(int index, Element element) {
+        int at = start(index);
+        int keyBytes = element.key().length;
+        bytes[at++] = (byte) Math.min(keyBytes, LONG_KEY);
+        if (keyBytes >= LONG_KEY) {
+            INTS.set(bytes, at, keyBytes);
+            at += Integer.BYTES;
+        }
+        System.arraycopy(element.key(), 0, bytes, at, keyBytes);
+        System.arraycopy(element.value(), 0, bytes, at + keyBytes, element.value().length);
+        setEnd(index, at + keyBytes + element.value().length);
+    }
+
+    private void setEnd(int index, int end) {
+        INTS.set(bytes, HEADER_BYTES + END_BYTES * index, end - dataAt);
+    }
+}

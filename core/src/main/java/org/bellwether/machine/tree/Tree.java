@@ -1,0 +1,240 @@
+package org.bellwether.machine.tree;
+
+import java.util.List;
+import java.util.Objects;
+import org.bellwether.machine.tree.TreeShape.Growth;
+import org.jspecify.annotations.Nullable;
+
+/// A sequence of elements, which are found by key or by position in logarithmic time. Each inner block knows how many
+/// elements its children have (Tatham, "Counted B-Trees"). The root is a part of the key's row, so a small tree is one row.
+///
+/// A tree is used either with unique keys in the order of unsigned bytes ([#put], [#remove]), or with empty keys as a list
+/// ([#insert]). Positions begin at 0. All methods count their [Work], and may throw [WorkLimitException].
+public final class Tree {
+    /// With its header and its key, a row then stays within the 2 KiB that tables in memory keep in place.
+    public static final int BLOCK_BYTES_MAX = 1920;
+
+    private static final int SEARCH_STEPS = 5;
+
+    private final BlockStore store;
+    private final Work work;
+    private final TreeShape shape;
+    private Block root;
+    private long size;
+    private boolean isChanged;
+
+    // Of the running change.
+    private Growth growth = Growth.INSIDE;
+    private byte @Nullable [] previous;
+
+    /// @param blockBytesMax [#BLOCK_BYTES_MAX], except in tests and benchmarks
+    public Tree(Block root, BlockStore store, Work work, int blockBytesMax) {
+        this.root = root;
+        this.size = root.size();
+        this.store = store;
+        this.work = work;
+        this.shape = new TreeShape(store, work, blockBytesMax);
+    }
+
+    public Block root() {
+        return root;
+    }
+
+    public long size() {
+        return size;
+    }
+
+    public boolean isChanged() {
+        return isChanged;
+    }
+
+    // Reading.
+
+    /// Returns the value of a key, or null.
+    public byte @Nullable [] get(byte[] key) {
+        var block = root;
+        while (!block.isLeaf())
+            block = child(block, block.childFor(key));
+        work.add(SEARCH_STEPS);
+        int index = block.search(key);
+        return index < 0 ? null : counted(block.value(index));
+    }
+
+    /// Returns the number of smaller keys, which is the position that the key has or would get.
+    public long rank(byte[] key) {
+        long rank = 0;
+        var block = root;
+        while (!block.isLeaf()) {
+            int index = block.childFor(key);
+            rank += block.sizeBefore(index);
+            block = child(block, index);
+        }
+        work.add(SEARCH_STEPS);
+        int index = block.search(key);
+        return rank + (index < 0 ? ~index : index);
+    }
+
+    /// Returns a cursor, which is invalid if there is no such position. It must not be used after a change of the tree.
+    public TreeCursor at(long position) {
+        return new TreeCursor(this, position);
+    }
+
+    Block child(Block parent, int index) {
+        work.add(SEARCH_STEPS);
+        return store.read(parent.childId(index));
+    }
+
+    byte[] counted(byte[] copied) {
+        work.addBytes(copied.length);
+        return copied;
+    }
+
+    Work work() {
+        return work;
+    }
+
+    // Changing by key.
+
+    /// Sets the value of a key, and returns the previous one, or null.
+    public byte @Nullable [] put(byte[] key, byte[] value) {
+        setRoot(put(root, new Element(key, value), true, true));
+        if (previous == null) size++;
+        return previous;
+    }
+
+    private Block put(Block block, Element element, boolean isFirst, boolean isLast) {
+        if (block.isLeaf()) {
+            int found = block.search(element.key());
+            previous = found < 0 ? null : block.value(found);
+            int index = found < 0 ? ~found : found;
+            setGrowth(isFirst && index == 0, isLast && index == block.count());
+            return block.splice(index, found < 0 ? index : index + 1, List.of(element));
+        }
+        int index = block.childFor(element.key());
+        var child = child(block, index);
+        var changed = put(child, element, isFirst && index == 0,
+                isLast && index == block.count() - 1);
+        return withChild(block, index, child, changed, previous == null ? 1 : 0);
+    }
+
+    /// Removes a key, and returns its value, or null.
+    public byte @Nullable [] remove(byte[] key) {
+        var value = get(key);
+        if (value != null) {
+            long position = rank(key);
+            removeRange(position, position + 1);
+        }
+        return value;
+    }
+
+    // Changing by position.
+
+    /// Adds an element with an empty key.
+    ///
+    /// @param position from 0 to [#size]
+    public void insert(long position, byte[] value) {
+        Objects.checkIndex(position, size + 1);
+        setGrowth(position == 0, position == size);
+        setRoot(write(root, position, value, 1));
+        size++;
+    }
+
+    /// Replaces the value of an element.
+    public void set(long position, byte[] value) {
+        Objects.checkIndex(position, size);
+        growth = Growth.INSIDE;
+        setRoot(write(root, position, value, 0));
+    }
+
+    /// @param added 1 to insert an element, 0 to replace a value
+    private Block write(Block block, long position, byte[] value, int added) {
+        if (block.isLeaf()) {
+            int index = (int) position;
+            var key = added == 0 ? block.key(index) : Element.NONE;
+            return block.splice(index, index + 1 - added, List.of(new Element(key, value)));
+        }
+        int index = 0;
+        long inChild = position;
+        while (index < block.count() - 1 && inChild >= block.childSize(index))
+            inChild -= block.childSize(index++);
+        var child = child(block, index);
+        return withChild(block, index, child, write(child, inChild, value, added), added);
+    }
+
+    /// Removes the elements from `from` to `to`, exclusive. It takes logarithmic time, however many they are.
+    public void removeRange(long from, long to) {
+        Objects.checkFromToIndex(from, to, size);
+        if (from == to) return;
+        growth = Growth.INSIDE;
+        long left = to - from;
+        while (left > 0) {
+            long before = size;
+            setRoot(removeFirst(root, from, left));
+            left -= before - size;
+        }
+    }
+
+    /// Removes at least one and at most `count` elements from a position on, all from one block, and reduces [#size].
+    private Block removeFirst(Block block, long position, long count) {
+        if (block.isLeaf()) {
+            int end = (int) Math.min(block.count(), position + count);
+            size -= end - position;
+            return block.splice((int) position, end, List.of());
+        }
+        int index = 0;
+        long inChild = position;
+        while (inChild >= block.childSize(index))
+            inChild -= block.childSize(index++);
+        long before = size;
+        if (inChild > 0 || count <= block.childSize(index)) {
+            var child = child(block, index);
+            var changed = removeFirst(child, inChild, count);
+            return withChild(block, index, child, changed, size - before);
+        }
+        int end = index;
+        for (; end < block.count() && before - size + block.childSize(end) <= count; end++) {
+            size -= block.childSize(end);
+            store.discard(block.childId(end));
+        }
+        return block.splice(index, end, List.of());
+    }
+
+    /// Fills an empty tree. This is many times faster than to add each element.
+    ///
+    /// @param elements in the order of their unique keys, or all with empty keys
+    public void load(List<Element> elements) {
+        if (size > 0) throw new IllegalStateException("the tree is not empty");
+        if (elements.isEmpty()) return;
+        root = shape.build(elements);
+        size = elements.size();
+        isChanged = true;
+    }
+
+    /// Returns a root with a copy of all blocks below it.
+    public Block copy() {
+        return copy(root);
+    }
+
+    private Block copy(Block block) {
+        if (block.isLeaf()) return block;
+        var copy = block.slice(0, block.count());
+        for (int i = 0; i < block.count(); i++)
+            copy = copy.withChild(i, store.add(copy(child(block, i))), block.childSize(i));
+        return copy;
+    }
+
+    private void setGrowth(boolean isAtStart, boolean isAtEnd) {
+        growth = isAtEnd ? Growth.AT_END : isAtStart ? Growth.AT_START : Growth.INSIDE;
+    }
+
+    private Block withChild(Block parent, int index, Block before, Block after, long added) {
+        return shape.withChild(parent, index, before.length(), after,
+                parent.childSize(index) + added, growth);
+    }
+
+    private void setRoot(Block changed) {
+        work.add(SEARCH_STEPS);
+        root = shape.asRoot(changed, growth);
+        isChanged = true;
+    }
+}

@@ -1,0 +1,68 @@
+package org.bellwether.machine.tree;
+
+import java.util.Objects;
+
+/// Walks over the elements of a [Tree] in either direction.
+public final class TreeCursor {
+    private final Tree tree;
+    private long position;
+    private Block leaf = Block.EMPTY;
+    /// The position of the leaf's first element.
+    private long leafAt;
+
+    TreeCursor(Tree tree, long position) {
+        this.tree = tree;
+        this.position = position;
+    }
+
+    /// Whether there is an element at this position. The methods that read it need that.
+    public boolean isValid() {
+        return position >= 0 && position < tree.size();
+    }
+
+    public long position() {
+        return position;
+    }
+
+    public void next() {
+        position++;
+    }
+
+    public void previous() {
+        position--;
+    }
+
+    public byte[] key() {
+        int index = index();
+        return tree.counted(leaf.key(index));
+    }
+
+    public byte[] value() {
+        int index = index();
+        return tree.counted(leaf.value(index));
+    }
+
+    /// Compares the value without copying it.
+    public boolean hasValue(byte[] value) {
+        int index = index();
+        tree.work().add(1);
+        return leaf.hasValue(index, value);
+    }
+
+    /// Returns the index in the leaf, which it finds first if necessary.
+    private int index() {
+        if (position < leafAt || position >= leafAt + leaf.count()) {
+            long inBlock = Objects.checkIndex(position, tree.size());
+            var block = tree.root();
+            while (!block.isLeaf()) {
+                int index = 0;
+                while (inBlock >= block.childSize(index))
+                    inBlock -= block.childSize(index++);
+                block = tree.child(block, index);
+            }
+            leaf = block;
+            leafAt = position - inBlock;
+        }
+        return (int) (position - leafAt);
+    }
+}
