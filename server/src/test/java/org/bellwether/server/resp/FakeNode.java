@@ -33,7 +33,7 @@ import org.bellwether.server.tls.NodeTls;
 import org.jspecify.annotations.Nullable;
 
 /// A [FakeStore] behind a real [RespServer] on a real port.
-final class FakeNode implements AutoCloseable {
+public final class FakeNode implements AutoCloseable {
     static final Duration HANG = Duration.ofSeconds(60);
     /// Between two checks of a condition, so that they leave the processor to the server.
     private static final long POLL_NANOS = 100_000;
@@ -59,6 +59,13 @@ final class FakeNode implements AutoCloseable {
     /// Serves as the port for Redis Cluster clients.
     static FakeNode forClusterClients() throws Exception {
         return new FakeNode(new RespConfig(Consistency.LINEARIZABLE, null, true), BOUNDS);
+    }
+
+    /// Returns a node whose cluster time follows the real clock.
+    public static FakeNode withRealClock() throws Exception {
+        var node = new FakeNode();
+        node.store(store -> store.followsClock = true);
+        return node;
     }
 
     FakeNode(RespConfig config, RespBounds bounds) throws Exception {
@@ -106,7 +113,7 @@ final class FakeNode implements AutoCloseable {
         });
     }
 
-    RespClient connect() throws Exception {
+    public RespClient connect() throws Exception {
         return new RespClient(address);
     }
 

@@ -11,12 +11,12 @@ import org.bellwether.api.Address;
 import org.bellwether.server.FreePorts;
 
 /// A `redis-server` from the `PATH` with one database and without persistence.
-final class RealRedis implements AutoCloseable {
+public final class RealRedis implements AutoCloseable {
     private final Process process;
     final Address address;
 
     /// @param dir for its log
-    RealRedis(Path dir) throws IOException {
+    public RealRedis(Path dir) throws IOException {
         int port = FreePorts.row(1);
         address = new Address("127.0.0.1", port);
         process = new ProcessBuilder("redis-server", "--port", Integer.toString(port), "--bind",
@@ -29,7 +29,7 @@ final class RealRedis implements AutoCloseable {
     }
 
     /// A condition for JUnit, which skips the tests if Redis is not installed.
-    static boolean isInstalled() {
+    public static boolean isInstalled() {
         for (var folder : System.getenv("PATH").split(File.pathSeparator, -1)) {
             if (Files.isExecutable(Path.of(folder, "redis-server"))) return true;
         }
@@ -45,7 +45,7 @@ final class RealRedis implements AutoCloseable {
         }
     }
 
-    RespClient connect() throws IOException {
+    public RespClient connect() throws IOException {
         return new RespClient(address);
     }
 

@@ -11,7 +11,7 @@ import java.net.Socket;
 import org.bellwether.api.Address;
 
 /// A client that sends exactly the given bytes and reads replies one by one.
-final class RespClient implements AutoCloseable {
+public final class RespClient implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
     private final RespReader reader;
@@ -34,12 +34,12 @@ final class RespClient implements AutoCloseable {
     }
 
     /// Sends a request without waiting for its reply.
-    RespClient send(String... words) throws IOException {
+    public RespClient send(String... words) throws IOException {
         return raw(request(words));
     }
 
     /// Sends a request; the line is split at spaces.
-    RespClient line(String line) throws IOException {
+    public RespClient line(String line) throws IOException {
         return send(line.split(" ", -1));
     }
 
@@ -51,12 +51,12 @@ final class RespClient implements AutoCloseable {
         return request.toString();
     }
 
-    Object say(String line) throws IOException {
+    public Object say(String line) throws IOException {
         return line(line).read();
     }
 
     /// Sends a request whose words may contain spaces, and returns its reply.
-    Object call(String... words) throws IOException {
+    public Object call(String... words) throws IOException {
         return send(words).read();
     }
 
@@ -65,7 +65,7 @@ final class RespClient implements AutoCloseable {
         return call("EVAL", script, "0");
     }
 
-    Object read() throws IOException {
+    public Object read() throws IOException {
         return reader.read();
     }
 
