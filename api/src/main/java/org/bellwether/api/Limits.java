@@ -157,6 +157,15 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int CALL_STEPS_MAX = 1_000_000;
     /// … and this much more for each of its arguments. All nodes must agree on both.
     public static final int ARGUMENT_STEPS = 400;
+    /// Work of all such calls in one transaction, beside [#TRANSACTION_CALL_STEPS] for each and that for their arguments.
+    /// Further calls of the transaction are refused.
+    public static final int TRANSACTION_STEPS_MAX = 2 * CALL_STEPS_MAX;
+    /// See [#TRANSACTION_STEPS_MAX].
+    public static final int TRANSACTION_CALL_STEPS = 1_000;
+    /// Work of a read that exceeds [#CALL_STEPS_MAX] and so runs in the background; less on a heap below 2.4 GB.
+    public static final long LONG_READ_STEPS_MAX = 100_000_000;
+    /// The reply to such a read, or a twelfth of the heap if that is less.
+    public static final int LONG_READ_BYTES_MAX = 128 * 1024 * 1024;
 
     /// Keys of one [Read.Scan].
     public static final int SCAN_KEYS_MAX = 1_000;

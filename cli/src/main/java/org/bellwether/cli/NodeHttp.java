@@ -57,8 +57,10 @@ final class NodeHttp {
             BodyHandler<T> body) throws IOException {
         if (credentials.tls() == null || open.contains(node))
             return await(request.uri(uri("http", node, target)).build(), body);
+        // Refuses a malformed address, before it is taken for an unknown host.
+        var named = uri("https", node, target);
         var secured = request.copy()
-                .uri(uri("https", credentials.checksNames() ? node : resolved(node), target));
+                .uri(credentials.checksNames() ? named : uri("https", resolved(node), target));
         if (!credentials.authorization().isEmpty())
             secured.header("Authorization", credentials.authorization());
         try {

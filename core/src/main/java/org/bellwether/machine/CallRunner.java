@@ -37,10 +37,19 @@ final class CallRunner {
     private static final Map<RedisCommand, Handler> HANDLERS = handlers();
 
     private final Limits limits;
+    private final long stepsMax;
+    private final int replyBytesMax;
     private long steps;
 
+    /// Creates a runner for the event loop.
     CallRunner(Limits limits) {
+        this(limits, Limits.CALL_STEPS_MAX, Limits.ANSWER_BYTES_MAX);
+    }
+
+    CallRunner(Limits limits, long stepsMax, int replyBytesMax) {
         this.limits = limits;
+        this.stepsMax = stepsMax;
+        this.replyBytesMax = replyBytesMax;
     }
 
     private static Map<RedisCommand, Handler> handlers() {
@@ -69,13 +78,19 @@ final class CallRunner {
         var call = query.call();
         long nowMillis = Math.max(query.nowMillis(), keyspace.now().clockMillis());
         var invocation = new Invocation(call, keyspace, new Setting(database, nowMillis,
-                query.seed(), workFor(call), Limits.ANSWER_BYTES_MAX, limits));
+                query.seed(), workFor(call), replyBytesMax, limits));
         var refusal = run(handlerOf(call), invocation);
         return outcome(refusal, invocation, keyspace);
     }
 
     Outcome write(ChangedKeyspace keyspace, int database, RedisCall call) {
         return write(keyspace, database, call, handlerOf(call));
+    }
+
+    /// Runs a command for at most so many steps, and drops its changes and its reply.
+    void tryOut(Keyspace keyspace, int database, RedisCall call, long tryStepsMax) {
+        run(handlerOf(call), new Invocation(call, keyspace, new Setting(database,
+                keyspace.now().clockMillis(), 0, new Work(tryStepsMax), replyBytesMax, limits)));
     }
 
     /// Lets a collection do the work that it has set its timer for.
@@ -88,7 +103,7 @@ final class CallRunner {
         var now = keyspace.now();
         long seed = keyspace.revision().number() << Integer.SIZE ^ now.elapsedMillis();
         var invocation = new Invocation(call, keyspace, new Setting(database, now.clockMillis(),
-                seed, workFor(call), Limits.ANSWER_BYTES_MAX, limits));
+                seed, workFor(call), replyBytesMax, limits));
         var refusal = run(handler, invocation);
         if (refusal == null) invocation.commit(keyspace);
         return outcome(refusal, invocation, keyspace);
@@ -100,9 +115,8 @@ final class CallRunner {
         });
     }
 
-    private static Work workFor(RedisCall call) {
-        return new Work(
-                Limits.CALL_STEPS_MAX + (long) Limits.ARGUMENT_STEPS * call.arguments().size());
+    private Work workFor(RedisCall call) {
+        return new Work(stepsMax + (long) Limits.ARGUMENT_STEPS * call.arguments().size());
     }
 
     private @Nullable Refusal run(Handler handler, Invocation invocation) {

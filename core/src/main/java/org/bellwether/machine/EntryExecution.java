@@ -13,8 +13,10 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.RedisCall;
 import org.bellwether.api.RedisCommand;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
+import org.bellwether.api.Step;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
@@ -279,11 +281,22 @@ final class EntryExecution {
         }
         var outcomes = new ArrayList<Outcome>(transaction.steps().size());
         long bytes = 0;
+        long stepsBefore = calls.steps();
+        long stepsMax = Limits.TRANSACTION_STEPS_MAX;
         for (var step : transaction.steps()) {
             Outcome outcome;
+            long steps = calls.steps() - stepsBefore;
+            var call = callIn(step);
             if (bytes > Limits.ANSWER_BYTES_MAX) {
                 outcome = new Outcome.Refused(KeyReader.tooLong(bytes));
+            } else if (call != null && steps > stepsMax) {
+                outcome = new Outcome.Refused(
+                        new Refusal.OverLimit("transaction", steps, stepsMax, "steps"));
             } else {
+                if (call != null) {
+                    stepsMax += Limits.TRANSACTION_CALL_STEPS
+                            + (long) Limits.ARGUMENT_STEPS * call.arguments().size();
+                }
                 outcome = switch (step) {
                     case Command.Plain command -> perform(0, command);
                     case Read.Plain read ->
@@ -294,6 +307,16 @@ final class EntryExecution {
             outcomes.add(outcome);
         }
         return reader.applied(new Result.Steps(outcomes));
+    }
+
+    private static @Nullable RedisCall callIn(Step step) {
+        return switch (step) {
+            case Command.Call(var call) -> call;
+            case Read.Query query -> query.call();
+            case Command.InDatabase(var _, var command) -> callIn(command);
+            case Read.InDatabase(var _, var read) -> callIn(read);
+            default -> null;
+        };
     }
 
     private static boolean isWatch(Read.Plain read) {

@@ -13,14 +13,17 @@ import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
+import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.AppliedKeyspace;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.ViewKeyspace;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
+import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine. The same entries in the same order lead to the same state and the same outcomes, on every node
@@ -258,6 +261,33 @@ public final class Machine implements ChangeFeed {
     /// Reads the current state.
     public Outcome read(Read.Plain read) {
         return reader.answer(0, read);
+    }
+
+    /// Reads from a view, with more work and a longer reply than the event loop can afford. It may block, and can be called on
+    /// any thread.
+    ///
+    /// @param stepsMax see [Limits#CALL_STEPS_MAX]
+    public Outcome read(View view, Read.Plain read, long stepsMax, int replyBytesMax) {
+        return new KeyReader(new ViewKeyspace(view),
+                new CallRunner(limits, stepsMax, replyBytesMax)).answer(0, read);
+    }
+
+    /// Returns the work of all reads of collections so far; see [Limits#CALL_STEPS_MAX].
+    public long readSteps() {
+        return calls.steps();
+    }
+
+    /// Returns the keys of rows that the requests need and that are not in memory. When these are loaded, more may follow.
+    public List<Bytes> missingRows(List<? extends StoreRequest> requests) {
+        var probe = new RowProbe(applied, storage, limits);
+        for (var request : requests)
+            probe.add(0, request);
+        return probe.missing();
+    }
+
+    /// Returns the row of a key, with a plain value or a collection; null if the key is absent.
+    public @Nullable Versioned stored(int database, Bytes key) {
+        return applied.stored(database, key);
     }
 
     /// Returns the size of all values that were looked up so far.

@@ -113,7 +113,7 @@ public record Payload(int newVersion, Stamp stamp, List<Bytes> expiredKeys,
     }
 
     /// @throws IllegalArgumentException if the payload is malformed
-    static Payload decode(byte[] payload) {
+    public static Payload decode(byte[] payload) {
         var from = new FieldReader(payload);
         int kind = from.i32();
         if (kind == MARKER && payload.length == MARKER_BYTES)

@@ -102,7 +102,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
                 this::tablesSuspected, this::snapshotInstalled);
         this.cluster = new ClusterMonitor(parts, context, events, logWriter, maintenance);
         this.writes = new Writes(parts, context, events, cluster);
-        this.reads = new Reads(parts, context, maintenance::scan);
+        this.reads = new Reads(parts, context, maintenance::scan, maintenance::readLong);
         this.terms = new TermChanges(parts, context, events, time, cluster, writes);
         this.applier = new EntryApplier(parts, context, events, time, cluster, maintenance,
                 writes, reads);

@@ -1,8 +1,10 @@
 package org.bellwether.storage;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Versioned;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable copy of the rows. The first scan with a prefix sorts the rows that have it, on the reader's thread.
@@ -10,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class MemoryView implements View {
     /// Scans with different prefixes can take turns.
     private static final int SORTED_MAX = 4;
+    /// The blocks of collections have so many bytes in common.
+    private static final int LOOKUP_PREFIX_BYTES = 9;
 
     private final MemoryRecords rows;
     private final CommitMetadata metadata;
@@ -57,6 +61,13 @@ final class MemoryView implements View {
         } finally {
             isRead = false;
         }
+    }
+
+    /// Each new prefix costs a pass over all rows, so after a few of them it sorts all rows.
+    @Override
+    public @Nullable Versioned get(Bytes key) {
+        int length = sorted.size() < SORTED_MAX ? Math.min(key.length(), LOOKUP_PREFIX_BYTES) : 0;
+        return View.find(this, Bytes.wrap(Arrays.copyOf(key.array(), length)), key);
     }
 
     private RowOrder order(Bytes prefix) {

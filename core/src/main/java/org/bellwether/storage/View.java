@@ -3,6 +3,7 @@ package org.bellwether.storage;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
@@ -33,6 +34,23 @@ public interface View extends AppliedState, AutoCloseable {
             return !isBehind[0] && visitor.visit(key, value);
         });
         return isBehind[0] ? null : next;
+    }
+
+    /// Returns one row, or null.
+    ///
+    /// @throws StorageException if it cannot be read
+    default @Nullable Versioned get(Bytes key) {
+        return find(this, key, key);
+    }
+
+    /// Finds one row by a scan of the keys with a prefix.
+    static @Nullable Versioned find(View view, Bytes prefix, Bytes key) {
+        var found = new ArrayList<Versioned>(1);
+        view.scanPrefix(prefix, key, (next, value) -> {
+            if (next.equals(key)) found.add(value);
+            return false;
+        });
+        return found.isEmpty() ? null : found.getFirst();
     }
 
     /// Returns a 64-bit digest. Two views have the same digest if they contain the same keys with the same values and

@@ -14,6 +14,7 @@ public final class StoredCollection {
 
     private final ValueType type;
     private final Tree tree;
+    private final int lengthBits;
     private boolean isLarge;
     private long timer;
     private long[] numbers;
@@ -22,6 +23,7 @@ public final class StoredCollection {
     StoredCollection(CollectionRow row, StagedBlocks blocks) {
         this.type = row.type();
         this.tree = blocks.tree(row.root());
+        this.lengthBits = row.lengthBits();
         this.isLarge = row.isLarge();
         this.timer = row.timer();
         this.numbers = row.numbers();
@@ -29,7 +31,7 @@ public final class StoredCollection {
 
     static StoredCollection empty(ValueType type, StagedBlocks blocks) {
         return new StoredCollection(
-                new CollectionRow(type, Block.EMPTY, false, Versioned.NEVER, NO_NUMBERS), blocks);
+                new CollectionRow(type, Block.EMPTY, false, Versioned.NEVER, 0, NO_NUMBERS), blocks);
     }
 
     public ValueType type() {
@@ -80,6 +82,8 @@ public final class StoredCollection {
     }
 
     CollectionRow toRow(Block root) {
-        return new CollectionRow(type, root, isLarge, timer, numbers);
+        int addedBits = Integer.SIZE - Integer.numberOfLeadingZeros(tree.longestAdded());
+        return new CollectionRow(type, root, isLarge, timer, Math.max(lengthBits, addedBits),
+                numbers);
     }
 }

@@ -121,6 +121,11 @@ public final class Catalog {
         return flushedKeys + (databaseWith(0) == NO_DATABASE ? rows - otherRows : 0);
     }
 
+    /// Whether there is any row that is not a key of space 0.
+    public boolean hasOtherRows() {
+        return otherRows > 0;
+    }
+
     /// Whether blocks of deleted collections are still stored.
     public boolean hasGarbage() {
         return garbage != 0;

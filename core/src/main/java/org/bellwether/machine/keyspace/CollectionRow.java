@@ -13,15 +13,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isLarge whether Redis would have left its compact encoding, which decides about the order in some replies
 /// @param timer   the deadline at which the collection has work to do, such as an expiring field; or [Versioned#NEVER]
+/// @param lengthBits no element was longer than this many bits can count. The leader estimates work by it
 /// @param numbers what the type keeps beside its elements
-@SuppressWarnings("ArrayRecordComponent")
 public record CollectionRow(ValueType type, Block root, boolean isLarge, long timer,
-        long[] numbers) {
+        int lengthBits, long[] numbers) {
     private static final List<ValueType> TYPES = List.of(ValueType.values());
     private static final int LARGE = 1;
     private static final int HAS_TIMER = 2;
+    private static final int FLAG_BITS = 2;
     /// For the size of a collection that has more than one block.
-    private static final int ELEMENT_BYTES_ASSUMED = 48;
+    private static final int ELEMENT_BYTES_MIN = 16;
 
     public static boolean isIn(@Nullable Versioned row) {
         return row != null && row.version() < 0;
@@ -36,7 +37,7 @@ public record CollectionRow(ValueType type, Block root, boolean isLarge, long ti
         var numbers = new long[in.get()];
         for (int i = 0; i < numbers.length; i++)
             numbers[i] = in.getLong();
-        return new CollectionRow(type, root, (flags & LARGE) != 0, timer, numbers);
+        return new CollectionRow(type, root, (flags & LARGE) != 0, timer, flags >> FLAG_BITS, numbers);
     }
 
     public Bytes encode() {
@@ -44,7 +45,7 @@ public record CollectionRow(ValueType type, Block root, boolean isLarge, long ti
         int length = root.length() + 3 + Long.BYTES * (numbers.length + (hasTimer ? 1 : 0));
         var out = ByteBuffer.allocate(Block.padded(length)).put(root.array(), 0, root.length())
                 .put((byte) type.ordinal())
-                .put((byte) ((isLarge ? LARGE : 0) | (hasTimer ? HAS_TIMER : 0)));
+                .put((byte) (lengthBits << FLAG_BITS | (isLarge ? LARGE : 0) | (hasTimer ? HAS_TIMER : 0)));
         if (hasTimer) out.putLong(timer);
         out.put((byte) numbers.length);
         for (long number : numbers)
@@ -54,7 +55,8 @@ public record CollectionRow(ValueType type, Block root, boolean isLarge, long ti
 
     /// Returns an estimate of the size of all rows of the collection.
     public long estimatedBytes() {
-        return root.length() + (root.isLeaf() ? 0 : root.size() * ELEMENT_BYTES_ASSUMED);
+        if (root.isLeaf()) return root.length();
+        return root.size() * Math.max(ELEMENT_BYTES_MIN, 1L << lengthBits >> 1);
     }
 
     /// @param history see [Keyspace#shown]

@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 
 /// An element of a [Tree]. The arrays must not be changed.
-@SuppressWarnings("ArrayRecordComponent")
 public record Element(byte[] key, byte[] value) {
     /// For a key or a value that is not needed.
     @SuppressWarnings("MutablePublicArray")

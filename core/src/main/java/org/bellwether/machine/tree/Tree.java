@@ -22,6 +22,7 @@ public final class Tree {
     private Block root;
     private long size;
     private boolean isChanged;
+    private int longestAdded;
 
     // Of the running change.
     private Growth growth = Growth.INSIDE;
@@ -46,6 +47,11 @@ public final class Tree {
 
     public boolean isChanged() {
         return isChanged;
+    }
+
+    /// Returns the length of the longest element that was written through this object.
+    public int longestAdded() {
+        return longestAdded;
     }
 
     // Reading.
@@ -97,6 +103,7 @@ public final class Tree {
 
     /// Sets the value of a key, and returns the previous one, or null.
     public byte @Nullable [] put(byte[] key, byte[] value) {
+        longestAdded = Math.max(longestAdded, key.length + value.length);
         setRoot(put(root, new Element(key, value), true, true));
         if (previous == null) size++;
         return previous;
@@ -149,6 +156,7 @@ public final class Tree {
     /// @param added 1 to insert an element, 0 to replace a value
     private Block write(Block block, long position, byte[] value, int added) {
         if (block.isLeaf()) {
+            longestAdded = Math.max(longestAdded, value.length);
             int index = (int) position;
             var key = added == 0 ? block.key(index) : Element.NONE;
             return block.splice(index, index + 1 - added, List.of(new Element(key, value)));
@@ -205,6 +213,8 @@ public final class Tree {
     public void load(List<Element> elements) {
         if (size > 0) throw new IllegalStateException("the tree is not empty");
         if (elements.isEmpty()) return;
+        for (var element : elements)
+            longestAdded = Math.max(longestAdded, Block.bytesOf(element));
         root = shape.build(elements);
         size = elements.size();
         isChanged = true;

@@ -28,6 +28,8 @@ public final class PendingWrite extends PendingCall {
     public final int parts;
     /// The long values that it changes.
     public final List<ValueUse> uses;
+    /// Its commands on collections.
+    public final List<CallUse> calls;
     /// [Forward#hops] of the message with this write; 0 if a client of this node sent it.
     public final int hops;
     /// ID of the [Forward] in which the leader refused this write; 0 if none did.
@@ -48,6 +50,7 @@ public final class PendingWrite extends PendingCall {
         this.onlyRemoves = command.onlyRemoves();
         this.parts = parts(command);
         this.uses = ValueUse.of(command);
+        this.calls = CallUse.of(command);
         this.hops = hops;
         this.refusedForwardId = 0;
     }
@@ -62,6 +65,7 @@ public final class PendingWrite extends PendingCall {
         this.onlyRemoves = refused.onlyRemoves;
         this.parts = refused.parts;
         this.uses = refused.uses;
+        this.calls = refused.calls;
         this.hops = refused.hops;
         this.refusedForwardId = forwardId;
     }

@@ -6,11 +6,14 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
+import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
+import org.bellwether.api.StoreRequest;
+import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.node.parts.Loop;
 import org.bellwether.node.parts.NodeContext;
@@ -27,6 +30,10 @@ import org.bellwether.storage.RowStorage;
 /// A read that waits here delays later reads of its connection, since they would otherwise show an older state.
 /// Their rows are loaded meanwhile.
 final class ReadAhead {
+    /// Loads in a row for one request: its key, and a block for each level of up to two paths in its tree.
+    private static final int ROUNDS_MAX = 8;
+
+    private final Machine machine;
     private final RowStorage storage;
     private final Limits limits;
     private final Loop loop;
@@ -49,6 +56,7 @@ final class ReadAhead {
 
     /// @param answer answers a read before any later one of its connection
     ReadAhead(NodeParts parts, NodeContext context, Consumer<PendingRead> answer) {
+        this.machine = parts.machine();
         this.storage = parts.storage();
         this.limits = parts.limits();
         this.loop = parts.loop();
@@ -94,11 +102,34 @@ final class ReadAhead {
 
     private void startFetch(Object key, Waiting waiting) {
         waiting.fetching = true;
-        storage.load(waiting.plain::keys,
-                () -> loop.execute(() -> context.guard(() -> {
-                    waiting.read.rowsLoaded = true;
-                    answerFirst(key);
-                })));
+        load(List.of(waiting.plain), ROUNDS_MAX, () -> {
+            waiting.read.rowsLoaded = true;
+            answerFirst(key);
+        });
+    }
+
+    /// @param done runs in a later turn of the loop
+    private void load(List<? extends StoreRequest> requests, int rounds, Runnable done) {
+        var missing = machine.missingRows(requests);
+        boolean isLast = rounds == 1 || missing.isEmpty()
+                || requests.stream().allMatch(ReadAhead::needsOnlyKeys);
+        storage.load(() -> missing, () -> loop.execute(() -> context.guard(() -> {
+            if (isLast || context.core() == null) {
+                done.run();
+            } else {
+                load(requests, rounds - 1, done);
+            }
+        })));
+    }
+
+    /// Whether the keys of the request are the keys of all rows that it needs.
+    private static boolean needsOnlyKeys(StoreRequest request) {
+        return switch (request) {
+            case Command.Call _, Command.InDatabase _, Read.Query _, Read.InDatabase _ -> false;
+            case Command.Transaction(var _, var steps) ->
+                steps.stream().allMatch(ReadAhead::needsOnlyKeys);
+            default -> true;
+        };
     }
 
     /// Answers the first reads of this queue whose rows are in memory. The queue stays in the map meanwhile, so that the
@@ -129,11 +160,7 @@ final class ReadAhead {
 
     /// Whether the read can be answered without waiting for the disk.
     boolean isInMemory(Read.Plain read) {
-        if (!storage.isSlow()) return true;
-        for (var key : read.keys()) {
-            if (!storage.isInMemory(key)) return false;
-        }
-        return true;
+        return !storage.isSlow() || machine.missingRows(List.of(read)).isEmpty();
     }
 
     /// Loads the rows that new entries of the log will need.
@@ -144,6 +171,11 @@ final class ReadAhead {
                 byte[] payload = entry.payload();
                 storage.load(() -> Payload.keys(payload), () -> {
                 });
+                // Only the loop can search the blocks of collections.
+                if (machine.catalog().hasOtherRows()) {
+                    load(Payload.decode(payload).commands(), ROUNDS_MAX, () -> {
+                    });
+                }
             }
         }
     }

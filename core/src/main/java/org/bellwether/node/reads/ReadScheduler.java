@@ -13,6 +13,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
+import org.bellwether.api.Refusal;
 import org.bellwether.machine.DryRun;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.parts.Loop;
@@ -40,7 +41,8 @@ final class ReadScheduler {
     private final ReadAhead readAhead;
     private final MultiGet multiGet;
     private final NodeContext context;
-    private final BiConsumer<Read.Scan, PendingRead> scan;
+    private final NodeParts parts;
+    private final Background background;
     /// Reads that come first, because later reads of their connections may be among the others.
     private final Deque<PendingRead> early = new ArrayDeque<>();
     /// Usually one list, of reads that were confirmed together.
@@ -51,8 +53,13 @@ final class ReadScheduler {
     private long usedBytes;
     private boolean scheduled;
 
+    /// Takes the reads that run on another thread.
+    record Background(BiConsumer<Read.Scan, PendingRead> scan,
+            BiConsumer<Read.Plain, PendingRead> readLong) {}
+
     ReadScheduler(NodeParts parts, ReadAhead readAhead, NodeContext context,
-            BiConsumer<Read.Scan, PendingRead> scan) {
+            Background background) {
+        this.parts = parts;
         this.storage = parts.storage();
         this.limits = parts.limits();
         this.loop = parts.loop();
@@ -60,7 +67,7 @@ final class ReadScheduler {
         this.readAhead = readAhead;
         this.multiGet = new MultiGet(storage, machine);
         this.context = context;
-        this.scan = scan;
+        this.background = background;
     }
 
     /// Returns the number of waiting reads.
@@ -70,7 +77,7 @@ final class ReadScheduler {
 
     /// Answers a read without creating a [PendingRead], if it need not wait. Otherwise returns false, and the read must be
     /// [added][#add].
-    boolean answeredAtOnce(Read.Plain read, Consumer<? super Outcome> reply) {
+    boolean answeredAtOnce(Read.Plain read, Duration timeout, Consumer<? super Outcome> reply) {
         var caller = reply instanceof ReadCaller it ? it : null;
         boolean joins = caller != null && caller.joins();
         if (size > 0 || isTurnUsedUp() && !joins || !context.tablesAreTrusted()
@@ -81,8 +88,18 @@ final class ReadScheduler {
         var outcome = caller == null ? null : refusal(read, caller);
         if (outcome == null) outcome = lookUp(read, caller, false);
         if (outcome == null) return false;
-        reply.accept(outcome);
+        if (isTooLongForLoop(read, outcome)) {
+            background.readLong.accept(read,
+                    new PendingRead(read, parts.deadlineNanos(timeout), reply));
+        } else {
+            reply.accept(outcome);
+        }
         return true;
+    }
+
+    private static boolean isTooLongForLoop(Read.Plain read, Outcome outcome) {
+        if (!(outcome instanceof Outcome.Refused(Refusal.OverLimit _))) return false;
+        return read instanceof Read.Query || read instanceof Read.InDatabase(var _, Read.Query _);
     }
 
     void add(PendingRead read) {
@@ -185,7 +202,7 @@ final class ReadScheduler {
         }
         switch (read.read) {
             case Read.Plain plain -> answer(read, plain);
-            case Read.Scan page -> scan.accept(page, read);
+            case Read.Scan page -> background.scan.accept(page, read);
             case Read.Program(var code) -> run(read, code);
         }
     }
@@ -219,7 +236,9 @@ final class ReadScheduler {
             readAhead.addBehindEarlier(read, plain);
         } else {
             var found = read.rowsLoaded || readAhead.isInMemory(plain) ? lookUp(read, plain) : null;
-            if (found != null) {
+            if (found != null && isTooLongForLoop(plain, found)) {
+                background.readLong.accept(plain, read);
+            } else if (found != null) {
                 read.answer(found);
             } else {
                 usedBytes += Limits.TURN_READ_BYTES_MIN;
@@ -246,6 +265,7 @@ final class ReadScheduler {
     private @Nullable Outcome lookUp(Read.Plain read, @Nullable ReadCaller caller,
             boolean rowsLoaded) {
         long before = machine.lookedUpBytes();
+        long stepsBefore = machine.readSteps();
         Outcome found;
         if (caller != null && read instanceof Read.GetMany(var keys)) {
             found = multiGet.lookUp(keys, caller, rowsLoaded);
@@ -254,7 +274,8 @@ final class ReadScheduler {
             found = machine.read(read);
             usedBytes += Limits.TURN_READ_BYTES_MIN;
         }
-        usedBytes += machine.lookedUpBytes() - before;
+        usedBytes += Math.max(machine.lookedUpBytes() - before,
+                (machine.readSteps() - stepsBefore) * Limits.TURN_READ_BYTES / Limits.TURN_PROGRAM_STEPS);
         if (usedBytes >= Limits.TURN_READ_BYTES / 2) scheduleTurn();
         return found;
     }

@@ -40,8 +40,10 @@ public final class Reads {
     /// The last such read of each connection; it may be answered.
     private final LinkedHashMap<Object, ReadWithoutLease> withoutLease = new LinkedHashMap<>();
 
-    /// @param scan reads a page of keys
-    public Reads(NodeParts parts, NodeContext context, BiConsumer<Read.Scan, PendingRead> scan) {
+    /// @param scan     reads a page of keys
+    /// @param readLong answers a read in the background
+    public Reads(NodeParts parts, NodeContext context, BiConsumer<Read.Scan, PendingRead> scan,
+            BiConsumer<Read.Plain, PendingRead> readLong) {
         this.parts = parts;
         this.storage = parts.storage();
         this.loop = parts.loop();
@@ -50,7 +52,8 @@ public final class Reads {
         this.leaseNanos = parts.config().lease().toNanos();
         this.linearizable = new LinearizableReads(parts.limits());
         this.readAhead = new ReadAhead(parts, context, this::answerFirst);
-        this.scheduler = new ReadScheduler(parts, readAhead, context, scan);
+        this.scheduler = new ReadScheduler(parts, readAhead, context,
+                new ReadScheduler.Background(scan, readLong));
         this.afterWrite = new ReadsAfterWrite(parts.limits(), storage, scheduler::add);
     }
 
@@ -103,7 +106,7 @@ public final class Reads {
     }
 
     private void answer(Read read, Duration timeout, Consumer<? super Outcome> reply) {
-        if (!(read instanceof Read.Plain plain && scheduler.answeredAtOnce(plain, reply)))
+        if (!(read instanceof Read.Plain plain && scheduler.answeredAtOnce(plain, timeout, reply)))
             scheduler.add(new PendingRead(read, parts.deadlineNanos(timeout), reply));
     }
 

@@ -41,6 +41,7 @@ public final class StateMaintenance {
     private final Backups backups;
     private final TableComparisons comparisons;
     private final KeyScans scans;
+    private final LongReads longReads;
     private final Listings listings;
     private final Divergence divergence;
     private final Consumer<SnapshotHead> installed;
@@ -62,6 +63,7 @@ public final class StateMaintenance {
                 found -> divergence().suspectDamage(found));
         this.backups = new Backups(background);
         this.comparisons = new TableComparisons(storage, loop, background);
+        this.longReads = new LongReads(parts, background, Runtime.getRuntime().maxMemory());
         this.scans = new KeyScans(storage, background, loop);
         this.listings = new Listings(storage, parts.storage()::isCongested, background, loop);
         this.fetch = new SnapshotFetch(storage, loop, background, context, new FetchOwner(),
@@ -168,6 +170,11 @@ public final class StateMaintenance {
         comparisons.begin(index, timeout, opened, refused);
     }
 
+    /// Answers a read in the background, from the current state.
+    public void readLong(Read.Plain read, PendingRead caller) {
+        longReads.add(read, caller);
+    }
+
     /// Reads a page of keys.
     public void scan(Read.Scan scan, PendingRead read) {
         scans.read(scan, read);
@@ -182,6 +189,7 @@ public final class StateMaintenance {
     public void onHeartbeat(Raft core, long nowNanos) {
         listings.onHeartbeat(nowNanos);
         scans.onHeartbeat(nowNanos);
+        longReads.onHeartbeat(nowNanos);
         source.expire(nowNanos);
         fetch.expire(nowNanos);
         comparisons.expire(nowNanos);
@@ -197,6 +205,7 @@ public final class StateMaintenance {
         backups.close();
         comparisons.close();
         scans.close(outcome);
+        longReads.close(outcome);
         listings.close();
     }
 }

@@ -54,7 +54,7 @@ final class AppendTurn {
         }
         write.entry = entry;
         write.work = (long) Limits.COMMAND_WORK_BYTES_MIN * write.parts + write.command.length
-                + changedBytes;
+                + changedBytes + (write.calls.isEmpty() ? 0 : estimator.callWork(write));
         bytes += write.command.length;
         work += write.work;
         entryBytes += writeBytes;

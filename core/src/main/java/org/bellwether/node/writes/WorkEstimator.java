@@ -6,6 +6,9 @@ import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.tree.Tree;
+import org.bellwether.node.parts.CallUse;
 import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.parts.PendingWrite;
 import org.bellwether.node.parts.ValueUse;
@@ -20,6 +23,12 @@ final class WorkEstimator {
     private static final int DELETED_SHARE = 8;
     /// Assumed if the value must be read from a slow disk.
     private static final int UNKNOWN_VALUE_BYTES = 64 * 1024;
+    /// Finding or changing one element of a collection.
+    private static final int ARGUMENT_WORK = 512;
+    /// Going through a collection takes longer than copying its bytes.
+    private static final int SCAN_FACTOR = 16;
+    /// A collection may grow by writes that are not applied yet.
+    private static final int SCAN_WORK_MIN = 64 * 1024;
 
     private final Machine machine;
     private final RowStorage storage;
@@ -56,6 +65,37 @@ final class WorkEstimator {
             bytes += changedKeys.add(use.key()) ? changed : changed / REPEATED_SHARE;
         }
         return bytes;
+    }
+
+    /// Returns the work of the write's commands on collections. The state machine limits that of each.
+    long callWork(PendingWrite write) {
+        long work = 0;
+        for (var call : write.calls) {
+            long ofCall = call.isBounded() ? 0 : SCAN_WORK_MIN;
+            for (var key : call.keys()) {
+                ofCall += work(call, key);
+                if (ofCall >= Limits.ENTRY_WORK_BYTES) break;
+            }
+            work += Math.min(ofCall, Limits.ENTRY_WORK_BYTES)
+                    + (long) ARGUMENT_WORK * call.arguments();
+        }
+        return work;
+    }
+
+    private long work(CallUse call, Bytes key) {
+        if (call.longestArgument() > Tree.BLOCK_BYTES_MAX)
+            lengths.merge(key, (long) call.longestArgument(), Math::max);
+        long longest = Math.max(lengths.getOrDefault(key, 0L), olderLengths.getOrDefault(key, 0L));
+        if (storage.isSlow() && !storage.isInMemory(machine.catalog().rowKey(call.database(), key)))
+            return call.isBounded() ? UNKNOWN_VALUE_BYTES : Limits.ENTRY_WORK_BYTES;
+        var row = machine.stored(call.database(), key);
+        if (row == null) return longest;
+        if (!CollectionRow.isIn(row))
+            return (call.isBounded() ? 1L : SCAN_FACTOR) * row.value().length();
+        var collection = CollectionRow.decode(row.value());
+        return call.isBounded()
+                ? Math.max(longest, 1L << collection.lengthBits()) * call.arguments()
+                : longest + SCAN_FACTOR * collection.estimatedBytes();
     }
 
     private long changedBytes(ValueUse use) {

@@ -8,6 +8,7 @@ import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
@@ -51,6 +52,21 @@ final class RocksView implements View {
                 if (!visitor.visit(seen.key(), seen.value())) return View.after(seen.key());
             }
             return null;
+        } finally {
+            references.release();
+        }
+    }
+
+    @Override
+    public @Nullable Versioned get(Bytes key) {
+        references.acquire("the view");
+        try (var reading = new ReadOptions().setSnapshot(snapshot)) {
+            for (var generation : backlog)
+                if (generation.determines(key)) return generation.get(key);
+            var row = database.db().get(reading, Rows.key(key));
+            return row == null ? null : Rows.value(row);
+        } catch (RocksDBException failed) {
+            throw RocksFailures.translate("cannot read from the tables", failed);
         } finally {
             references.release();
         }
