@@ -51,6 +51,7 @@ class ArchitectureTest {
                     .outside(JDK),
             module("lua").uses("lua.library", "lua.syntax", "lua.tree", "lua.value").outside(JDK),
             module("fields").uses("api").outside(JDK),
+            module("glob").uses("api").outside(JDK),
             module("raft").uses("fields", "api").outside(JDK),
             module("disk").outside(JDK, SLF4J),
             module("log").uses("disk", "raft", "api").outside(JDK, SLF4J),
@@ -90,7 +91,7 @@ class ArchitectureTest {
             module("server.http").uses("server.connections", "server.security", "server.tls", "api")
                     .outside(JDK, SLF4J, NETTY, "io.avaje.."),
             module("server.resp.protocol").uses("api").outside(JDK, NETTY),
-            module("server.resp.pubsub").uses("server.resp.protocol", "server.security", "api")
+            module("server.resp.pubsub").uses("server.resp.protocol", "server.security", "glob", "api")
                     .outside(JDK),
             module("server.resp.connection")
                     .uses("server.resp.pubsub", "server.resp.protocol", "server.connections",
@@ -103,13 +104,13 @@ class ArchitectureTest {
             module("server.resp.scripts")
                     .uses("server.resp.connection", "server.resp.pubsub", "server.resp.protocol",
                             "server.connections", "server.security", "lua", "lua.value", "fields",
-                            "api")
+                            "glob", "api")
                     .outside(JDK, SLF4J),
             module("server.resp.commands")
                     .uses("server.resp.scripts", "server.resp.cluster", "server.resp.connection",
                             "server.resp.pubsub",
                             "server.resp.protocol", "server.connections", "server.security",
-                            "api")
+                            "glob", "api")
                     .outside(JDK, NETTY),
             module("server.resp")
                     .uses("server.resp.commands", "server.resp.scripts", "server.resp.cluster",

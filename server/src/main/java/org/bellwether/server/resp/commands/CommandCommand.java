@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import org.bellwether.glob.Glob;
 import org.bellwether.server.resp.connection.AclCategory;
 import org.bellwether.server.resp.connection.CommandFlag;
 import org.bellwether.server.resp.connection.CommandInfo;
@@ -16,7 +17,6 @@ import org.bellwether.server.resp.connection.CommandTable;
 import org.bellwether.server.resp.connection.KeySpec;
 import org.bellwether.server.resp.connection.Permission;
 import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.Glob;
 import org.bellwether.server.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
-import org.bellwether.server.resp.protocol.Glob;
+import org.bellwether.glob.Glob;
 import org.bellwether.server.security.Access;
 import org.bellwether.server.security.Right;
 

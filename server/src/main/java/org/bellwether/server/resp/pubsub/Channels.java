@@ -9,8 +9,8 @@ import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Messages;
+import org.bellwether.glob.Glob;
 import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.Glob;
 import org.jspecify.annotations.Nullable;
 
 /// The channels and patterns to which clients of this node subscribe. Delivers the messages that any node publishes.

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.glob.Glob;
 import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.Glob;
 import org.bellwether.server.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
 

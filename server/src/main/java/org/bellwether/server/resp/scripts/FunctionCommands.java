@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
+import org.bellwether.glob.Glob;
 import org.bellwether.server.resp.connection.AclCategory;
 import org.bellwether.server.resp.connection.CommandFlag;
 import org.bellwether.server.resp.connection.CommandInfo;
@@ -24,7 +25,6 @@ import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.Session;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.Glob;
 import org.bellwether.server.resp.protocol.RespWriter;
 
 /// `FUNCTION`: loads, lists and removes libraries of functions.

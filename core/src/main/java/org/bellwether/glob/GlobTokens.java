@@ -1,4 +1,4 @@
-package org.bellwether.server.resp.protocol;
+package org.bellwether.glob;
 
 import java.nio.LongBuffer;
 import java.util.Arrays;
