@@ -67,6 +67,14 @@ public final class LongDouble {
         return isFinite(sum) ? new LongDouble(sum) : null;
     }
 
+    /// Returns the same as C's `(long long) ceill(this * factor)` on x86-64: the smallest number if
+    /// the product does not fit.
+    long timesRoundedUp(int factor) {
+        var product = round(value.multiply(BigDecimal.valueOf(factor)))
+                .setScale(0, RoundingMode.CEILING).toBigInteger();
+        return product.bitLength() < Long.SIZE ? product.longValue() : Long.MIN_VALUE;
+    }
+
     /// Returns the same text as C's `%.17Lf`, without trailing zeros.
     @Override
     public String toString() {
