@@ -151,6 +151,8 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     /// Stored values that one command or transaction changes, together. A deleted value counts for an eighth, and a value that
     /// is changed again for a quarter.
     public static final int CHANGED_BYTES_MAX = 64 * 1024 * 1024;
+    /// Longest value. One above [#valueBytesMax] is stored and replicated in pieces.
+    public static final int STRING_BYTES_MAX = 32 * 1024 * 1024;
     /// Number of databases, which are numbered from 0.
     public static final int DATABASES = 16;
     /// Work of one [RedisCall] on the event loop, in the unit of [Draft#addSteps], …

@@ -5,6 +5,7 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.call.StagedKeys.Slot;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.keyspace.ValueType;
 import org.jspecify.annotations.Nullable;
 
@@ -67,16 +68,31 @@ public final class CallDatabase {
         return collection;
     }
 
-    // Strings.
+    /// Like [#replace], but the key keeps its expiry time.
+    public StoredCollection replaceKeepingExpiry(Bytes key, ValueType type) {
+        long deadline = slot(key).deadline;
+        var collection = replace(key, type);
+        slot(key).deadline = deadline;
+        return collection;
+    }
 
-    /// Returns the value; null if the key is absent.
+    // Strings. A long one is a collection of `StringPieces`; `StringValue` reads and changes parts of both kinds.
+
+    /// Returns the whole value; null if the key is absent.
     ///
     /// @throws CallError if the key holds another type
     public @Nullable Bytes string(Bytes key) {
-        return slot(key, ValueType.STRING).string;
+        var slot = slot(key, ValueType.STRING);
+        var pieces = slot.collection;
+        if (pieces == null || slot.type() == null) return slot.string;
+        int length = (int) pieces.number(StringPieces.LENGTH);
+        staged.work.addBytes(length);
+        return Bytes.wrap(StringPieces.read(pieces.tree(), 0, length));
     }
 
     /// Replaces whatever the key holds, and keeps its expiry time.
+    ///
+    /// @param value at most [org.bellwether.api.Limits#valueBytesMax]
     public void setString(Bytes key, Bytes value) {
         long deadline = slot(key).deadline;
         var slot = emptied(key);

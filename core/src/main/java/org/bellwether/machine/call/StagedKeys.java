@@ -25,7 +25,7 @@ final class StagedKeys {
 
     final Keyspace keyspace;
     final StagedBlocks blocks;
-    private final Work work;
+    final Work work;
     private final Map<Location, Slot> slots = new LinkedHashMap<>(2);
     private final List<KeyEvent> events = new ArrayList<>(2);
 

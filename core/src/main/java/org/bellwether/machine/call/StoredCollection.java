@@ -72,9 +72,9 @@ public final class StoredCollection {
         timer = deadline;
     }
 
-    /// Whether the key is deleted. As in Redis, only a stream can be empty.
+    /// Whether the key is deleted. As in Redis, a stream can be empty. A long string of zeros has no pieces.
     boolean isGone() {
-        return tree.size() == 0 && type != ValueType.STREAM;
+        return tree.size() == 0 && type != ValueType.STREAM && type != ValueType.STRING;
     }
 
     boolean isChanged() {
