@@ -40,6 +40,14 @@ public interface KeyValueStore {
         read(new Read.GetMany(keys), consistency, timeout, reply);
     }
 
+    /// Like [#readAll(List, Consistency, Duration, ReadCaller)], in any database.
+    ///
+    /// @param getMany contains a [Read.GetMany]
+    default void readAll(Read.InDatabase getMany, Consistency consistency, Duration timeout,
+            ReadCaller reply) {
+        read(getMany, consistency, timeout, reply);
+    }
+
     /// Announces that single reads of these keys follow at once, in this order, which this node answers from its own
     /// data. This is only a hint for performance.
     void expect(List<Bytes> keys);

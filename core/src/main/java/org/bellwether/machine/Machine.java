@@ -297,7 +297,12 @@ public final class Machine implements ChangeFeed {
 
     /// Returns the plain value of a key in database 0; null if the key is absent or holds a collection.
     public @Nullable Versioned get(Bytes key) {
-        return reader.get(0, key);
+        return get(0, key);
+    }
+
+    /// Like [#get(Bytes)], in any database.
+    public @Nullable Versioned get(int database, Bytes key) {
+        return reader.get(database, key);
     }
 
     /// Returns the number of keys in database 0, as defined for [Read.Size].

@@ -273,6 +273,15 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         read(new Read.GetMany(keys), limits.checkEach(keys), consistency, timeout, reply);
     }
 
+    @Override
+    public void readAll(Read.InDatabase getMany, Consistency consistency, Duration timeout,
+            ReadCaller reply) {
+        boolean isValid = getMany.read() instanceof Read.GetMany && getMany.database() >= 0
+                && getMany.database() < Limits.DATABASES;
+        read(getMany, isValid ? limits.checkEach(getMany.keys()) : limits.check(getMany),
+                consistency, timeout, reply);
+    }
+
     private void read(Read read, @Nullable Refusal refusal, Consistency consistency,
             Duration timeout, Consumer<? super Outcome> reply) {
         if (refusal != null) {

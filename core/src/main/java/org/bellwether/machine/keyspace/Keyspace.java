@@ -23,6 +23,7 @@ public interface Keyspace {
 
     /// Returns the row of a key, with its deadline; null if the key is absent or has expired.
     default @Nullable Versioned stored(int database, Bytes key) {
+        if (database != 0 && !catalog().hasSpaces()) return null;
         var row = row(catalog().rowKey(database, key));
         return row == null || now().isPast(row.expires()) ? null : row;
     }

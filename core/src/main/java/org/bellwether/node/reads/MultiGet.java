@@ -27,15 +27,17 @@ final class MultiGet {
     /// @return null if the loop would have to wait for the disk. The rows found so far are dropped, because they may be
     ///         outdated when the others are loaded
     @Nullable
-    Outcome lookUp(List<Bytes> keys, ReadCaller caller, boolean rowsLoaded) {
+    Outcome lookUp(int database, List<Bytes> keys, ReadCaller caller, boolean rowsLoaded) {
         var results = new ArrayList<Result>(keys.size());
         long bytes = 0;
         for (int i = 0; i < keys.size(); i++) {
-            if (i % PREFETCH_MAX == 0) prefetch(keys, i);
+            if (database == 0 && i % PREFETCH_MAX == 0) prefetch(keys, i);
             var key = keys.get(i);
             // The storage may notice only during these lookups that its disk is slow.
-            if (!rowsLoaded && storage.isSlow() && !storage.isInMemory(key)) return null;
-            var row = machine.get(key);
+            if (!rowsLoaded && storage.isSlow()
+                    && !storage.isInMemory(machine.catalog().rowKey(database, key)))
+                return null;
+            var row = machine.get(database, key);
             if (row == null) {
                 results.add(Result.Absent.ABSENT);
                 continue;

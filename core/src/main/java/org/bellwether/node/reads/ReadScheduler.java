@@ -268,7 +268,11 @@ final class ReadScheduler {
         long stepsBefore = machine.readSteps();
         Outcome found;
         if (caller != null && read instanceof Read.GetMany(var keys)) {
-            found = multiGet.lookUp(keys, caller, rowsLoaded);
+            found = multiGet.lookUp(0, keys, caller, rowsLoaded);
+            usedBytes += (long) Limits.TURN_READ_BYTES_MIN * keys.size();
+        } else if (caller != null
+                && read instanceof Read.InDatabase(int database, Read.GetMany(var keys))) {
+            found = multiGet.lookUp(database, keys, caller, rowsLoaded);
             usedBytes += (long) Limits.TURN_READ_BYTES_MIN * keys.size();
         } else {
             found = machine.read(read);

@@ -31,7 +31,7 @@ public final class AllCommands {
                 ScriptCommands.rows(scripts), FunctionCommands.rows(scripts), HashCommands.rows(),
                 ListCommands.rows(), UnorderedSetCommands.rows(), SortedSetCommands.rows(),
                 StreamCommands.rows(), GeoCommands.rows(), BitmapCommands.rows(),
-                HyperLogLogCommands.rows(), AnyTypeCommands.rows())
+                HyperLogLogCommands.rows(), AnyTypeCommands.rows(), DatabaseCommands.rows())
                 .flatMap(List::stream).toList());
     }
 }

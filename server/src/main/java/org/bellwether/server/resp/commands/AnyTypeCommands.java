@@ -1,11 +1,9 @@
 package org.bellwether.server.resp.commands;
 
 import static org.bellwether.server.resp.connection.CommandFlag.DENYOOM;
-import static org.bellwether.server.resp.connection.CommandFlag.FAST;
 import static org.bellwether.server.resp.connection.KeyFlag.ACCESS;
 import static org.bellwether.server.resp.connection.KeyFlag.OW;
 import static org.bellwether.server.resp.connection.KeyFlag.RO;
-import static org.bellwether.server.resp.connection.KeyFlag.RW;
 import static org.bellwether.server.resp.connection.KeyFlag.UPDATE;
 
 import java.util.List;
@@ -25,10 +23,8 @@ final class AnyTypeCommands {
                 GROUP.call(RedisCommand.DUMP).key(RO, ACCESS).tips("nondeterministic_output")
                         .since("2.6.0", "TODO"),
                 GROUP.call(RedisCommand.LCS).keyRange(1, 1, RO, ACCESS).since("7.0.0", "TODO"),
-                GROUP.call(RedisCommand.MOVE, FAST).key(RW, ACCESS, UPDATE).since("1.0.0", "TODO"),
                 GROUP.call(RedisCommand.RESTORE, DENYOOM).key(OW, UPDATE).since("2.6.0", "TODO"),
                 GROUP.call(RedisCommand.SORT, DENYOOM).key(RO, ACCESS).since("1.0.0", "TODO"),
-                GROUP.call(RedisCommand.SORT_RO).key(RO, ACCESS).since("7.0.0", "TODO"),
-                GROUP.call(RedisCommand.SWAPDB, FAST).since("4.0.0", "TODO"));
+                GROUP.call(RedisCommand.SORT_RO).key(RO, ACCESS).since("7.0.0", "TODO"));
     }
 }

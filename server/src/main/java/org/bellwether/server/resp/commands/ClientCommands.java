@@ -194,12 +194,12 @@ final class ClientCommands {
 
     private static String line(Session session, long nowNanos) {
         var connection = session.connection();
-        return ("id=%d addr=%s laddr=%s fd=-1 name=%s age=%d idle=%d flags=%s db=0 sub=%d"
+        return ("id=%d addr=%s laddr=%s fd=-1 name=%s age=%d idle=%d flags=%s db=%d sub=%d"
                 + " psub=%d ssub=0 multi=%d qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=%d rbs=0 rbp=0 obl=0"
                 + " oll=0 omem=%d tot-mem=%d events=r cmd=%s user=%s redir=%d resp=%d"
                 + " lib-name=%s lib-ver=%s\n").formatted(session.id(), remote(session),
                         local(session), session.name(), session.ageSeconds(nowNanos),
-                        connection.idleSeconds(nowNanos), flags(session),
+                        connection.idleSeconds(nowNanos), flags(session), session.database(),
                         session.subscriptions().channelCount(),
                         session.subscriptions().patternCount(), session.multi().queuedCount(),
                         session.multi().heldBytes(), connection.out().pendingBytes(),

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.Limits;
 import org.bellwether.glob.Glob;
 import org.bellwether.server.connections.KeepAlive;
 import org.bellwether.server.resp.connection.CommandInfo;
@@ -64,7 +65,7 @@ final class ConfigCommand {
         all.put("appendfsync", "always");
         all.put("appendonly", "yes");
         all.put("cluster-enabled", server.config().cluster() ? "yes" : "no");
-        all.put("databases", "1");
+        all.put("databases", server.config().cluster() ? "1" : Integer.toString(Limits.DATABASES));
         all.put("maxclients", Integer.toString(server.clientPort().connectionsMax()));
         all.put("maxmemory", "0");
         all.put("maxmemory-policy", "noeviction");

@@ -56,10 +56,7 @@ final class ConnectionCommands {
                         .since("1.0.0", "Closes the connection."),
                 command("reset", 1, NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
                         .immediate(ConnectionCommands::reset)
-                        .since("6.2.0", "Restores the state of a new connection."),
-                command("select", 2, LOADING, STALE, FAST)
-                        .simple(ConnectionCommands::select)
-                        .since("1.0.0", "Selects a database; only number 0 exists."));
+                        .since("6.2.0", "Restores the state of a new connection."));
     }
 
     private static CommandRow command(String name, int arity, CommandFlag... flags) {
@@ -94,15 +91,6 @@ final class ConnectionCommands {
     private static void reset(Session session, Arguments arguments, RespWriter out) {
         session.reset();
         out.simpleString("RESET");
-    }
-
-    private static void select(CommandContext context, Arguments arguments, RespWriter out) {
-        if (WholeNumber.parse(arguments.get(1)) != 0) {
-            throw new CommandError(context.isOnClusterPort()
-                    ? "ERR SELECT is not allowed in cluster mode"
-                    : "ERR DB index is out of range");
-        }
-        out.ok();
     }
 
     /// A user and a password, as the client has sent them.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
@@ -14,6 +15,7 @@ import org.bellwether.server.resp.cluster.Replicas;
 import org.bellwether.server.resp.connection.AclCategory;
 import org.bellwether.server.resp.connection.CommandFlag;
 import org.bellwether.server.resp.connection.CommandInfo;
+import org.bellwether.server.resp.connection.CommandPlan;
 import org.bellwether.server.resp.connection.CommandRow.Group;
 import org.bellwether.server.resp.connection.Permission;
 import org.bellwether.server.resp.connection.RespConfig;
@@ -210,10 +212,14 @@ final class InfoCommand {
     /// A local read. Keys with an expiry are not counted.
     private void keyspace() {
         if (!showsKeys) return;
-        server.store().read(new Read.Size(), Consistency.LOCAL, Duration.ZERO, outcome -> {
-            if (outcome instanceof Outcome.Applied(Result.Amount(var keys), var _) && keys > 0)
-                line("db0", "keys=" + keys + ",expires=0,avg_ttl=0");
-        });
+        for (int database = 0; database < Limits.DATABASES; database++) {
+            var name = "db" + database;
+            var size = CommandPlan.inDatabase(database, new Read.Size());
+            server.store().read(size, Consistency.LOCAL, Duration.ZERO, outcome -> {
+                if (outcome instanceof Outcome.Applied(Result.Amount(var keys), var _) && keys > 0)
+                    line(name, "keys=" + keys + ",expires=0,avg_ttl=0");
+            });
+        }
     }
 
     private void replication() {

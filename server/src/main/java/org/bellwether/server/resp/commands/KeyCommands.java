@@ -1,6 +1,5 @@
 package org.bellwether.server.resp.commands;
 
-import static org.bellwether.server.resp.connection.AclCategory.DANGEROUS;
 import static org.bellwether.server.resp.connection.AclCategory.KEYSPACE;
 import static org.bellwether.server.resp.connection.CommandFlag.DENYOOM;
 import static org.bellwether.server.resp.connection.CommandFlag.FAST;
@@ -19,8 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Command;
 import org.bellwether.api.Read;
+import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
+import org.bellwether.server.resp.connection.CallPlanner;
 import org.bellwether.server.resp.connection.CommandContext;
 import org.bellwether.server.resp.connection.CommandInfo;
 import org.bellwether.server.resp.connection.CommandPlan;
@@ -30,13 +31,11 @@ import org.bellwether.server.resp.protocol.CommandError;
 import org.bellwether.server.resp.protocol.ReplyFormat;
 import org.bellwether.server.resp.protocol.ReplyFormats;
 import org.bellwether.server.resp.protocol.RespWriter;
-import org.bellwether.server.resp.protocol.WholeNumber;
 import org.jspecify.annotations.Nullable;
 
 /// The commands on whole keys, whatever their values are.
 final class KeyCommands {
     private static final Group KEY = new Group("generic", KEYSPACE);
-    private static final Group SERVER = new Group("server", KEYSPACE);
     private static final String PER_KEY = "O(N) where N is the number of keys given.";
 
     private static final ReplyFormat DELETED = (result, out) -> out.integer(switch (result) {
@@ -58,9 +57,6 @@ final class KeyCommands {
                         .cost("O(N) where N is the length of the value.")
                         .writes(KeyCommands::copy)
                         .since("6.2.0", "Copies the value of a key to another key."),
-                SERVER.command("dbsize", 1, READONLY, FAST)
-                        .tips("request_policy:all_shards", "response_policy:agg_sum")
-                        .reads(KeyCommands::dbsize).since("1.0.0", "Returns the number of keys."),
                 KEY.command("del", -2, WRITE).keysEvery(1, RM, DELETE)
                         .tips("request_policy:multi_shard", "response_policy:agg_sum")
                         .cost(PER_KEY).writes(KeyCommands::del).since("1.0.0", "Deletes keys."),
@@ -68,7 +64,6 @@ final class KeyCommands {
                         .tips("request_policy:multi_shard", "response_policy:agg_sum")
                         .cost(PER_KEY).reads(KeyCommands::exists)
                         .since("1.0.0", "Counts the given keys that exist."),
-                flush("flushall"), flush("flushdb"),
                 KEY.command("rename", 3, WRITE).key(1, RW, ACCESS, DELETE).key(2, OW, UPDATE)
                         .writes(KeyCommands::rename)
                         .since("1.0.0", "Renames a key and overwrites the destination."),
@@ -84,13 +79,6 @@ final class KeyCommands {
                 KEY.command("unlink", -2, WRITE, FAST).keysEvery(1, RM, DELETE)
                         .tips("request_policy:multi_shard", "response_policy:agg_sum")
                         .cost(PER_KEY).writes(KeyCommands::del).since("4.0.0", "Deletes keys."));
-    }
-
-    private static CommandInfo flush(String name) {
-        return SERVER.command(name, -1, WRITE).in(DANGEROUS)
-                .tips("request_policy:all_shards", "response_policy:all_succeeded")
-                .cost("O(N) where N is the number of keys.").writes(KeyCommands::flush)
-                .since("1.0.0", "Deletes all keys.");
     }
 
     private static int deletedCount(List<Result> results) {
@@ -117,18 +105,6 @@ final class KeyCommands {
 
     private static CommandPlan type(CommandContext context, Arguments arguments) {
         return new CommandPlan(new Read.Describe(arguments.bytes(1)), TYPE);
-    }
-
-    private static CommandPlan dbsize(CommandContext context, Arguments arguments) {
-        return new CommandPlan(new Read.Size(), ReplyFormats.NUMBER);
-    }
-
-    private static CommandPlan flush(CommandContext context, Arguments arguments) {
-        boolean valid = arguments.count() == 1 || arguments.count() == 2
-                && (arguments.is(1, "async") || arguments.is(1, "sync"));
-        if (!valid) throw CommandError.syntax();
-        context.requireFlushAllowed();
-        return new CommandPlan(new Command.Clear(), ReplyFormats.OK);
     }
 
     // Renames and copies.
@@ -170,15 +146,23 @@ final class KeyCommands {
 
     private static CommandPlan copy(CommandContext context, Arguments arguments) {
         boolean replaces = false;
+        int target = context.database();
         for (int i = 3; i < arguments.count(); i++) {
             if (arguments.is(i, "replace")) {
                 replaces = true;
             } else if (arguments.is(i, "db") && i + 1 < arguments.count()) {
-                if (WholeNumber.parse(arguments.get(++i)) != 0)
-                    throw new CommandError("ERR DB index is out of range");
+                target = DatabaseCommands
+                        .requireDatabase(DatabaseCommands.number(arguments.get(++i)));
             } else {
                 throw CommandError.syntax();
             }
+        }
+        if (target != context.database()) {
+            if (context.isOnClusterPort()) {
+                throw new CommandError(
+                        "ERR Copying to another database is not allowed in cluster mode");
+            }
+            return new CallPlanner(RedisCommand.COPY).plan(context, arguments);
         }
         if (arguments.bytes(1).equals(arguments.bytes(2)))
             throw new CommandError("ERR source and destination objects are the same");

@@ -15,6 +15,7 @@ import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.CommandPlan;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.Session;
+import org.bellwether.server.resp.connection.WatchedKey;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.CommandError;
 import org.bellwether.server.resp.protocol.OutcomeErrors;
@@ -61,8 +62,14 @@ final class Transaction implements ReplyFormat {
         this.program = queued.stream().anyMatch(each -> each.action() instanceof Action.RunsScript)
                 ? new ClientProgram(session, scripts)
                 : null;
-        for (var request : queued)
-            parts.add(part(request));
+        // `SELECT` counts for the plans after it, but for the connection only when its reply is written.
+        int database = session.database();
+        try {
+            for (var request : queued)
+                parts.add(part(request));
+        } finally {
+            session.select(database);
+        }
         this.publishes = queued.stream().anyMatch(request -> request.name().equals("publish"));
     }
 
@@ -86,11 +93,13 @@ final class Transaction implements ReplyFormat {
         }
         if (program != null && program.add(queued)) return new Part.InProgram();
         try {
+            if (queued.name().equals("select"))
+                session.select(DatabaseCommands.selected(session, queued.arguments()));
             return switch (queued.action()) {
                 case Action.Reads(var planner) ->
-                    inStore(planner.plan(session, queued.arguments()));
+                    inStore(planner.planInDatabase(session, queued.arguments()));
                 case Action.Writes(var planner, var _) ->
-                    inStore(planner.plan(session, queued.arguments()));
+                    inStore(planner.planInDatabase(session, queued.arguments()));
                 case Action.Immediate(var answer) ->
                     new Part.Immediate(answer, queued.arguments());
                 case Action.Exclusive(var _, var inTransaction) -> new Part.Immediate(
@@ -107,7 +116,7 @@ final class Transaction implements ReplyFormat {
         return new Part.InStore(plan.format());
     }
 
-    private void start(RespRequest request, List<Watch> watches) {
+    private void start(RespRequest request, List<WatchedKey> watches) {
         if (program != null) {
             request.write(new Command.Program(program.encode(watches)), this);
             return;
@@ -116,9 +125,16 @@ final class Transaction implements ReplyFormat {
             request.answer(out -> write(List.of(), out));
             return;
         }
+        var inFirstDatabase = new ArrayList<Watch>(watches.size());
+        for (var each : watches) {
+            if (each.database() == 0)
+                inFirstDatabase.add(each.watch());
+            else
+                steps.add(each.asRead());
+        }
         // An empty transaction must also fail if a watched key has changed.
-        if (steps.isEmpty()) steps.add(new Read.Count(List.of(watches.getFirst().key())));
-        request.write(new Command.Transaction(watches, steps), this);
+        if (steps.isEmpty()) steps.add(new Read.Count(List.of(inFirstDatabase.getFirst().key())));
+        request.write(new Command.Transaction(inFirstDatabase, steps), this);
     }
 
     @Override

@@ -15,6 +15,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.server.resp.connection.AclCategory;
 import org.bellwether.server.resp.connection.CommandInfo;
+import org.bellwether.server.resp.connection.CommandPlan;
 import org.bellwether.server.resp.connection.CommandRow;
 import org.bellwether.server.resp.connection.CommandRow.Group;
 import org.bellwether.server.resp.connection.KeyFlag;
@@ -89,6 +90,7 @@ final class TransactionCommands {
     /// together.
     private static final class Watching {
         private final RespRequest request;
+        private final int database;
         private final List<Bytes> keys;
         private final Revision[] modified;
         private Revision seen = Revision.NONE;
@@ -97,6 +99,7 @@ final class TransactionCommands {
 
         Watching(RespRequest request, List<Bytes> keys) {
             this.request = request;
+            this.database = request.session().database();
             this.keys = keys;
             this.modified = new Revision[keys.size()];
             this.missing = keys.size();
@@ -105,7 +108,8 @@ final class TransactionCommands {
         void start() {
             for (int i = 0; i < modified.length; i++) {
                 int index = i;
-                request.read(new Read.Describe(keys.get(i)), outcome -> accept(index, outcome));
+                request.read(CommandPlan.inDatabase(database, new Read.Describe(keys.get(i))),
+                        outcome -> accept(index, outcome));
             }
         }
 
@@ -127,7 +131,7 @@ final class TransactionCommands {
         private void watch(RespWriter out) {
             var multi = request.session().multi();
             for (int i = 0; i < modified.length; i++)
-                multi.watch(keys.get(i), modified[i]);
+                multi.watch(database, keys.get(i), modified[i]);
             multi.endWatch();
             out.ok();
         }

@@ -9,6 +9,12 @@ import org.bellwether.server.resp.protocol.CommandError;
 public interface CommandContext {
     Limits limits();
 
+    /// Returns the number of the selected database.
+    int database();
+
+    /// Selects a database: for the connection, or until the script ends.
+    void select(int database);
+
     /// See [org.bellwether.api.KeyValueStore#clusterMillis].
     long clusterMillis();
 

@@ -1,5 +1,7 @@
 package org.bellwether.server.resp.connection;
 
+import org.bellwether.api.Command;
+import org.bellwether.api.Read;
 import org.bellwether.api.Step;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.ReplyFormat;
@@ -11,5 +13,23 @@ public record CommandPlan(Step step, ReplyFormat format) {
     public interface Planner {
         /// @throws CommandError if the arguments are invalid
         CommandPlan plan(CommandContext context, Arguments arguments);
+
+        /// Returns the plan for the database that the client has selected.
+        ///
+        /// @throws CommandError if the arguments are invalid
+        default CommandPlan planInDatabase(CommandContext context, Arguments arguments) {
+            var plan = plan(context, arguments);
+            int database = context.database();
+            if (database == 0) return plan;
+            return new CommandPlan(switch (plan.step) {
+                case Command.Plain command -> new Command.InDatabase(database, command);
+                case Read.Plain read -> inDatabase(database, read);
+            }, plan.format);
+        }
+    }
+
+    /// Database 0 gets no wrapper, because the rules of the first release have none.
+    public static Read.Plain inDatabase(int database, Read.Plain read) {
+        return database == 0 ? read : new Read.InDatabase(database, read);
     }
 }

@@ -17,7 +17,7 @@ public final class Multi {
     private final int commandsMax;
     private final int bytesMax;
     private final int watchedBytesMax;
-    private final Map<Bytes, Revision> watched = new LinkedHashMap<>();
+    private final Map<DatabaseKey, Revision> watched = new LinkedHashMap<>();
     private List<RespRequest> queued = new ArrayList<>();
     private int bytes;
     private long watchedBytes;
@@ -25,6 +25,8 @@ public final class Multi {
     private boolean failed;
     /// Number of `WATCH` commands that have started and not succeeded.
     private int unfinishedWatches;
+
+    private record DatabaseKey(int database, Bytes key) {}
 
     Multi(Limits limits) {
         commandsMax = limits.batchCommandsMax();
@@ -120,8 +122,9 @@ public final class Multi {
     }
 
     /// @param modified the revision of the key's last write; if the key is watched already, the first revision counts
-    public void watch(Bytes key, Revision modified) {
-        if (watched.putIfAbsent(key, modified) == null) watchedBytes += key.length();
+    public void watch(int database, Bytes key, Revision modified) {
+        if (watched.putIfAbsent(new DatabaseKey(database, key), modified) == null)
+            watchedBytes += key.length();
     }
 
     /// @throws CommandError if the store could not compare as many keys in one transaction
@@ -143,9 +146,10 @@ public final class Multi {
         unfinishedWatches = 0;
     }
 
-    public List<Watch> watches() {
-        var watches = new ArrayList<Watch>(watched.size());
-        watched.forEach((key, modified) -> watches.add(new Watch(key, modified)));
+    public List<WatchedKey> watches() {
+        var watches = new ArrayList<WatchedKey>(watched.size());
+        watched.forEach((key, modified) -> watches
+                .add(new WatchedKey(key.database, new Watch(key.key, modified))));
         return watches;
     }
 }

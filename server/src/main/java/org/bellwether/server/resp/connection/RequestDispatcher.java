@@ -136,7 +136,7 @@ final class RequestDispatcher {
             // Other requests may be running, so the refusal waits for its turn like any reply.
             var denial = session.access().isAdmin() ? null : it.denialBeforeStart();
             if (denial != null) throw new CommandError(denial.error());
-            it.perform(planner.plan(session, it.arguments()));
+            it.perform(planner.planInDatabase(session, it.arguments()));
         });
     }
 }

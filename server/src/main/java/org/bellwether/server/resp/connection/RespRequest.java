@@ -230,17 +230,19 @@ public final class RespRequest implements ReadCaller {
             throw new IllegalStateException(name() + " has a plan that contradicts its action");
         switch (plan.step()) {
             case Command.Plain command -> write(command, plan.format());
-            case Read.GetMany(var keys) -> readAll(keys, plan.format());
+            case Read.GetMany(var keys) -> readAll(0, keys, plan.format());
+            case Read.InDatabase(int database, Read.GetMany(var keys)) ->
+                readAll(database, keys, plan.format());
             case Read.Plain read -> read(read, plan.format());
         }
     }
 
     /// Replies when this node is as up to date as a read of this connection would be.
     public void answerWhenCaughtUp(Reply reply) {
-        readAll(List.of(), (_, out) -> reply.write(out));
+        readAll(0, List.of(), (_, out) -> reply.write(out));
     }
 
-    private void readAll(List<Bytes> keys, ReplyFormat format) {
+    private void readAll(int database, List<Bytes> keys, ReplyFormat format) {
         this.format = format;
         var denied = denied(session().access().checkEach(keys));
         if (denied != null) {
@@ -250,8 +252,11 @@ public final class RespRequest implements ReadCaller {
         var consistency = session().consistency();
         if (isLeaderless(consistency)) {
             accept(NO_LEADER);
-        } else {
+        } else if (database == 0) {
             session().server().store().readAll(keys, consistency, TIMEOUT, this);
+        } else {
+            session().server().store().readAll(
+                    new Read.InDatabase(database, new Read.GetMany(keys)), consistency, TIMEOUT, this);
         }
     }
 

@@ -39,6 +39,7 @@ public final class Session implements CommandContext {
     private final Tracking tracking;
 
     private String name = "";
+    private int database;
     private boolean spared;
     private String library = "";
     private String libraryVersion = "";
@@ -102,6 +103,16 @@ public final class Session implements CommandContext {
     @Override
     public Limits limits() {
         return server.store().limits();
+    }
+
+    @Override
+    public int database() {
+        return database;
+    }
+
+    @Override
+    public void select(int database) {
+        this.database = database;
     }
 
     @Override
@@ -322,6 +333,7 @@ public final class Session implements CommandContext {
 
     /// Restores the state of a new connection.
     public void reset() {
+        database = 0;
         spared = false;
         setLogin(firstLogin());
         connection.out().setResp3(false);

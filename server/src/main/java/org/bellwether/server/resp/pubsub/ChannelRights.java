@@ -3,8 +3,10 @@ package org.bellwether.server.resp.pubsub;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
 import org.bellwether.glob.Glob;
 import org.bellwether.server.security.Access;
 import org.bellwether.server.security.Right;
@@ -14,8 +16,9 @@ import org.bellwether.server.security.Right;
 /// Every user may follow the events of Sentinel, because its client could not find a new leader otherwise. Client libraries
 /// subscribe to many names for that, and Lettuce to `*`. These subscriptions are accepted, and each message is checked instead.
 public final class ChannelRights {
-    static final Bytes KEYSPACE = Bytes.utf8("__keyspace@0__:");
-    static final Bytes KEYEVENT = Bytes.utf8("__keyevent@0__:");
+    /// How the channels of keyspace events begin, by database.
+    static final List<Bytes> KEYSPACE = perDatabase("__keyspace@");
+    static final List<Bytes> KEYEVENT = perDatabase("__keyevent@");
     /// The channels on which a node publishes as a Sentinel.
     private static final Set<Bytes> SENTINEL_EVENTS = Set
             .copyOf(bytes("+switch-master", "+slave", "+sdown", "-sdown"));
@@ -25,6 +28,19 @@ public final class ChannelRights {
     private static final Bytes ALL = Bytes.utf8("*");
 
     private ChannelRights() {}
+
+    private static List<Bytes> perDatabase(String start) {
+        return IntStream.range(0, Limits.DATABASES)
+                .mapToObj(database -> Bytes.utf8(start + database + "__:")).toList();
+    }
+
+    /// Returns the length of the prefix with which the channel begins; 0 if there is none.
+    private static int prefixLength(Bytes channel, List<Bytes> prefixes) {
+        if (channel.length() == 0 || channel.array()[0] != '_') return 0;
+        for (var prefix : prefixes)
+            if (channel.startsWith(prefix)) return prefix.length();
+        return 0;
+    }
 
     private static List<Bytes> bytes(String... texts) {
         return Stream.of(texts).map(Bytes::utf8).toList();
@@ -54,14 +70,14 @@ public final class ChannelRights {
     /// Whether the user may know that the channel exists. The name of a keyspace channel contains a key.
     public static boolean maySee(Access access, Bytes channel) {
         if (!access.allows(Right.CHANNEL, channel)) return SENTINEL_EVENTS.contains(channel);
-        return access.isAdmin() || !channel.startsWith(KEYSPACE)
-                || access.allows(Right.READ, Bytes.wrap(
-                        Arrays.copyOfRange(channel.array(), KEYSPACE.length(), channel.length())));
+        int keyAt = access.isAdmin() ? 0 : prefixLength(channel, KEYSPACE);
+        return keyAt == 0 || access.allows(Right.READ,
+                Bytes.wrap(Arrays.copyOfRange(channel.array(), keyAt, channel.length())));
     }
 
     /// The message on a keyevent channel is a key.
     static boolean mayReceive(Access access, Bytes channel, Bytes message) {
         return maySee(access, channel)
-                && (!channel.startsWith(KEYEVENT) || access.allows(Right.READ, message));
+                && (prefixLength(channel, KEYEVENT) == 0 || access.allows(Right.READ, message));
     }
 }

@@ -10,7 +10,7 @@ import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Revision;
 
 /// Keyspace notifications: publishes the changes that this node applies to its own clients, on the channels
-/// `__keyspace@0__:key` and `__keyevent@0__:event`. `CONFIG SET notify-keyspace-events` switches them on, separately for
+/// `__keyspace@N__:key` and `__keyevent@N__:event` of database N. `CONFIG SET notify-keyspace-events` switches them on, separately for
 /// each node.
 public final class KeyspaceEvents implements ChangeFeed.Follower {
     public static final String PARAMETER = "notify-keyspace-events";
@@ -70,8 +70,10 @@ public final class KeyspaceEvents implements ChangeFeed.Follower {
     public void happened(KeyEvent change) {
         if (!flags.contains(ALL) && !has(change.group())) return;
         var event = bytes(change.name());
-        if (has('K')) channels.published(joined(ChannelRights.KEYSPACE, change.key()), event);
-        if (has('E')) channels.published(joined(ChannelRights.KEYEVENT, event), change.key());
+        var key = change.key();
+        int database = change.database();
+        if (has('K')) channels.published(joined(ChannelRights.KEYSPACE.get(database), key), event);
+        if (has('E')) channels.published(joined(ChannelRights.KEYEVENT.get(database), event), key);
     }
 
     /// Like Redis, publishes no events when all keys are deleted at once.

@@ -8,10 +8,10 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
-import org.bellwether.api.Watch;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.Session;
+import org.bellwether.server.resp.connection.WatchedKey;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.RespWriter;
 
@@ -45,7 +45,7 @@ public final class ClientProgram {
         if (action instanceof Action.RunsScript(EvalCommand command)) {
             calls.add(scriptCall(command, arguments));
         } else if (action instanceof Action.Reads || action instanceof Action.Writes) {
-            calls.add(new ProgramCode.Call(arguments, Bytes.EMPTY, null));
+            calls.add(new ProgramCode.Call(session.database(), arguments, Bytes.EMPTY, null));
         } else {
             if (request.name().equals(ScriptCommands.LOAD)) rememberText(arguments.bytes(2));
             return false;
@@ -65,13 +65,13 @@ public final class ClientProgram {
             case FUNCTION -> Bytes.EMPTY;
         };
         if (command.source() != EvalCommand.Source.SHA || scripts.loaded(store).script(sha) != null)
-            return new ProgramCode.Call(arguments, sha, null);
+            return new ProgramCode.Call(session.database(), arguments, sha, null);
         var local = scripts.find(store, sha);
-        return new ProgramCode.Call(arguments, sha,
+        return new ProgramCode.Call(session.database(), arguments, sha,
                 local == null ? loadedTexts.get(sha) : local.text());
     }
 
-    public Bytes encode(List<Watch> watches) {
+    public Bytes encode(List<WatchedKey> watches) {
         var options = new ProgramCode.Options(session.connection().isResp3(),
                 session.allowsFlush(), session.isOnClusterPort(),
                 session.tracking().isTrackingReads());

@@ -5,6 +5,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Watch;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.server.resp.connection.WatchedKey;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// encoding.
 ///
 /// @param user see [ClusterSecurity#nameOf]
-record ProgramCode(Options options, String user, List<Watch> watches, List<Call> calls) {
+record ProgramCode(Options options, String user, List<WatchedKey> watches, List<Call> calls) {
     private static final int FORMAT = 1;
 
     /// The settings of the client and its port.
@@ -35,21 +36,21 @@ record ProgramCode(Options options, String user, List<Watch> watches, List<Call>
     ///
     /// @param sha  of its script; empty for other commands
     /// @param text of the script that `EVALSHA` names; null if all nodes have it, or the asked node does not
-    record Call(Arguments arguments, Bytes sha, @Nullable Bytes text) {}
+    record Call(int database, Arguments arguments, Bytes sha, @Nullable Bytes text) {}
 
     Bytes encode() {
         int size = 14 + user.length();
         for (var call : calls) {
-            size += 9 + 4 * call.arguments.count() + call.arguments.bytes() + call.sha.length()
+            size += 10 + 4 * call.arguments.count() + call.arguments.bytes() + call.sha.length()
                     + (call.text == null ? 0 : 4 + call.text.length());
         }
         var out = new FieldWriter(size).u8(FORMAT).u8(options.bits()).text(user)
                 .i32(watches.size());
-        for (var watch : watches)
-            out.bytes(watch.key()).i64(watch.modified().number());
+        for (var each : watches)
+            out.u8(each.database()).bytes(each.watch().key()).i64(each.watch().modified().number());
         out.i32(calls.size());
         for (var call : calls) {
-            out.i32(call.arguments.count());
+            out.u8(call.database).i32(call.arguments.count());
             for (int i = 0; i < call.arguments.count(); i++)
                 out.bytes(call.arguments.get(i));
             out.bytes(call.sha).bool(call.text != null);
@@ -67,15 +68,17 @@ record ProgramCode(Options options, String user, List<Watch> watches, List<Call>
                     "a program of version " + format + "; this node runs version " + FORMAT);
         }
         var program = new ProgramCode(Options.of(in.u8()), in.text(),
-                in.list(12, "watched keys", () -> new Watch(in.bytes(), in.revision())),
-                in.list(13, "commands", () -> readCall(in)));
+                in.list(13, "watched keys",
+                        () -> new WatchedKey(in.u8(), new Watch(in.bytes(), in.revision()))),
+                in.list(14, "commands", () -> readCall(in)));
         in.end("the program");
         return program;
     }
 
     private static Call readCall(FieldReader in) {
+        int database = in.u8();
         var arguments = in.list(4, "arguments", () -> in.bytes().array());
-        return new Call(new Arguments(arguments.toArray(new byte[0][])), in.bytes(),
+        return new Call(database, new Arguments(arguments.toArray(new byte[0][])), in.bytes(),
                 in.bool() ? in.bytes() : null);
     }
 }

@@ -12,13 +12,13 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
-import org.bellwether.api.Watch;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.CommandContext;
 import org.bellwether.server.resp.connection.CommandFlag;
 import org.bellwether.server.resp.connection.CommandInfo;
 import org.bellwether.server.resp.connection.CommandPlan;
 import org.bellwether.server.resp.connection.Denial;
+import org.bellwether.server.resp.connection.WatchedKey;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.CommandError;
 import org.bellwether.server.resp.protocol.RespWriter;
@@ -47,6 +47,7 @@ final class ProgramRun implements CommandContext {
     private Revision readAt = Revision.NONE;
     private List<ProgramOutput.Publication> messages = List.of();
     private long outputBytes;
+    private int database;
     /// Whether the running script must not write.
     private boolean isReadOnly;
     /// The protocol of the current command: a script chooses its own.
@@ -90,9 +91,9 @@ final class ProgramRun implements CommandContext {
 
     // Commands.
 
-    boolean isUnchanged(Watch watch) {
+    boolean isUnchanged(WatchedKey watch) {
         charge(0);
-        var read = new Read.Unchanged(watch);
+        var read = watch.asRead();
         return access.check((Read) read) == null && draft.perform(read) instanceof Outcome.Applied;
     }
 
@@ -103,7 +104,7 @@ final class ProgramRun implements CommandContext {
         var planner = plannerOf(command.actionFor(arguments));
         if (planner == null) throw new IllegalArgumentException(command.name() + " has no plan");
         isResp3 = out.isResp3();
-        var plan = planner.plan(this, arguments);
+        var plan = planner.planInDatabase(this, arguments);
         var forbidden = access.check(plan.step());
         plan.format().writeStep(
                 forbidden == null ? perform(plan.step()) : new Outcome.Refused(forbidden), out);
@@ -144,7 +145,7 @@ final class ProgramRun implements CommandContext {
         if (planner == null) throw notAllowed(command);
         if (isReadOnly && command.is(CommandFlag.WRITE)) throw new CommandError(NO_WRITES);
         isResp3 = out.isResp3();
-        var plan = planner.plan(this, arguments);
+        var plan = planner.planInDatabase(this, arguments);
         if (access.check(plan.step()) != null) throw denied(Denial.Kind.KEY);
         var outcome = perform(plan.step());
         if (readKeys != null && plan.step() instanceof Read read
@@ -216,6 +217,16 @@ final class ProgramRun implements CommandContext {
     @Override
     public Limits limits() {
         return host.store().limits();
+    }
+
+    @Override
+    public int database() {
+        return database;
+    }
+
+    @Override
+    public void select(int database) {
+        this.database = database;
     }
 
     @Override

@@ -66,6 +66,7 @@ public final class ScriptRunner implements ProgramRunner {
     ///
     /// @return whether it has a script without syntax errors
     private boolean runCall(ProgramCode.Call call, ProgramRun run) {
+        run.select(call.database());
         var arguments = call.arguments();
         var command = host.commands().find(arguments);
         var refusal = host.commands().refusal(command, arguments);
