@@ -59,6 +59,10 @@ public final class LongDouble {
         return isFinite(rounded) ? new LongDouble(rounded) : null;
     }
 
+    public boolean isInfinite() {
+        return this == INFINITE;
+    }
+
     /// @return null if the sum `would produce NaN or Infinity`
     @Nullable
     public LongDouble plus(LongDouble other) {

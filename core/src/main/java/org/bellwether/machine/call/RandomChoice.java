@@ -2,12 +2,16 @@ package org.bellwether.machine.call;
 
 import java.util.HashMap;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /// The count of `HRANDFIELD`, `SRANDMEMBER` or `ZRANDMEMBER`, and the positions that it chooses.
 ///
 /// @param count      if it is negative, elements may repeat
 /// @param withValues whether the reply has the value or the score of each element
 public record RandomChoice(long count, boolean withValues) {
+    /// For a command without a count.
+    public static final RandomChoice ONE = new RandomChoice(1, false);
+
     private static final int DRAW_STEPS = 6;
 
     /// Parses the arguments from 2 on, of which there must be at least one.
@@ -53,20 +57,35 @@ public record RandomChoice(long count, boolean withValues) {
 
     /// Chooses positions from 0 to `size`, exclusive. They come in random order, or in rising order if it [#takesAll].
     public void forEachPosition(Invocation call, long size, LongConsumer action) {
-        long chosen = chosen(size);
+        if (takesAll(size)) {
+            call.work().add(size);
+            for (long i = 0; i < size; i++)
+                action.accept(i);
+        } else if (size > 0) {
+            draw(call, size, position -> {
+                action.accept(position);
+                return true;
+            });
+        }
+    }
+
+    /// Draws positions from 0 to `size`, exclusive, until the action has accepted as many as the count says. There must be
+    /// enough positions that it accepts.
+    public void draw(Invocation call, long size, LongPredicate action) {
         // A Fisher-Yates shuffle that stores only the positions that it has exchanged.
         var exchanged = new HashMap<Long, Long>();
-        for (long i = 0; i < chosen; i++) {
+        long left = Math.abs(count);
+        for (long i = 0; left > 0; i++) {
             call.work().add(DRAW_STEPS);
+            long position;
             if (count < 0) {
-                action.accept(call.random(size));
-            } else if (takesAll(size)) {
-                action.accept(i);
+                position = call.random(size);
             } else {
                 long drawn = i + call.random(size - i);
-                action.accept(exchanged.getOrDefault(drawn, drawn));
+                position = exchanged.getOrDefault(drawn, drawn);
                 exchanged.put(drawn, exchanged.getOrDefault(i, i));
             }
+            if (action.test(position)) left--;
         }
     }
 }

@@ -1,0 +1,137 @@
+package org.bellwether.machine.set;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.RedisCommand;
+import org.bellwether.machine.call.CallDatabase;
+import org.bellwether.machine.call.CallError;
+import org.bellwether.machine.call.Handler;
+import org.bellwether.machine.call.Invocation;
+
+/// Intersection, union and difference of sets. Each result is a list of tree keys in their order.
+final class SetAlgebra {
+    /// Adding a member to a table in memory, or removing it.
+    private static final int TABLE_STEPS = 4;
+
+    private SetAlgebra() {}
+
+    static void register(Map<RedisCommand, Handler> handlers) {
+        handlers.put(RedisCommand.SINTER, call -> reply(call, intersection(sets(call, 1))));
+        handlers.put(RedisCommand.SUNION, call -> reply(call, union(call, sets(call, 1))));
+        handlers.put(RedisCommand.SDIFF, call -> reply(call, difference(call, sets(call, 1))));
+        handlers.put(RedisCommand.SINTERSTORE,
+                call -> store(call, intersection(sets(call, 2)), false));
+        handlers.put(RedisCommand.SUNIONSTORE,
+                call -> store(call, union(call, sets(call, 2)), false));
+        handlers.put(RedisCommand.SDIFFSTORE, SetAlgebra::storeDifference);
+        handlers.put(RedisCommand.SINTERCARD, SetAlgebra::countIntersection);
+    }
+
+    private static List<StoredSet> sets(Invocation call, int from) {
+        return sets(call, from, call.count());
+    }
+
+    private static List<StoredSet> sets(Invocation call, int from, int to) {
+        var sets = new ArrayList<StoredSet>();
+        for (int i = from; i < to; i++)
+            sets.add(StoredSet.of(call, call.key(i)));
+        return sets;
+    }
+
+    private static List<byte[]> intersection(List<StoredSet> sets) {
+        return intersection(sets, Long.MAX_VALUE);
+    }
+
+    /// Looks the members of the smallest set up in the others.
+    private static List<byte[]> intersection(List<StoredSet> sets, long limit) {
+        sets.sort(Comparator.comparingLong(StoredSet::size));
+        var common = new ArrayList<byte[]>();
+        if (sets.getFirst().size() == 0) return common;
+        for (var at = sets.getFirst().at(0); at.isValid() && common.size() < limit; at.next()) {
+            var treeKey = at.key();
+            int found = 1;
+            while (found < sets.size() && sets.get(found).hasTreeKey(treeKey))
+                found++;
+            if (found == sets.size()) common.add(treeKey);
+        }
+        return common;
+    }
+
+    private static List<byte[]> union(Invocation call, List<StoredSet> sets) {
+        var all = new ArrayList<byte[]>();
+        for (var set : sets)
+            all.addAll(set.treeKeys());
+        return StoredSet.sortedOnce(all, sets.size() - 1, call.work());
+    }
+
+    /// For each further set it reads that set or the remaining members, whichever are fewer.
+    private static List<byte[]> difference(Invocation call, List<StoredSet> sets) {
+        var remaining = new LinkedHashSet<Bytes>();
+        for (var treeKey : sets.getFirst().treeKeys())
+            remaining.add(forTable(call, treeKey));
+        for (var other : sets.subList(1, sets.size())) {
+            if (other.size() < remaining.size()) {
+                for (var treeKey : other.treeKeys())
+                    remaining.remove(forTable(call, treeKey));
+            } else {
+                remaining.removeIf(treeKey -> other.hasTreeKey(treeKey.array()));
+            }
+        }
+        return remaining.stream().map(Bytes::array).toList();
+    }
+
+    private static Bytes forTable(Invocation call, byte[] treeKey) {
+        call.work().add(TABLE_STEPS);
+        call.work().addBytes(treeKey.length);
+        return Bytes.wrap(treeKey);
+    }
+
+    private static void storeDifference(Invocation call) {
+        var sets = sets(call, 2);
+        var first = sets.getFirst();
+        long lookups = 0;
+        long members = 0;
+        for (var set : sets) {
+            if (set.size() > 0) lookups += first.size();
+            members += set.size();
+        }
+        // In this case Redis copies the first set and removes members, so the result keeps the encoding of the copy.
+        boolean staysLarge = lookups / 2 > members && !first.hasCompactMembers();
+        store(call, difference(call, sets), staysLarge);
+    }
+
+    private static void countIntersection(Invocation call) {
+        long keys = call.integer(1, 1, Long.MAX_VALUE, "ERR numkeys should be greater than 0");
+        if (keys > call.count() - 2)
+            throw new CallError("ERR Number of keys can't be greater than number of args");
+        int end = 2 + (int) keys;
+        long limit = 0;
+        for (int i = end; i < call.count(); i += 2) {
+            if (!call.is(i, "limit") || i + 1 == call.count()) throw CallError.syntax();
+            limit = call.integer(i + 1, 0, Long.MAX_VALUE, "ERR LIMIT can't be negative");
+        }
+        call.reply().integer(
+                intersection(sets(call, 2, end), limit == 0 ? Long.MAX_VALUE : limit).size());
+    }
+
+    private static void reply(Invocation call, List<byte[]> treeKeys) {
+        call.reply().set(treeKeys.size());
+        StoredSet.forEach(treeKeys, call.work(), call.reply()::string);
+    }
+
+    private static void store(Invocation call, List<byte[]> treeKeys, boolean staysLarge) {
+        var key = call.key(1);
+        if (!treeKeys.isEmpty()) {
+            var stored = StoredSet.load(call, key, treeKeys);
+            if (staysLarge) stored.setLarge(true);
+            call.keys().announce(key, call.command().redisName());
+        } else if (call.keys().delete(key)) {
+            call.keys().announce(key, CallDatabase.GENERIC_EVENT, "del");
+        }
+        call.reply().integer(treeKeys.size());
+    }
+}
