@@ -347,7 +347,7 @@ final class SimulatedNode {
                         new ReplaceableParts(wiring.cores(), wiring.checksumQuorums().get(),
                                 wiring.leases().get(), wiring.orders().get()))));
         started.node.onEvent(this::countEvent);
-        started.node.runPrograms(CommandPrograms::run);
+        started.node.runPrograms(wiring.newProgramRunner(started.node));
         running = started;
         loop.execute(() -> started.node.start(() -> started.ready = true));
     }

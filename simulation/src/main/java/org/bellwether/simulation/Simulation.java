@@ -15,6 +15,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.node.parts.JoinRecord;
 import org.bellwether.raft.Membership;
 import org.bellwether.simulation.history.Linearizability;
+import org.bellwether.simulation.history.Operation;
 import org.bellwether.simulation.history.RevisionOrder;
 import org.bellwether.simulation.history.Verdict;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ public final class Simulation {
     private final Accounts accounts;
     private final Pipelines pipelines;
     private final WallClocks wallClocks;
+    private final @Nullable ProgramClients programClients;
 
     /// Runs one seed with the real parts.
     public static Report run(long seed) {
@@ -102,11 +104,16 @@ public final class Simulation {
         this.faultInjector = new FaultInjector(world, chance.split(), network, nodes, invariants,
                 plan.meanNanosBetweenFaults());
         this.workload = new Workload(world, chance.split(), nodes, invariants, plan.mix());
-        if (Math.floorMod(seed, PROGRAM_SEEDS) == PROGRAM_SEEDS - 1) workload.usePrograms();
+        var language = wiring.language();
+        if (language == null && Math.floorMod(seed, PROGRAM_SEEDS) == PROGRAM_SEEDS - 1)
+            workload.usePrograms();
         var ofAccounts = chance.split();
         this.pipelines = new Pipelines(world, chance.split(), nodes);
         this.wallClocks = new WallClocks(world, chance.split(), clocks);
         this.accounts = new Accounts(world, ofAccounts, nodes, invariants, wallClocks);
+        this.programClients = language == null
+                ? null
+                : new ProgramClients(world, chance.split(), nodes, language);
     }
 
     private Report run() {
@@ -115,6 +122,7 @@ public final class Simulation {
         workload.start();
         accounts.start();
         pipelines.start();
+        if (programClients != null) programClients.start();
         world.runUntil(World.SECOND);
         if (plan.scenario() == Scenario.Kind.NONE) {
             faultInjector.start();
@@ -128,6 +136,7 @@ public final class Simulation {
         workload.stop();
         accounts.stop();
         pipelines.stop();
+        if (programClients != null) programClients.stop();
         if (world.violation() == null) requireProgress();
         if (world.violation() == null) checkHistories();
         long applied = world.counts().get(FaultCounts.Kind.WRITES_APPLIED);
@@ -152,6 +161,8 @@ public final class Simulation {
                 (node, done) -> workload.readThrough(node, "last" + node.index(), done));
         await(deadline, "all requests are answered",
                 () -> workload.isIdle() && accounts.isIdle() && pipelines.isIdle());
+        if (programClients != null)
+            await(deadline, "all programs are answered", programClients::isIdle);
         await(deadline, "all expired keys are gone",
                 () -> !invariants.tables().isAnythingExpiring());
         await(deadline, "all nodes have applied all committed entries, and have equal tables",
@@ -252,14 +263,16 @@ public final class Simulation {
     }
 
     private void checkHistories() {
-        workload.histories().forEach((key, operations) -> {
-            String why = problem(Linearizability.check(operations));
-            if (why != null)
-                world.violated("the history of " + key + " is not linearizable: " + why);
-        });
+        workload.histories().forEach(this::checkHistory);
+        if (programClients != null) programClients.histories().forEach(this::checkHistory);
         String why = problem(
                 RevisionOrder.check(workload.claims(), workload.unknownDeletes()));
         if (why != null) world.violated("the revisions contradict each other: " + why);
+    }
+
+    private void checkHistory(String key, List<Operation> operations) {
+        String why = problem(Linearizability.check(operations));
+        if (why != null) world.violated("the history of " + key + " is not linearizable: " + why);
     }
 
     private static @Nullable String problem(Verdict verdict) {

@@ -2,12 +2,15 @@ package org.bellwether.simulation;
 
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.ProgramRunner;
 import org.bellwether.log.LogStore;
 import org.bellwether.node.parts.ChecksumQuorum;
 import org.bellwether.node.parts.CoreFactory;
 import org.bellwether.node.parts.Lease;
 import org.bellwether.node.parts.WriteOrder;
 import org.bellwether.storage.Storage;
+import org.jspecify.annotations.Nullable;
 
 /// The parts of a node in which a test may plant a bug. They are between the node and the
 /// [Invariants].
@@ -20,13 +23,15 @@ import org.bellwether.storage.Storage;
 /// @param storages wraps a node's tables
 /// @param scenario played by every run instead of random faults; with NONE the seed decides
 /// @param blind    whether the invariants report nothing, so that only the clients can find a bug
+/// @param language of the programs that additional clients send in every run; null for no such clients
 public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums,
         Supplier<Lease> leases,
         Supplier<WriteOrder> orders, PerNode<LogStore> logs, PerNode<Storage> storages,
-        Scenario.Kind scenario, boolean blind) {
+        Scenario.Kind scenario, boolean blind, @Nullable ProgramLanguage language) {
     public static final Wiring REAL = new Wiring(CoreFactory.STANDARD, ChecksumQuorum::new,
             Lease::new,
-            WriteOrder::new, (_, log) -> log, (_, storage) -> storage, Scenario.Kind.NONE, false);
+            WriteOrder::new, (_, log) -> log, (_, storage) -> storage, Scenario.Kind.NONE, false,
+            null);
 
     /// Wraps a part of one node, which is counted from 0.
     @FunctionalInterface
@@ -39,34 +44,51 @@ public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums
     }
 
     public Wiring withCores(CoreFactory cores) {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind);
+        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind,
+                language);
     }
 
     public Wiring withChecksumQuorums(Supplier<ChecksumQuorum> juries) {
-        return new Wiring(cores, juries, leases, orders, logs, storages, scenario, blind);
+        return new Wiring(cores, juries, leases, orders, logs, storages, scenario, blind,
+                language);
     }
 
     public Wiring withLeases(Supplier<Lease> leases) {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind);
+        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind,
+                language);
     }
 
     public Wiring withOrders(Supplier<WriteOrder> orders) {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind);
+        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind,
+                language);
     }
 
     public Wiring withLogs(PerNode<LogStore> logs) {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind);
+        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind,
+                language);
     }
 
     public Wiring withStorages(PerNode<Storage> storages) {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind);
+        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind,
+                language);
     }
 
     Wiring withScenario(Scenario.Kind scenario) {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind);
+        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind,
+                language);
     }
 
     public Wiring withBlindInvariants() {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, true);
+        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, true,
+                language);
+    }
+
+    public Wiring withLanguage(ProgramLanguage language) {
+        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind,
+                language);
+    }
+
+    ProgramRunner newProgramRunner(KeyValueStore node) {
+        return language == null ? CommandPrograms::run : language.newRunner(node);
     }
 }
