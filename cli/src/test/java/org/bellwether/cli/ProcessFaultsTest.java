@@ -62,7 +62,8 @@ class ProcessFaultsTest {
         }
     }
 
-    /// Redis clients use all kinds of writes. The leader is killed and restarts, and the next leader is suspended for a while.
+    /// Redis clients use all kinds of writes, and Lua scripts. The leader is killed and restarts, and the next leader is
+    /// suspended for a while.
     @Test
     @Tag("long")
     void redisClientsSeeOneLinearizableHistory() throws Exception {

@@ -19,13 +19,18 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /// A test client that uses RESP, with one connection to each node. Most replies include the old value, which is
-/// checked, too.
+/// checked, too. Every third request is one of the [KeyScripts].
 final class RedisDoor implements Door {
     private static final int PATIENCE_MILLIS = 6_000;
     private static final Guard ABSENT = new Guard.Absent();
+    private static final int SCRIPT_EVERY = 3;
+    private static final List<String> ENDINGS = List.of(KeyScripts.FAIL, KeyScripts.LOOP,
+            KeyScripts.RETURN);
 
     private final TestCluster cluster;
     private final Map<Integer, Jedis> open = new HashMap<>();
+    private int requests;
+    private int scriptedPuts;
 
     RedisDoor(TestCluster cluster) {
         this.cluster = cluster;
@@ -65,6 +70,7 @@ final class RedisDoor implements Door {
     public Heard ask(int node, String key, Asked asked) throws IOException {
         var jedis = connected(node);
         try {
+            if (++requests % SCRIPT_EVERY == 0) return askByScript(jedis, key, asked);
             return asked.together() ? askTogether(jedis, key, asked) : ask(jedis, key, asked);
         } catch (JedisDataException error) {
             // The connection may still watch a key, which would abort its next transaction.
@@ -190,6 +196,54 @@ final class RedisDoor implements Door {
             if (reply instanceof JedisDataException wrong) throw new AssertionError(wrong);
         }
         return replies;
+    }
+
+    // Scripts.
+
+    private Heard askByScript(Jedis jedis, String key, Asked asked) {
+        boolean isPlainPut = asked.kind() == Kind.PUT && asked.guard().equals(Operation.ALWAYS)
+                && !asked.together();
+        var script = KeyScripts.body(asked.kind(), asked.guard())
+                + (isPlainPut ? ENDINGS.get(scriptedPuts++ % ENDINGS.size()) : KeyScripts.RETURN);
+        try {
+            return heard(asked, Math.toIntExact((Long) eval(jedis, script, key, asked)));
+        } catch (JedisDataException error) {
+            var message = String.valueOf(error.getMessage());
+            if (script.endsWith(KeyScripts.LOOP) && KeyScripts.STEP_LIMIT.matcher(message).find())
+                return new Heard.Nothing();
+            var failure = KeyScripts.FAILURE.matcher(message);
+            if (!failure.find()) throw error;
+            return heard(asked, Integer.parseInt(failure.group(1)));
+        }
+    }
+
+    private static Object eval(Jedis jedis, String script, String key, Asked asked) {
+        var keys = List.of(key);
+        var arguments = KeyScripts.arguments(asked.guard(), asked.value());
+        if (asked.kind() == Kind.GET) return jedis.evalReadonly(script, keys, arguments);
+        if (!asked.together()) return jedis.eval(script, keys, arguments);
+        var transaction = jedis.multi();
+        transaction.get(key);
+        transaction.eval(script, keys, arguments);
+        var replies = exec(transaction);
+        if (number(replies.getFirst()) != (Long) replies.get(1))
+            throw new AssertionError("the key changed within a transaction: " + replies);
+        return replies.get(1);
+    }
+
+    /// @param old the value that the script has read
+    private static Heard heard(Asked asked, int old) {
+        boolean holds = switch (asked.guard()) {
+            case Guard.Always() -> true;
+            case Guard.Absent() -> old == Operation.ABSENT;
+            case Guard.Exists() -> old != Operation.ABSENT;
+            case Guard.Is(int expected) -> old == expected;
+        };
+        return switch (asked.kind()) {
+            case GET -> said(new Answer.Saw(old));
+            case ADD -> said(new Answer.Sum(old + asked.value()));
+            case PUT, DELETE -> holds ? done(old) : refused(asked, old);
+        };
     }
 
     @Override
