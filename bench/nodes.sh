@@ -129,8 +129,20 @@ redis_replicated() {
 # Runs $benchmark (redis-benchmark) once, with values of 128 bytes and random keys out of $keys. Prints
 # "throughput p50 p99", with latencies in milliseconds. $client_options can add TLS and a login.
 client_options=()
-redis_load() { # PORT set|get c50|c200|P16 REQUESTS
-  local options
+redis_load() { # PORT set|get|hset|… c50|c200|P16 REQUESTS
+  local options command value
+  printf -v value '%0128d' 0
+  # Each collection is one key, with as many elements as there are keys otherwise.
+  case "$2" in
+    hset) command=(HSET hash field:__rand_int__ "$value") ;;
+    lpush) command=(LPUSH list "$value") ;;
+    rpop) command=(RPOP list) ;;
+    sadd) command=(SADD set member:__rand_int__) ;;
+    zadd) command=(ZADD zset __rand_int__ member:__rand_int__) ;;
+    zrange) command=(ZRANGE zset $((keys / 4)) $((keys / 4 + 9))) ;;
+    xadd) command=(XADD stream MAXLEN '~' "$keys" '*' field "$value") ;;
+    *) command=(-t "$2") ;;
+  esac
   case "$3" in
     c50) options="-c 50" ;;
     c200) options="-c 200" ;;
@@ -141,12 +153,12 @@ redis_load() { # PORT set|get c50|c200|P16 REQUESTS
       ;;
   esac
   # shellcheck disable=SC2086
-  "$benchmark" -h 127.0.0.1 -p "$1" -t "$2" -n "$4" -d 128 -r "$keys" $options --csv \
-    ${client_options[@]+"${client_options[@]}"} >"$work/run.out" 2>&1 || {
+  "$benchmark" -h 127.0.0.1 -p "$1" -n "$4" -d 128 -r "$keys" $options --csv \
+    ${client_options[@]+"${client_options[@]}"} "${command[@]}" >"$work/run.out" 2>&1 || {
     cat "$work/run.out" >&2
     return 1
   }
-  awk -F'","' -v what="$2" 'toupper(substr($1, 2)) == toupper(what) { print $2, $5, $7; found = 1 }
+  awk -F'","' -v what="$2" 'index(toupper($1), "\"" toupper(what)) == 1 { print $2, $5, $7; found = 1 }
     END { exit !found }' "$work/run.out" || {
     echo "redis-benchmark measured nothing:" >&2
     cat "$work/run.out" >&2

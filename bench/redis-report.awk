@@ -67,6 +67,15 @@ function against_redis(kind,   mode, m) {
   row("a write a second machine has, too (Redis: SET and WAIT 1)", "c200", kind " kept", "redis kept", 2.0)
 }
 
+function collections(kind,   c, count, commands) {
+  table("Collections, tables " place[kind] ", against Redis", "Bellwether", "Redis")
+  count = split("hset lpush rpop sadd zadd zrange xadd incr", commands, " ")
+  for (c = 1; c <= count; c++) {
+    row(toupper(commands[c]), "c50", kind " " commands[c], "redis " commands[c], 1.0)
+    row(toupper(commands[c]), "P16", kind " " commands[c], "redis " commands[c], 1.3)
+  }
+}
+
 function against_local(kind,   l, m, mode) {
   table("Bellwether, tables " place[kind] ": reads against its own local ones", "this", "local")
   for (m = 1; m <= mode_count; m++) {
@@ -101,6 +110,7 @@ END {
   for (mode in modes) if (mode != "linearizable" && mode != "local") mode_order[++mode_count] = mode
   split("memory rocksdb", kinds, " ")
   for (k = 1; k <= 2; k++) against_redis(kinds[k])
+  for (k = 1; k <= 2; k++) collections(kinds[k])
   for (k = 1; k <= 2; k++) against_local(kinds[k])
   against_other("rocksdb")
   # The store on Ratis keeps its map in memory.

@@ -14,12 +14,14 @@
 # take turns of a few seconds per load, so that a ratio compares neighbours in time: the speed of a shared machine can change
 # by half within minutes. Each round starts with another system.
 #
+# --loads collections measures HSET, LPUSH, RPOP, SADD, ZADD, ZRANGE, XADD and INCR instead, at c50 and P16.
+#
 # --against DIR also measures the checkout of another version ("other", tables on RocksDB), with its processor time per
 # request.
 #
 #   bench/redis.sh [--rounds 3] [--requests 100000] [--warmup 1500000] [--keys 100000]
 #                  [--systems "redis memory rocksdb ratis"] [--reads "linearizable local"]
-#                  [--against DIR] [--dir DIR] [--samples FILE] [--out FILE.md]
+#                  [--loads strings|collections] [--against DIR] [--dir DIR] [--samples FILE] [--out FILE.md]
 #
 # Prints every sample at once, and the tables of redis-report.awk at the end; --samples keeps the samples. The programs of
 # Redis are found on the PATH, or in $REDIS_HOME, $REDIS_HOME/bin and $REDIS_HOME/src.
@@ -34,6 +36,7 @@ keys=100000
 systems="redis memory rocksdb ratis"
 reads="linearizable local"
 dir="$root/data/bench"
+kind=strings
 against=""
 kept=""
 out=""
@@ -45,6 +48,7 @@ while [ $# -gt 0 ]; do
     --keys) keys="$2" ;;
     --systems) systems="$2" ;;
     --reads) reads="$2" ;;
+    --loads) kind="$2" ;;
     --against) against="$(cd "$2" && pwd -P)" ;;
     --dir) dir="$2" ;;
     --samples) kept="$2" ;;
@@ -56,6 +60,19 @@ while [ $# -gt 0 ]; do
   esac
   shift 2
 done
+
+collections="hset lpush rpop sadd zadd zrange xadd incr"
+case "$kind" in
+  strings) measured=("set c50" "set c200" "set P16" "get c50" "get c200" "get P16" "kept c50" "kept c200") ;;
+  collections)
+    measured=()
+    for load in c50 P16; do for what in $collections; do measured+=("$what $load"); done; done
+    ;;
+  *)
+    echo "unknown loads $kind: strings or collections" >&2
+    exit 2
+    ;;
+esac
 
 benchmark="$(find_redis redis-benchmark redis-tools)"
 client="$(find_redis redis-cli redis-tools)"
@@ -98,7 +115,7 @@ trap 'end_all; rm -rf "$work" "$data"' EXIT
 
 # One cluster for each consistency of reads. Writes are measured on the first one.
 start_bells() { # NAME memory|rocksdb
-  local how tasks="set get kept"
+  local how tasks="set get kept $collections"
   for how in $reads; do
     bell_name="$1-$how"
     start_bell --storage "$2" --resp-reads "$how"
@@ -142,6 +159,12 @@ ratis_leader() {
 
 # First warms up the code for each load, and writes nearly every key: keys are random, and a missing key is cheaper to read.
 warm() { # PORT
+  local load
+  if [ "$kind" = collections ]; then
+    # shellcheck disable=SC2086 # words
+    for load in "${measured[@]}"; do redis_load "$1" $load $((warmup / 8)) >/dev/null; done
+    return
+  fi
   redis_load "$1" set P16 $((5 * keys)) >/dev/null
   redis_load "$1" set c50 "$warmup" >/dev/null
   redis_load "$1" get c50 $((warmup / 3)) >/dev/null
@@ -162,7 +185,7 @@ must_lead() { # NAME
 
 # One turn. Its sample: "round system what load throughput p50 p99 cpu", with latencies in milliseconds, and the processor
 # time of all three nodes per request in microseconds.
-turn() { # NAME set|get|kept LOAD
+turn() { # NAME set|get|kept|hset|… LOAD
   local count="$requests" all before result system="${1%%-*}" what="$2"
   # Pipelined requests are faster, so there are more of them: half a second would be too short for a measurement.
   if [ "$3" = P16 ]; then count=$((10 * requests)); fi
@@ -201,7 +224,7 @@ for system in $systems; do
   case "$system" in
     redis)
       start_redis
-      takes_part redis $((redis_port + 1)) "set get kept" wait "${pids[@]: -3}"
+      takes_part redis $((redis_port + 1)) "set get kept $collections" wait "${pids[@]: -3}"
       ;;
     memory | rocksdb) start_bells "$system" "$system" ;;
     ratis) start_ratis ratis netty ;;
@@ -218,7 +241,7 @@ if [ -n "$against" ]; then
   start_bells other rocksdb
 fi
 for ((round = 1; round <= rounds; round++)); do
-  for load in "set c50" "set c200" "set P16" "get c50" "get c200" "get P16" "kept c50" "kept c200"; do
+  for load in "${measured[@]}"; do
     for name in "${turns[@]}"; do
       # shellcheck disable=SC2086 # words
       case " ${loads[$name]} " in *" ${load% *} "*) turn "$name" $load ;; esac

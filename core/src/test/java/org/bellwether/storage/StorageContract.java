@@ -146,6 +146,7 @@ public abstract class StorageContract extends RowStorageContract {
             if (!open.isEmpty() && random.nextInt(5) == 0) {
                 var view = open.get(random.nextInt(open.size()));
                 assertSlice(views.get(view), view, random);
+                assertEquals(views.get(view).get(key), view.get(key), "seed " + seed);
             }
             if (random.nextInt(200) == 0) flush();
         }

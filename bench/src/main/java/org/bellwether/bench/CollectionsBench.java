@@ -1,0 +1,144 @@
+package org.bellwether.bench;
+
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Expiry;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisCommand;
+import org.bellwether.api.Step;
+import org.bellwether.machine.CommandCodec;
+import org.bellwether.machine.Machine;
+import org.bellwether.machine.Payload;
+import org.bellwether.storage.MemoryStorage;
+import org.bellwether.storage.Stamp;
+import org.bellwether.storage.Storage;
+import org.bellwether.storage.rocksdb.RocksConfig;
+import org.bellwether.storage.rocksdb.RocksStorage;
+
+/// Measures the processor time of the event loop's thread per command, on collections of 100, 10,000 and 1,000,000 elements.
+/// The state machine runs by itself, without log and network; writes come in entries of 50.
+public final class CollectionsBench {
+    private static final List<Integer> SIZES = List.of(100, 10_000, 1_000_000);
+    private static final int ENTRY_COMMANDS = 50;
+    private static final int COMMANDS = 20_000;
+    private static final String VALUE = "v".repeat(32);
+    private static final Stamp NOW = new Stamp(1, 1);
+
+    private final Storage storage;
+    private final Machine machine;
+    private final SplittableRandom random = new SplittableRandom(1);
+    /// For each command, a cell for each storage and size.
+    private final Map<String, List<String>> rows;
+
+    private CollectionsBench(Storage storage, Map<String, List<String>> rows) {
+        this.storage = storage;
+        this.machine = new Machine(storage);
+        this.rows = rows;
+        machine.apply(1, Payload.upgrade(Machine.VERSION, NOW));
+    }
+
+    static void main(String[] args) {
+        // Lets the JVM compile.
+        new CollectionsBench(new MemoryStorage(), new HashMap<>()).run(List.of(10_000, 100, 10_000));
+        var rows = new LinkedHashMap<String, List<String>>();
+        new CollectionsBench(new MemoryStorage(), rows).run(SIZES);
+        try (var rocks = RocksStorage.open(Path.of(args[0]), RocksConfig.DEFAULT)) {
+            new CollectionsBench(rocks, rows).run(SIZES);
+        }
+        System.out.println("| µs | memory: 100 | 10,000 | 1,000,000 | RocksDB: 100 | 10,000 | 1,000,000 |");
+        System.out.println("|---|---:|---:|---:|---:|---:|---:|");
+        rows.forEach((name, cells) -> System.out
+                .println("| " + name + " | " + String.join(" | ", cells) + " |"));
+    }
+
+    private void run(List<Integer> sizes) {
+        for (int size : sizes) {
+            perform(1, _ -> new Command.Clear());
+            perform(size, i -> call(RedisCommand.HSET, "hash", "field:" + i, VALUE));
+            perform(size, _ -> call(RedisCommand.RPUSH, "list", VALUE));
+            perform(size, i -> call(RedisCommand.ZADD, "zset", any(size), "member:" + i));
+            perform(size, i -> call(RedisCommand.XADD, "stream", (i + 1) + "-0", "field", VALUE));
+            measureAll(size);
+        }
+    }
+
+    private void measureAll(int size) {
+        measure("HSET", _ -> call(RedisCommand.HSET, "hash", "field:" + any(size), any(size)));
+        measure("HGET", _ -> call(RedisCommand.HGET, "hash", "field:" + any(size)));
+        measure("LPUSH, RPOP", i -> i % 2 == 0
+                ? call(RedisCommand.LPUSH, "list", VALUE)
+                : call(RedisCommand.RPOP, "list"));
+        measure("LINDEX", _ -> call(RedisCommand.LINDEX, "list", any(size)));
+        measure("ZADD", _ -> call(RedisCommand.ZADD, "zset", any(size), "member:" + any(size)));
+        measure("ZRANK", _ -> call(RedisCommand.ZRANK, "zset", "member:" + any(size)));
+        measure("ZRANGE of 10", _ -> {
+            int first = random.nextInt(size - 9);
+            return call(RedisCommand.ZRANGE, "zset", "" + first, "" + (first + 9));
+        });
+        measure("XADD MAXLEN", _ -> call(RedisCommand.XADD, "stream", "MAXLEN", "" + size, "*",
+                "field", VALUE));
+        var names = List.of(Bytes.utf8("hash"), Bytes.utf8("other"));
+        measure("RENAME", i -> new Command.Rename(names.get(i % 2), names.get(1 - i % 2), true));
+        measure("EXPIRE", i -> new Command.Expire(names.getFirst(), new Expiry.In(1_000_000 + i),
+                Command.Expire.When.ALWAYS));
+        var keys = List.of("hash", "list", "zset", "stream");
+        record("DEL, an entry each", IntStream.range(0, keys.size())
+                .mapToDouble(i -> perform(1, _ -> new Command.Delete(Bytes.utf8(keys.get(i)))))
+                .average().orElseThrow());
+    }
+
+    private String any(int size) {
+        return Integer.toString(random.nextInt(size));
+    }
+
+    private static Step call(RedisCommand command, String... arguments) {
+        var call = RedisCall.of(command, arguments);
+        return command.writes() ? new Command.Call(call) : new Read.Query(call, 0, 0);
+    }
+
+    private void measure(String name, IntFunction<Step> steps) {
+        perform(COMMANDS, steps);
+        record(name, perform(COMMANDS, steps));
+    }
+
+    private void record(String name, double micros) {
+        rows.computeIfAbsent(name, _ -> new ArrayList<>())
+                .add(String.format(Locale.ROOT, "%.1f", micros));
+    }
+
+    /// Returns the microseconds per command.
+    private double perform(int count, IntFunction<Step> steps) {
+        var threads = ManagementFactory.getThreadMXBean();
+        long nanos = 0;
+        for (int from = 0; from < count; from += ENTRY_COMMANDS) {
+            var batch = IntStream.range(from, Math.min(count, from + ENTRY_COMMANDS)).mapToObj(steps)
+                    .toList();
+            var payload = Payload.of(NOW, batch.stream().filter(Command.class::isInstance)
+                    .map(step -> CommandCodec.encode((Command) step)).toList());
+            while (storage.isCongested())
+                LockSupport.parkNanos(1_000_000);
+            long begun = threads.getCurrentThreadCpuTime();
+            if (batch.getFirst() instanceof Command) {
+                machine.apply(storage.appliedIndex() + 1, payload).forEach(Outcome::orThrow);
+            } else {
+                batch.forEach(step -> machine.read((Read.Plain) step).orThrow());
+            }
+            nanos += threads.getCurrentThreadCpuTime() - begun;
+        }
+        return nanos / 1_000.0 / count;
+    }
+}
