@@ -11,6 +11,8 @@ import org.bellwether.machine.call.Handler;
 import org.bellwether.machine.call.Invocation;
 import org.bellwether.machine.call.RandomChoice;
 import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.zset.Combination.Operator;
+import org.bellwether.machine.zset.Combination.Use;
 import org.bellwether.machine.zset.Interval.Unit;
 import org.bellwether.machine.zset.RankRange.Page;
 
@@ -39,6 +41,19 @@ public final class SortedSets {
         handlers.put(RedisCommand.ZMPOP, call -> ScorePops.popMany(call, false));
         handlers.put(RedisCommand.BZMPOP, call -> ScorePops.popMany(call, true));
         registerRanges(handlers);
+        registerCombinations(handlers);
+    }
+
+    private static void registerCombinations(Map<RedisCommand, Handler> handlers) {
+        handlers.put(RedisCommand.ZUNION, Combination.handler(Operator.UNION, Use.REPLY));
+        handlers.put(RedisCommand.ZUNIONSTORE, Combination.handler(Operator.UNION, Use.STORE));
+        handlers.put(RedisCommand.ZINTER, Combination.handler(Operator.INTERSECTION, Use.REPLY));
+        handlers.put(RedisCommand.ZINTERSTORE,
+                Combination.handler(Operator.INTERSECTION, Use.STORE));
+        handlers.put(RedisCommand.ZINTERCARD,
+                Combination.handler(Operator.INTERSECTION, Use.COUNT));
+        handlers.put(RedisCommand.ZDIFF, Combination.handler(Operator.DIFFERENCE, Use.REPLY));
+        handlers.put(RedisCommand.ZDIFFSTORE, Combination.handler(Operator.DIFFERENCE, Use.STORE));
     }
 
     private static void registerRanges(Map<RedisCommand, Handler> handlers) {
