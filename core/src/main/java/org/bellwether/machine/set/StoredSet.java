@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
@@ -132,6 +133,25 @@ public final class StoredSet {
             call.work().add(MEMBER_STEPS);
             action.accept(HashOrder.name(at.key()));
         }
+    }
+
+    /// Returns the members in the order of the tree, for a caller that may stop early. The key must exist.
+    public Iterator<byte[]> iterator() {
+        var at = at(0);
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return at.isValid();
+            }
+
+            @Override
+            public byte[] next() {
+                call.work().add(MEMBER_STEPS);
+                var member = HashOrder.name(at.key());
+                at.next();
+                return member;
+            }
+        };
     }
 
     boolean hasTreeKey(byte[] treeKey) {
