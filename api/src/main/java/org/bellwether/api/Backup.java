@@ -11,7 +11,7 @@ public interface Backup extends AutoCloseable {
     /// Returns the store's revision at the moment of the backup.
     Revision revision();
 
-    /// Number of keys.
+    /// Number of keys in all databases.
     long keys();
 
     /// Passes the next bytes to the caller, on the event loop, possibly before this method returns; null after the

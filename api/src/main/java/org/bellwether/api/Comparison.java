@@ -14,10 +14,10 @@ public interface Comparison extends AutoCloseable {
     /// Returns the store's revision at that entry.
     Revision revision();
 
-    /// Number of keys.
+    /// Number of keys in all databases.
     long keys();
 
-    /// Computes the digest of a range, for at most `keysMax` keys.
+    /// Computes the digest of a range, for at most `keysMax` rows. A large collection has many rows.
     ///
     /// @param from   first key of the range, whether it exists or not
     /// @param to     first key after the range; null if there is none

@@ -4,6 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of one node that start with a prefix, and their values, at one moment, to read them in pages while writes continue.
+/// It contains only the keys of database 0 that have a plain value.
 ///
 /// *Threads.* Called on the node's event loop, like the store. Close it soon: an open listing keeps all replaced
 /// values. The node closes it too if it is not used for a while, or if more recent listings need its place.

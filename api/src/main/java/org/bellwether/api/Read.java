@@ -186,7 +186,7 @@ public sealed interface Read extends StoreRequest {
 
     /// Reads one page of keys in their order; each page starts after the last key of the previous page. A scan returns
     /// every key that exists during the whole scan. It may or may not return a key that is created or deleted meanwhile.
-    /// The response is [Result.Page].
+    /// The response is [Result.Page]. It contains only the keys of database 0 that have a plain value.
     ///
     /// @param prefix of all keys in the page; empty for every key
     /// @param after  the last key of the previous page; null for the first page
@@ -207,6 +207,19 @@ public sealed interface Read extends StoreRequest {
             if (count > Limits.SCAN_KEYS_MAX)
                 return new Refusal.OverLimit("page", count, Limits.SCAN_KEYS_MAX, "keys");
             return after == null ? null : limits.checkKey(after);
+        }
+    }
+
+    /// Like [Scan], for the keys of all types in any database. The response is [Result.TypedPage].
+    record ScanDatabase(int database, Scan scan) implements Read {
+        public ScanDatabase {
+            Objects.requireNonNull(scan, "scan");
+        }
+
+        @Override
+        public @Nullable Refusal check(Limits limits) {
+            var refusal = Limits.checkDatabase(database);
+            return refusal != null ? refusal : scan.check(limits);
         }
     }
 }

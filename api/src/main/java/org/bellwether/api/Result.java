@@ -139,6 +139,21 @@ public sealed interface Result {
         }
     }
 
+    /// Keys in their order, with their types.
+    ///
+    /// @param types for each key, the name that `TYPE` of Redis returns
+    record TypedPage(List<Bytes> keys, List<String> types) implements Result {
+        public TypedPage {
+            keys = List.copyOf(keys);
+            types = List.copyOf(types);
+        }
+
+        @Override
+        public long valueBytes() {
+            return new Page(keys).valueBytes();
+        }
+    }
+
     /// One outcome for each step of a transaction, in the same order; each is applied or refused.
     record Steps(List<Outcome> outcomes) implements Result {
         public Steps {

@@ -62,7 +62,7 @@ final class RestoreCommand implements Runnable {
         new Listeners().add("--http", http).add("--peer", peer);
         BackupCommand.requireFile(file);
         try {
-            var progress = new ProgressBar("restore", BackupFile.countKeys(file), "keys");
+            var progress = new ProgressBar("restore", BackupFile.countRows(file), "rows");
             var config = advertise.of(new ServerConfig(dir, http, peer, insecure)).withStorage(
                     storage == null ? StorageKind.ROCKSDB : storage);
             var summary = BackupFile.restore(file, config,

@@ -204,7 +204,7 @@ final class EntryApplier {
     void snapshotInstalled(SnapshotHead head) {
         events.add(Kind.SNAPSHOT_INSTALLED, null, head.position().term(),
                 "the state as of entry " + head.position().index() + " was installed, "
-                        + head.metadata().keys() + " keys");
+                        + machine.catalog().allKeys(head.metadata().keys()) + " keys");
         time.tablesReplaced(head.position().term());
         machine.tablesReplaced();
         cluster.applyMembership(head.membership(), false);

@@ -95,11 +95,11 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         this.limits = parts.limits();
         this.self = parts.identity().node();
         this.events = new EventLog(Limits.EVENTS_MAX, parts.wallMillis());
-        this.time = new ClusterTime(parts, context);
         this.logWriter = new LogWriter(parts.log(), parts.disk(), loop, this::halt);
         this.logApplier = new LogApplier(parts, logWriter, this::apply);
         this.maintenance = new StateMaintenance(parts, logWriter, logApplier, context, events,
                 this::tablesSuspected, this::snapshotInstalled);
+        this.time = new ClusterTime(parts, context, maintenance);
         this.cluster = new ClusterMonitor(parts, context, events, logWriter, maintenance);
         this.writes = new Writes(parts, context, events, cluster);
         this.reads = new Reads(parts, context, maintenance::scan, maintenance::readLong);

@@ -40,6 +40,7 @@ final class OutcomeFields {
     private static final int REPLICATED = 14;
     private static final int OUTPUT = 15;
     private static final int DESCRIBED = 16;
+    private static final int TYPED_PAGE = 17;
 
     private static final int CONDITION_FAILED = 1;
     private static final int OVER_LIMIT = 2;
@@ -157,6 +158,14 @@ final class OutcomeFields {
                 for (var key : keys)
                     out.bytes(key);
             }
+            case Result.TypedPage(var keys, var types) -> {
+                out.u8(TYPED_PAGE).i32(keys.size());
+                for (var key : keys)
+                    out.bytes(key);
+                out.i32(types.size());
+                for (var type : types)
+                    out.text(type);
+            }
             case Result.Steps(var outcomes) -> {
                 out.u8(STEPS).i32(outcomes.size());
                 for (var outcome : outcomes) {
@@ -208,6 +217,8 @@ final class OutcomeFields {
             case OUTPUT -> new Result.Output(in.bytes());
             case TEXT -> new Result.Text(in.bytes());
             case PAGE -> new Result.Page(in.list(4, "keys", in::bytes));
+            case TYPED_PAGE ->
+                new Result.TypedPage(in.list(4, "keys", in::bytes), in.list(2, "types", in::text));
             case STEPS -> {
                 if (inside != Inside.OUTCOME && inside != Inside.REPLICATED)
                     throw new IllegalArgumentException("a transaction within something else");

@@ -8,12 +8,18 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Versioned;
 import org.bellwether.disk.Folders;
 import org.bellwether.log.Identity;
+import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.machine.keyspace.RowKeys;
 import org.bellwether.raft.Membership;
 import org.bellwether.server.Bootstrap.Founder;
 import org.bellwether.server.security.SecuritySettings;
@@ -52,14 +58,11 @@ public final class BackupFile {
     /// Describes a backup.
     ///
     /// @param cluster the cluster that was backed up
+    /// @param keys    in all databases
     /// @param bytes   size of the file
-    public record Summary(ClusterId cluster, CommitMetadata metadata, long bytes) {
+    public record Summary(ClusterId cluster, CommitMetadata metadata, long keys, long bytes) {
         public long revision() {
             return metadata.revision().number();
-        }
-
-        public long keys() {
-            return metadata.keys();
         }
     }
 
@@ -85,7 +88,7 @@ public final class BackupFile {
         try (var part = AtomicFile.create(file)) {
             var summary = read(
                     new Tee(new BufferedInputStream(from, COPY_BYTES), part.channel()),
-                    counting(progress));
+                    counting(progress, key -> RowKeys.spaceOf(key) != RowKeys.NO_SPACE));
             part.commit(false);
             return summary;
         }
@@ -170,10 +173,10 @@ public final class BackupFile {
         }
     }
 
-    /// Returns the number of keys from the head of a backup.
+    /// Returns the number of rows from the head of a backup. A large collection has many.
     ///
     /// @throws IOException if the file cannot be read, or is not a backup
-    public static long countKeys(Path file) throws IOException {
+    public static long countRows(Path file) throws IOException {
         try (var in = Files.newInputStream(file)) {
             return TableFormat.readHead(new Tee(in, null)).metadata().keys();
         } catch (StorageException damaged) {
@@ -181,22 +184,28 @@ public final class BackupFile {
         }
     }
 
-    private static View.Visitor counting(LongConsumer progress) {
+    private static View.Visitor counting(LongConsumer progress, Predicate<Bytes> counts) {
         long[] keys = {0};
-        return (_, _) -> {
-            if (++keys[0] % 10_000 == 0) progress.accept(keys[0]);
+        return (key, _) -> {
+            if (counts.test(key) && ++keys[0] % 10_000 == 0) progress.accept(keys[0]);
             return true;
         };
     }
 
     private static Summary read(Tee in, View.Visitor visitor) throws IOException {
         try {
-            var head = TableFormat.read(in, visitor);
+            var catalogRow = new HashMap<Bytes, Versioned>();
+            var head = TableFormat.read(in, (key, row) -> {
+                if (key.equals(RowKeys.CATALOG)) catalogRow.put(key, row);
+                return visitor.visit(key, row);
+            });
             if (in.read(1).length > 0)
                 throw new DamagedException("there is data after its end", null);
             var origin = SnapshotHead.decode(head.origin());
             var list = Membership.decode(origin.membership().payload());
-            return new Summary(list.cluster(), head.metadata(), in.bytes);
+            var metadata = head.metadata();
+            long keys = Catalog.read(metadata.version(), catalogRow::get).allKeys(metadata.keys());
+            return new Summary(list.cluster(), metadata, keys, in.bytes);
         } catch (StorageException | IllegalArgumentException damaged) {
             throw new DamagedException(String.valueOf(damaged.getMessage()), damaged);
         }
@@ -306,7 +315,7 @@ public final class BackupFile {
         try (var tables = Tables.open(config.dir(), config.storage());
                 var in = new BufferedInputStream(Files.newInputStream(file), COPY_BYTES);
                 var restore = tables.storage().restore()) {
-            var count = counting(progress);
+            var count = counting(progress, _ -> true);
             var summary = read(new Tee(in, null), (key, value) -> {
                 restore.put(key, value);
                 return count.visit(key, value);

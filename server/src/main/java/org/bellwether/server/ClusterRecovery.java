@@ -8,6 +8,7 @@ import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.log.Identity;
+import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.raft.Membership;
 import org.bellwether.server.Bootstrap.Founder;
 import org.bellwether.storage.StorageException;
@@ -145,8 +146,9 @@ public final class ClusterRecovery {
 
     private static Summary summary(StoppedNode node, Membership founding) {
         var mark = node.storage().metadata();
+        long keys = Catalog.read(mark.version(), node.storage()::get).allKeys(mark.keys());
         return new Summary(node.identity.cluster(), founding.cluster(),
-                founding.members().getFirst(), mark.revision().number(), mark.keys(),
+                founding.members().getFirst(), mark.revision().number(), keys,
                 node.recovered.commitIndex(), node.recovered.last().index());
     }
 

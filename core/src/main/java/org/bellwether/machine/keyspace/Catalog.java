@@ -103,7 +103,7 @@ public final class Catalog {
         return hasSpaces() ? databaseWith(RowKeys.spaceOf(rowKey)) : 0;
     }
 
-    private int databaseWith(int space) {
+    int databaseWith(int space) {
         for (int i = 0; i < spaces.length; i++)
             if (spaces[i] == space) return i;
         return NO_DATABASE;
@@ -114,6 +114,14 @@ public final class Catalog {
     /// @param rows the number of all rows
     public long keys(int database, long rows) {
         return spaces[database] == 0 ? rows - otherRows : keys[database];
+    }
+
+    /// Returns the number of keys in all databases, including expired ones.
+    public long allKeys(long rows) {
+        long all = 0;
+        for (int database = 0; database < Limits.DATABASES; database++)
+            all += keys(database, rows);
+        return all;
     }
 
     /// Returns the number of rows of keys that `FLUSHDB` has left behind.

@@ -5,7 +5,6 @@ import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.KeyChange.Kind;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.tree.Block;
@@ -236,12 +235,9 @@ public final class ChangedKeyspace implements Keyspace {
 
     /// Deletes all keys of one database. If others have keys too, its rows stay until the leader names them.
     public void flush(int database) {
-        long allKeys = 0;
-        for (int i = 0; i < Limits.DATABASES; i++)
-            allKeys += catalog().keys(i, rows.count());
         long keys = catalog().keys(database, rows.count());
         if (keys == 0) return;
-        if (keys == allKeys) {
+        if (keys == catalog().allKeys(rows.count())) {
             rows.clear();
         } else {
             rows.editCatalog().flush(database);

@@ -23,7 +23,12 @@ public final class RowKeys {
     private static final byte KEY = 'k';
     private static final byte TIMER = 't';
 
-    static final Bytes CATALOG = Bytes.wrap(begin((byte) 'c', 0).array());
+    public static final Bytes CATALOG = Bytes.wrap(begin((byte) 'c', 0).array());
+
+    /// The rows of keys begin with this, unless they are their own row keys.
+    static final Bytes KEYS = Bytes.wrap(begin(KEY, 0).array());
+    /// The smallest row key after all that begin with [#PREFIX].
+    static final Bytes AFTER_PREFIX = Bytes.wrap(HexFormat.of().parseHex("ffff42579c1ee706"));
 
     private RowKeys() {}
 
@@ -43,7 +48,10 @@ public final class RowKeys {
     }
 
     public static Bytes ofKey(int space, Bytes key) {
-        if (space == 0 && !hasPrefix(key)) return key;
+        return space == 0 && !hasPrefix(key) ? key : withSpace(space, key);
+    }
+
+    static Bytes withSpace(int space, Bytes key) {
         return Bytes.wrap(
                 begin(KEY, Integer.BYTES + key.length()).putInt(space).put(key.array()).array());
     }

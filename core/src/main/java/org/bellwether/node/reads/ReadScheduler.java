@@ -54,7 +54,7 @@ final class ReadScheduler {
     private boolean scheduled;
 
     /// Takes the reads that run on another thread.
-    record Background(BiConsumer<Read.Scan, PendingRead> scan,
+    record Background(BiConsumer<Read, PendingRead> scan,
             BiConsumer<Read.Plain, PendingRead> readLong) {}
 
     ReadScheduler(NodeParts parts, ReadAhead readAhead, NodeContext context,
@@ -202,7 +202,7 @@ final class ReadScheduler {
         }
         switch (read.read) {
             case Read.Plain plain -> answer(read, plain);
-            case Read.Scan page -> background.scan.accept(page, read);
+            case Read.Scan _, Read.ScanDatabase _ -> background.scan.accept(read.read, read);
             case Read.Program(var code) -> run(read, code);
         }
     }

@@ -42,7 +42,7 @@ public final class Reads {
 
     /// @param scan     reads a page of keys
     /// @param readLong answers a read in the background
-    public Reads(NodeParts parts, NodeContext context, BiConsumer<Read.Scan, PendingRead> scan,
+    public Reads(NodeParts parts, NodeContext context, BiConsumer<Read, PendingRead> scan,
             BiConsumer<Read.Plain, PendingRead> readLong) {
         this.parts = parts;
         this.storage = parts.storage();

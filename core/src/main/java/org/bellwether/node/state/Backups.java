@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import org.bellwether.api.Backup;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
+import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.parts.BackgroundThread;
 import org.bellwether.storage.TableFormat;
-import org.bellwether.storage.View;
 import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ final class Backups {
 
     /// Returns null if too many backups are being read. The view is then closed.
     @Nullable
-    Backup begin(View view, SnapshotHead head) {
+    Backup begin(KeyView view, SnapshotHead head) {
         if (open.size() >= Limits.BACKUPS_MAX) {
             view.close();
             return null;
@@ -38,16 +38,16 @@ final class Backups {
     }
 
     private final class Reading implements Backup {
-        private final View view;
+        private final KeyView view;
         private final SnapshotHead head;
         private final TableFormat.Encoder encoder;
         private boolean closed;
 
-        Reading(View view, SnapshotHead head) {
+        Reading(KeyView view, SnapshotHead head) {
             this.view = view;
             this.head = head;
             this.encoder = new TableFormat.Encoder(
-                    new TableFormat.Head(head.metadata(), head.encode()), view);
+                    new TableFormat.Head(head.metadata(), head.encode()), view.rows());
         }
 
         @Override
@@ -57,7 +57,7 @@ final class Backups {
 
         @Override
         public long keys() {
-            return head.metadata().keys();
+            return view.keys();
         }
 
         @Override

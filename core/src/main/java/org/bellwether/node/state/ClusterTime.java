@@ -34,9 +34,11 @@ public final class ClusterTime {
     private final Limits limits;
     private final ClusterClock clock;
     private final UpgradeAnnouncement announcement;
+    private final FlushedKeys flushedKeys;
     private long lastAppliedTerm;
 
-    public ClusterTime(NodeParts parts, NodeContext context) {
+    public ClusterTime(NodeParts parts, NodeContext context, StateMaintenance maintenance) {
+        this.flushedKeys = maintenance.flushedKeys();
         this.storage = parts.storage();
         this.machine = parts.machine();
         this.context = context;
@@ -110,7 +112,7 @@ public final class ClusterTime {
         return announcement.end(now());
     }
 
-    /// Appends an entry that removes expired keys, if there are any. Called by the leader at each tick.
+    /// Appends an entry that removes expired keys and the rows that `FLUSHDB` has left, if there are any. Called by the leader at each tick.
     public void removeExpired(Raft core, ExpiryPace pace) {
         pace.tick(core.last().index());
         long keys = storage.metadata().keys();
@@ -121,6 +123,10 @@ public final class ClusterTime {
         var now = stamp();
         var applied = storage.metadata().stamp();
         var expired = storage.expiredKeys(latest(now, applied), Limits.DUE_KEYS_MAX);
+        if (machine.catalog().flushedKeys(keys) > 0) {
+            expired = new ArrayList<>(expired);
+            expired.addAll(flushedKeys.take(Limits.DUE_KEYS_MAX - expired.size()));
+        }
         boolean isDue = !expired.isEmpty() || now.differsInDate(applied)
                 || machine.catalog().hasGarbage();
         if (isDue && context.propose(Payload.expiredKeys(now, fittingInEntry(expired))))

@@ -1,20 +1,19 @@
 package org.bellwether.node.state;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.bellwether.api.Bytes;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
+import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.parts.BackgroundThread;
 import org.bellwether.node.parts.Loop;
 import org.bellwether.node.parts.PendingRead;
-import org.bellwether.storage.SnapshotStorage;
-import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /// Reads pages of keys, in order, in the background. Tables in memory are not sorted, and the first
@@ -29,7 +28,7 @@ final class KeyScans {
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.NOT_READY,
             "this node has not read the keys in time");
 
-    private final SnapshotStorage storage;
+    private final Supplier<KeyView> views;
     private final BackgroundThread background;
     private final Loop loop;
     private @Nullable Shared sharedView;
@@ -39,13 +38,13 @@ final class KeyScans {
 
     /// A view, with the number of scans that use it.
     private static final class Shared {
-        final View view;
+        final KeyView view;
         final long madeNanos;
         long usedNanos;
         int readers;
         boolean dropped;
 
-        Shared(View view, long nowNanos) {
+        Shared(KeyView view, long nowNanos) {
             this.view = view;
             this.madeNanos = nowNanos;
             this.usedNanos = nowNanos;
@@ -56,25 +55,33 @@ final class KeyScans {
         }
     }
 
-    KeyScans(SnapshotStorage storage, BackgroundThread background, Loop loop) {
-        this.storage = storage;
+    KeyScans(Supplier<KeyView> views, BackgroundThread background, Loop loop) {
+        this.views = views;
         this.background = background;
         this.loop = loop;
     }
 
     void read(Read.Scan scan, PendingRead read) {
+        read(scan.after() == null, view -> view.page(scan), read);
+    }
+
+    void read(Read.ScanDatabase scan, PendingRead read) {
+        read(scan.scan().after() == null, view -> view.page(scan), read);
+    }
+
+    private void read(boolean isFirstPage, Function<KeyView, Result> pages, PendingRead read) {
         if (reading == WAITING_MAX) {
             read.answer(new Outcome.Overloaded(Busy.FULL, reading + " scans are waiting"));
             return;
         }
         waiting.add(read);
-        var from = scan.after() == null || sharedView == null ? newView() : sharedView;
+        var from = isFirstPage || sharedView == null ? newView() : sharedView;
         from.usedNanos = loop.nanoTime();
         from.readers++;
         reading++;
-        background.read(() -> page(from.view, scan), page -> {
+        background.read(() -> pages.apply(from.view), page -> {
             done(from);
-            answer(read, new Outcome.Applied(page, from.view.revision()));
+            answer(read, new Outcome.Applied(page, from.view.rows().revision()));
         }, why -> {
             done(from);
             answer(read, new Outcome.Overloaded(Busy.NOT_READY, why));
@@ -87,7 +94,7 @@ final class KeyScans {
 
     private Shared newView() {
         dropView();
-        var made = new Shared(storage.view(), loop.nanoTime());
+        var made = new Shared(views.get(), loop.nanoTime());
         sharedView = made;
         return made;
     }
@@ -96,20 +103,6 @@ final class KeyScans {
         reading--;
         from.readers--;
         from.closeIfUnused();
-    }
-
-    private static Result.Page page(View view, Read.Scan scan) {
-        var prefix = scan.prefix();
-        var after = scan.after();
-        var from = after == null || after.compareTo(prefix) < 0 ? prefix : View.after(after);
-        if (!from.startsWith(prefix)) return new Result.Page(List.of());
-        var now = view.metadata().stamp();
-        var keys = new ArrayList<Bytes>();
-        view.scanPrefix(prefix, from, (key, value) -> {
-            if (!now.isPast(value.expires())) keys.add(key);
-            return keys.size() < scan.count();
-        });
-        return new Result.Page(keys);
     }
 
     void onHeartbeat(long nowNanos) {

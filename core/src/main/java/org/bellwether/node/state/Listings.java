@@ -7,14 +7,15 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
 import org.bellwether.api.Revision;
+import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.parts.BackgroundThread;
 import org.bellwether.node.parts.Loop;
-import org.bellwether.storage.SnapshotStorage;
-import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /// The open listings of this node. Each has a view of its own, so that all its pages show the same moment.
@@ -26,12 +27,12 @@ final class Listings {
     /// The values that an unused listing keeps must not cause the node to refuse writes.
     private static final Duration IDLE_MAX_IF_CONGESTED = Duration.ofSeconds(2);
     private static final int PAGES_WAITING_MAX = 64;
-    /// Limit for the rows that are read for one page, including expired ones and values that the client did not
+    /// Limit for the rows that are read for one page, including expired ones, collections and values that the client did not
     /// request.
     private static final int PAGE_READ_BYTES_MAX = 8 * 1024 * 1024;
     private static final int ROW_BYTES = 64;
 
-    private final SnapshotStorage storage;
+    private final Supplier<KeyView> views;
     private final BooleanSupplier isCongested;
     private final BackgroundThread background;
     private final Loop loop;
@@ -42,9 +43,9 @@ final class Listings {
     private int reading;
 
     /// @param isCongested whether the storage is behind, or short of memory
-    Listings(SnapshotStorage storage, BooleanSupplier isCongested, BackgroundThread background,
+    Listings(Supplier<KeyView> views, BooleanSupplier isCongested, BackgroundThread background,
             Loop loop) {
-        this.storage = storage;
+        this.views = views;
         this.isCongested = isCongested;
         this.background = background;
         this.loop = loop;
@@ -58,7 +59,7 @@ final class Listings {
             if (unused.isEmpty()) return null;
             unused.get().close();
         }
-        var begun = new Open(prefix, storage.view());
+        var begun = new Open(prefix, views.get());
         open.add(begun);
         return begun;
     }
@@ -103,20 +104,20 @@ final class Listings {
 
     private final class Open implements Listing {
         private final Bytes prefix;
-        private final View view;
+        private final KeyView view;
         private long usedNanos = loop.nanoTime();
         /// The number of pages that are being read.
         private int pages;
         private boolean closed;
 
-        Open(Bytes prefix, View view) {
+        Open(Bytes prefix, KeyView view) {
             this.prefix = prefix;
             this.view = view;
         }
 
         @Override
         public Revision revision() {
-            return view.revision();
+            return view.rows().revision();
         }
 
         @Override
@@ -150,11 +151,12 @@ final class Listings {
         }
 
         private @Nullable Bytes scan(Bytes from, Reader reader) {
-            var now = view.metadata().stamp();
+            var now = view.rows().metadata().stamp();
             long[] bytes = {0};
-            return view.scanPrefix(prefix, from, (key, value) -> {
+            return view.scan(0, prefix, from, (key, value) -> {
                 bytes[0] += ROW_BYTES + key.length() + value.value().length();
-                return (now.isPast(value.expires()) || reader.accept(key, now.shown(value)))
+                boolean isHidden = now.isPast(value.expires()) || CollectionRow.isIn(value);
+                return (isHidden || reader.accept(key, now.shown(value)))
                         && bytes[0] < PAGE_READ_BYTES_MAX;
             });
         }

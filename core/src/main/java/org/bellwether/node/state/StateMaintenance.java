@@ -12,7 +12,9 @@ import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.parts.BackgroundThread;
 import org.bellwether.node.parts.EventLog;
 import org.bellwether.node.parts.LogWriter;
@@ -43,6 +45,8 @@ public final class StateMaintenance {
     private final KeyScans scans;
     private final LongReads longReads;
     private final Listings listings;
+    private final FlushedKeys flushedKeys;
+    private final Machine machine;
     private final Divergence divergence;
     private final Consumer<SnapshotHead> installed;
 
@@ -53,6 +57,7 @@ public final class StateMaintenance {
             Consumer<SnapshotHead> installed) {
         this.self = parts.identity().node();
         this.storage = parts.storage();
+        this.machine = parts.machine();
         this.transport = parts.transport();
         this.context = context;
         this.events = events;
@@ -62,10 +67,12 @@ public final class StateMaintenance {
         this.source = new SnapshotSource(storage, loop, background, context, parts.maintenance(),
                 found -> divergence().suspectDamage(found));
         this.backups = new Backups(background);
-        this.comparisons = new TableComparisons(storage, loop, background);
+        this.comparisons = new TableComparisons(storage, this::keyView, loop, background);
         this.longReads = new LongReads(parts, background, Runtime.getRuntime().maxMemory());
-        this.scans = new KeyScans(storage, background, loop);
-        this.listings = new Listings(storage, parts.storage()::isCongested, background, loop);
+        this.scans = new KeyScans(this::keyView, background, loop);
+        this.listings = new Listings(this::keyView, parts.storage()::isCongested, background, loop);
+        this.flushedKeys = new FlushedKeys(this::keyView, parts.storage()::isCongested, background,
+                loop);
         this.fetch = new SnapshotFetch(storage, loop, background, context, new FetchOwner(),
                 (long) parts.random().nextInt(Integer.MAX_VALUE) << 31);
         this.divergence = new Divergence(parts, background, context, events, fetch, applier,
@@ -75,6 +82,15 @@ public final class StateMaintenance {
                 });
         this.checkpointer = new Checkpointer(storage, logWriter, background, context, source,
                 parts.maintenance(), loop.nanoTime());
+    }
+
+    private KeyView keyView() {
+        var catalog = machine.catalog();
+        return new KeyView(storage.view(), catalog);
+    }
+
+    FlushedKeys flushedKeys() {
+        return flushedKeys;
     }
 
     private final class FetchOwner implements SnapshotFetch.Owner {
@@ -89,6 +105,7 @@ public final class StateMaintenance {
         public void installed(SnapshotHead head) {
             installed.accept(head);
             scans.dropView();
+            flushedKeys.close();
             listings.close();
             comparisons.applied();
             var core = context.core();
@@ -160,9 +177,9 @@ public final class StateMaintenance {
     public Backup backup(Raft core) {
         long applied = storage.appliedIndex();
         if (applied != core.appliedIndex() || divergence.suspicion() != null) return null;
-        var view = storage.view();
+        var view = keyView();
         return backups.begin(view, new SnapshotHead(core.termAt(applied),
-                context.appliedMembership(), view.metadata()));
+                context.appliedMembership(), view.rows().metadata()));
     }
 
     public void compare(long index, Duration timeout, Consumer<? super Comparison> opened,
@@ -176,8 +193,13 @@ public final class StateMaintenance {
     }
 
     /// Reads a page of keys.
-    public void scan(Read.Scan scan, PendingRead read) {
-        scans.read(scan, read);
+    ///
+    /// @param scan a [Read.Scan] or a [Read.ScanDatabase]
+    public void scan(Read scan, PendingRead read) {
+        if (scan instanceof Read.ScanDatabase ofDatabase)
+            scans.read(ofDatabase, read);
+        else
+            scans.read((Read.Scan) scan, read);
     }
 
     /// Opens a listing of the current keys with a prefix; returns null if too many are being read.
@@ -189,6 +211,7 @@ public final class StateMaintenance {
     public void onHeartbeat(Raft core, long nowNanos) {
         listings.onHeartbeat(nowNanos);
         scans.onHeartbeat(nowNanos);
+        flushedKeys.onHeartbeat(core, nowNanos);
         longReads.onHeartbeat(nowNanos);
         source.expire(nowNanos);
         fetch.expire(nowNanos);
@@ -205,6 +228,7 @@ public final class StateMaintenance {
         backups.close();
         comparisons.close();
         scans.close(outcome);
+        flushedKeys.close();
         longReads.close(outcome);
         listings.close();
     }

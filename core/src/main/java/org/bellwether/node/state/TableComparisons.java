@@ -4,10 +4,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Comparison;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
+import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.parts.BackgroundThread;
 import org.bellwether.node.parts.Loop;
 import org.bellwether.storage.SnapshotStorage;
@@ -20,6 +23,7 @@ final class TableComparisons {
     private static final Duration IDLE_MAX = Duration.ofSeconds(30);
 
     private final SnapshotStorage storage;
+    private final Supplier<KeyView> views;
     private final Loop loop;
     private final BackgroundThread background;
     private final List<Waiting> waiting = new ArrayList<>();
@@ -29,7 +33,9 @@ final class TableComparisons {
     private record Waiting(long index, long deadlineNanos, Consumer<? super Comparison> opened,
             Consumer<String> refused) {}
 
-    TableComparisons(SnapshotStorage storage, Loop loop, BackgroundThread background) {
+    TableComparisons(SnapshotStorage storage, Supplier<KeyView> views, Loop loop,
+            BackgroundThread background) {
+        this.views = views;
         this.storage = storage;
         this.loop = loop;
         this.background = background;
@@ -53,7 +59,7 @@ final class TableComparisons {
     }
 
     private Comparison open() {
-        var compared = new Compared(storage.view());
+        var compared = new Compared(views.get());
         open.add(compared);
         return compared;
     }
@@ -92,11 +98,13 @@ final class TableComparisons {
 
     private final class Compared implements Comparison {
         private final View view;
+        private final Catalog catalog;
         private long usedNanos = loop.nanoTime();
         private boolean closed;
 
-        Compared(View view) {
-            this.view = view;
+        Compared(KeyView keys) {
+            this.view = keys.rows();
+            this.catalog = keys.catalog();
         }
 
         @Override
@@ -111,7 +119,7 @@ final class TableComparisons {
 
         @Override
         public long keys() {
-            return view.metadata().keys();
+            return catalog.allKeys(view.metadata().keys());
         }
 
         @Override
@@ -127,15 +135,16 @@ final class TableComparisons {
 
         private Range scan(Bytes from, @Nullable Bytes to, int keysMax) {
             var digest = new View.Digest();
+            long[] rows = {0};
             long[] keys = {0};
             var next = new Bytes[1];
             view.scan(from, (key, value) -> {
                 if (to != null && key.compareTo(to) >= 0) return false;
-                if (keys[0] == keysMax) {
+                if (rows[0]++ == keysMax) {
                     next[0] = key;
                     return false;
                 }
-                keys[0]++;
+                if (catalog.databaseOf(key) != Catalog.NO_DATABASE) keys[0]++;
                 return digest.visit(key, value);
             });
             return new Range(keys[0], digest.value(), next[0]);

@@ -21,6 +21,8 @@ import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.parts.BackgroundThread;
 import org.bellwether.node.parts.InlineLoop;
 import org.bellwether.node.parts.PartContext;
@@ -43,7 +45,8 @@ class ListingsTest {
     private final Deque<Runnable> background = new ArrayDeque<>();
     private final MemoryStorage tables = new MemoryStorage();
     private boolean congested;
-    private final Listings listings = new Listings(tables, () -> congested,
+    private final Listings listings = new Listings(
+            () -> new KeyView(tables.view(), Catalog.read(1, tables::get)), () -> congested,
             new BackgroundThread(background::add, loop, new PartContext(SELF,
                     new Membership(new ClusterId(new UUID(1, 2)), List.of(new Member(SELF, "n1",
                             true, new Address("m", 1), new Address("m", 2)))).bootstrapEntry())),

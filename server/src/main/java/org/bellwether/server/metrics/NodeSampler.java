@@ -1,6 +1,7 @@
 package org.bellwether.server.metrics;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -11,6 +12,7 @@ import org.bellwether.api.ClusterView;
 import org.bellwether.api.ClusterView.Peer;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
@@ -102,10 +104,18 @@ final class NodeSampler {
                     "This node shows every write that was acknowledged longer ago than this.",
                     seconds(staleness));
         }
-        node.read(new Read.Size(), Consistency.LOCAL, Duration.ZERO, outcome -> {
-            if (outcome instanceof Outcome.Applied(Result.Amount(long keys), var _))
-                samples.gauge("bellwether_keys", "Number of keys.", keys);
-        });
+        var sizes = new ArrayList<Long>();
+        for (int database = 0; database < Limits.DATABASES; database++) {
+            var size = new Read.InDatabase(database, new Read.Size());
+            node.read(size, Consistency.LOCAL, Duration.ZERO, outcome -> {
+                if (outcome instanceof Outcome.Applied(Result.Amount(long keys), var _))
+                    sizes.add(keys);
+            });
+        }
+        if (sizes.size() == Limits.DATABASES) {
+            samples.gauge("bellwether_keys", "Number of keys in all databases.",
+                    sizes.stream().mapToLong(Long::longValue).sum());
+        }
         samples.counter("bellwether_expired_keys_total",
                 "Keys that this node has removed because they had expired.", node.expiredKeys());
         samples.gauge("bellwether_snapshots_being_sent",

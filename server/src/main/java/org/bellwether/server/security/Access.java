@@ -187,6 +187,7 @@ public final class Access {
             case Read.Size() -> check(Right.READ, Bytes.EMPTY);
             case Read.Program _ -> null;
             case Read.Scan scan -> checkListing(scan.prefix());
+            case Read.ScanDatabase(var _, var scan) -> checkListing(scan.prefix());
         };
     }
 

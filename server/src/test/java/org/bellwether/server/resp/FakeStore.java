@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
 import org.bellwether.api.Backup;
@@ -40,9 +41,9 @@ import org.bellwether.api.SecurityRecord;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
-import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /// A store whose replies a test can delay and choose. By default, it returns the results of the state machine at once, as
@@ -195,22 +196,15 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
         return switch (read) {
             case Read.Plain plain -> machine.read(plain);
             case Read.Program(var code) -> machine.dryRun().run(programs, code, false).outcome();
-            case Read.Scan scan -> {
-                var keys = new ArrayList<Bytes>();
-                try (var view = tables.view()) {
-                    var stamp = view.metadata().stamp();
-                    // Without users it ignores the prefix, as a store of the first release does.
-                    var prefix = security.version() == 0 ? Bytes.EMPTY : scan.prefix();
-                    view.scan(scan.after() == null ? Bytes.EMPTY : View.after(scan.after()),
-                            (key, value) -> {
-                                if (!stamp.isPast(value.expires()) && key.startsWith(prefix))
-                                    keys.add(key);
-                                return keys.size() < scan.count();
-                            });
-                }
-                yield new Outcome.Applied(new Result.Page(keys), tables.revision());
-            }
+            case Read.Scan scan -> page(view -> view.page(scan));
+            case Read.ScanDatabase scan -> page(view -> view.page(scan));
         };
+    }
+
+    private Outcome page(Function<KeyView, Result> scan) {
+        try (var view = new KeyView(tables.view(), machine.catalog())) {
+            return new Outcome.Applied(scan.apply(view), tables.revision());
+        }
     }
 
     private Outcome apply(Command command) {

@@ -15,6 +15,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.glob.Glob;
 import org.bellwether.server.resp.connection.AclCategory;
 import org.bellwether.server.resp.connection.CommandInfo;
+import org.bellwether.server.resp.connection.CommandPlan;
 import org.bellwether.server.resp.connection.CommandRow.Group;
 import org.bellwether.server.resp.connection.CursorSearch;
 import org.bellwether.server.resp.connection.KeyListing;
@@ -71,7 +72,7 @@ final class ScanCommands {
         long cursor = cursor(arguments.get(1));
         long count = DEFAULT_COUNT;
         var pattern = ALL;
-        boolean strings = true;
+        String type = null;
         for (int i = 2; i < arguments.count(); i += 2) {
             boolean hasNext = i + 1 < arguments.count();
             if (hasNext && arguments.is(i, "count")) {
@@ -80,19 +81,20 @@ final class ScanCommands {
             } else if (hasNext && arguments.is(i, "match")) {
                 pattern = compile(arguments.get(i + 1));
             } else if (hasNext && arguments.is(i, "type")) {
-                strings = arguments.is(i + 1, "string");
+                type = arguments.text(i + 1);
             } else {
                 throw CommandError.syntax();
             }
         }
         int pageSize = (int) Math.min(count, Limits.SCAN_KEYS_MAX);
         var wanted = pattern;
-        boolean any = strings;
+        var wantedType = type;
         request.setFormat((result, out) -> {
-            var keys = ((Result.Page) result).keys();
+            var page = (Result.TypedPage) result;
+            var keys = page.keys();
             out.array(2);
             out.bulkString(keys.size() < pageSize ? 0 : cursors.add(keys.getLast()));
-            ReplyFormats.writeKeys(any ? matching(keys, wanted) : List.of(), out);
+            ReplyFormats.writeKeys(matching(page, wanted, wantedType), out);
         });
         Consumer<@Nullable Bytes> readPage = after -> ReadablePage.read(request,
                 new Read.Scan(wanted.prefix(), after, pageSize), request);
@@ -119,9 +121,12 @@ final class ScanCommands {
         throw new CommandError("ERR invalid cursor");
     }
 
-    private static List<Bytes> matching(List<Bytes> keys, Glob pattern) {
+    private static List<Bytes> matching(Result.TypedPage page, Glob pattern,
+            @Nullable String type) {
         var matching = new ArrayList<Bytes>();
-        for (var key : keys) {
+        for (int i = 0; i < page.keys().size(); i++) {
+            if (type != null && !type.equalsIgnoreCase(page.types().get(i))) continue;
+            var key = page.keys().get(i);
             if (pattern.matches(key.array())) matching.add(key);
         }
         return matching;
@@ -155,8 +160,8 @@ final class ScanCommands {
 
         void readPage(@Nullable Bytes after) {
             ReadablePage.read(request, new Read.Scan(after, steps), outcome -> {
-                if (outcome instanceof Outcome.Applied(Result.Page(var keys), var at)) {
-                    choose(new ArrayList<>(keys), after == null, at);
+                if (outcome instanceof Outcome.Applied(Result.TypedPage page, var at)) {
+                    choose(new ArrayList<>(page.keys()), after == null, at);
                 } else {
                     request.accept(outcome);
                 }
@@ -180,7 +185,8 @@ final class ScanCommands {
                 return;
             }
             var key = page.removeLast();
-            request.read(new Read.Count(List.of(key)), found -> {
+            var exists = new Read.Count(List.of(key));
+            request.read(CommandPlan.inDatabase(request.session().database(), exists), found -> {
                 if (!(found instanceof Outcome.Applied(Result.Amount(var count), var countedAt))) {
                     request.accept(found);
                 } else if (count > 0) {

@@ -45,7 +45,7 @@ public final class CursorSearch implements Consumer<Outcome> {
 
     @Override
     public void accept(Outcome outcome) {
-        if (!(outcome instanceof Outcome.Applied(Result.Page(var keys), var _))) {
+        if (!(outcome instanceof Outcome.Applied(Result.TypedPage(var keys, var _), var _))) {
             request.accept(outcome);
             return;
         }

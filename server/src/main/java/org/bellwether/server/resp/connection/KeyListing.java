@@ -60,7 +60,7 @@ public final class KeyListing implements Consumer<Outcome> {
 
     @Override
     public void accept(Outcome outcome) {
-        if (!(outcome instanceof Outcome.Applied(Result.Page(var keys), var at))) {
+        if (!(outcome instanceof Outcome.Applied(Result.TypedPage(var keys, var _), var at))) {
             request.accept(outcome);
             return;
         }

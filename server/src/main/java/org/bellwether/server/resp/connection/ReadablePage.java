@@ -11,7 +11,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.server.security.Right;
 
-/// Reads one page of keys as if the store had only those that the client may read. Each prefix of the user is read by itself,
+/// Reads one page of the selected database as if the store had only those that the client may read. Each prefix of the user is read by itself,
 /// so neither the page nor its cursor depends on other keys.
 public final class ReadablePage implements Consumer<Outcome> {
     private final RespRequest request;
@@ -19,6 +19,7 @@ public final class ReadablePage implements Consumer<Outcome> {
     private final Iterator<Bytes> prefixes;
     private final Consumer<? super Outcome> done;
     private final List<Bytes> found = new ArrayList<>();
+    private final List<String> types = new ArrayList<>();
 
     private ReadablePage(RespRequest request, Read.Scan scan, Consumer<? super Outcome> done) {
         this.request = request;
@@ -31,10 +32,10 @@ public final class ReadablePage implements Consumer<Outcome> {
                 .iterator();
     }
 
-    /// @param done told the outcome, whose result is a [Result.Page]
+    /// @param done told the outcome, whose result is a [Result.TypedPage]
     public static void read(RespRequest request, Read.Scan scan, Consumer<? super Outcome> done) {
         if (request.session().access().allows(Right.READ, scan.prefix())) {
-            request.read(scan, done);
+            request.read(new Read.ScanDatabase(request.session().database(), scan), done);
         } else {
             new ReadablePage(request, scan, done).readOn(Revision.NONE);
         }
@@ -43,16 +44,18 @@ public final class ReadablePage implements Consumer<Outcome> {
     private void readOn(Revision at) {
         int missing = scan.count() - found.size();
         if (missing > 0 && prefixes.hasNext()) {
-            request.read(new Read.Scan(prefixes.next(), scan.after(), missing), this);
+            request.read(new Read.ScanDatabase(request.session().database(),
+                    new Read.Scan(prefixes.next(), scan.after(), missing)), this);
         } else {
-            done.accept(new Outcome.Applied(new Result.Page(found), at));
+            done.accept(new Outcome.Applied(new Result.TypedPage(found, types), at));
         }
     }
 
     @Override
     public void accept(Outcome outcome) {
-        if (outcome instanceof Outcome.Applied(Result.Page(var keys), var at)) {
-            found.addAll(keys);
+        if (outcome instanceof Outcome.Applied(Result.TypedPage page, var at)) {
+            found.addAll(page.keys());
+            types.addAll(page.types());
             readOn(at);
         } else {
             done.accept(outcome);

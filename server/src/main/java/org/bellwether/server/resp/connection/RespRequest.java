@@ -377,9 +377,12 @@ public final class RespRequest implements ReadCaller {
     }
 
     private static long bytes(Outcome result) {
-        return result instanceof Outcome.Applied(Result.Page(var keys), var _)
-                ? result.valueBytes() + (long) KEY_BYTES * keys.size()
-                : result.valueBytes();
+        long bytes = result.valueBytes();
+        if (!(result instanceof Outcome.Applied(var found, var _))) return bytes;
+        if (found instanceof Result.Page page) return bytes + (long) KEY_BYTES * page.keys().size();
+        return found instanceof Result.TypedPage page
+                ? bytes + (long) KEY_BYTES * page.keys().size()
+                : bytes;
     }
 
     // For the connection.
