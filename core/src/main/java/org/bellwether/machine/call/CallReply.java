@@ -107,6 +107,11 @@ public final class CallReply {
     public void insertArray(int mark, long count) {
         int end = length;
         array(count);
+        moveBack(end, mark);
+    }
+
+    /// Moves what was written since the place `end` to the earlier place `mark`.
+    public void moveBack(int end, int mark) {
         var header = Arrays.copyOfRange(bytes, end, length);
         System.arraycopy(bytes, mark, bytes, mark + header.length, end - mark);
         System.arraycopy(header, 0, bytes, mark, header.length);
