@@ -30,6 +30,8 @@ public final class StoredHash {
     private static final int DATE_COUNT = 1;
 
     private static final int FIELD_STEPS = 3;
+    /// A command that has used more steps leaves all expired fields to the timer.
+    private static final int REMOVING_COMMAND_STEPS_MAX = 200_000;
 
     private final Invocation call;
     private final Bytes key;
@@ -288,7 +290,13 @@ public final class StoredHash {
         if (size() == 0) {
             removeKey();
         } else if (hasChangedDates) {
-            setTimer(collection);
+            // Clients can add dates faster than the timer removes fields, so they share its work.
+            long steps = call.work().steps();
+            if (steps <= REMOVING_COMMAND_STEPS_MAX && expiredCount(collection) > 0) {
+                removeExpired(2 * steps);
+            } else {
+                setTimer(collection);
+            }
         }
     }
 
