@@ -25,10 +25,9 @@ public final class Hashes {
 
     // The work of parsing and adding a long double, which depends on its digits and its exponent.
     private static final int FRACTION_STEPS = 200;
-    private static final int FRACTION_BYTE_STEPS = 20;
-    private static final int FRACTION_BYTES_MAX = 5 * 1024;
-    private static final int LARGE_EXPONENT_STEPS = 100_000;
-    private static final Pattern LARGE_EXPONENT = Pattern.compile("[eE][+-]?\\d{3}");
+    private static final int DIGIT_STEPS = 40;
+    private static final int DIGITS_MAX = 5 * 1024;
+    private static final Pattern EXPONENT = Pattern.compile("[eE][+-]?0*+(\\d{1,4})");
     private static final byte[] ZERO = {'0'};
 
     private Hashes() {}
@@ -133,10 +132,10 @@ public final class Hashes {
     }
 
     private static LongDouble parseFraction(Invocation call, byte[] digits, String error) {
-        if (digits.length > FRACTION_BYTES_MAX) throw new CallError(error);
-        call.work().add(FRACTION_STEPS + (long) FRACTION_BYTE_STEPS * digits.length);
-        if (LARGE_EXPONENT.matcher(new String(digits, ISO_8859_1)).find())
-            call.work().add(LARGE_EXPONENT_STEPS);
+        if (digits.length > DIGITS_MAX) throw new CallError(error);
+        var exponent = EXPONENT.matcher(new String(digits, ISO_8859_1));
+        long places = digits.length + (exponent.find() ? Long.parseLong(exponent.group(1)) : 0);
+        call.work().add(FRACTION_STEPS + DIGIT_STEPS * Math.min(places, DIGITS_MAX));
         var number = LongDouble.parse(digits);
         if (number == null) throw new CallError(error);
         return number;

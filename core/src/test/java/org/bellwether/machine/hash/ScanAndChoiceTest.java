@@ -86,7 +86,7 @@ class ScanAndChoiceTest {
     @Test
     void hugeCountIsRefused() {
         node.say("SADD s a");
-        assertTrue(node.say("SRANDMEMBER s -9223372036854775807").startsWith("TooLarge"));
+        assertTrue(node.say("SRANDMEMBER s -9223372036854775807").contains("over the limit"));
     }
 
     @Test
