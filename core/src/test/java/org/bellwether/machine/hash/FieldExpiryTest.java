@@ -12,10 +12,10 @@ import java.util.SplittableRandom;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Expiry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Redis 7.0 has no expiring fields, so the expected replies follow the documentation of Redis 8.
 class FieldExpiryTest {
@@ -181,9 +181,18 @@ class FieldExpiryTest {
         assertEquals(1, node.storage.metadata().keys(), "only the catalog");
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {12, 900})
-    void randomCommandsAgreeWithAModel(int names) {
+    @Test
+    void compactHashAgreesWithAModel() {
+        compareWithModel(12);
+    }
+
+    @Test
+    @Tag("long")
+    void largeHashAgreesWithAModel() {
+        compareWithModel(900);
+    }
+
+    private void compareWithModel(int names) {
         var random = new SplittableRandom(names);
         var dates = new LinkedHashMap<String, Long>();
         for (int step = 0; step < 400; step++) {
