@@ -143,7 +143,7 @@ public final class Doubles {
         long mantissa = (Double.doubleToRawLongBits(size) & ((1L << FRACTION_BITS) - 1))
                 | (1L << FRACTION_BITS);
         int bits = FRACTION_BITS - Math.getExponent(size);
-        // 1233 / 4096 is about the decimal logarithm of 2. The estimate is right, or too small by one.
+        // 1233 / 4096 is about the decimal logarithm of 2. One more place may be needed.
         int places = DIGITS - 1 - ((Math.getExponent(size) + 1) * 1233 >> 12);
         for (long power = Math.powExact(5L, places);; power *= 5, places++) {
             int shift = bits - places;

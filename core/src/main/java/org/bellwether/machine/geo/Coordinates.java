@@ -44,8 +44,12 @@ record Coordinates(double longitude, double latitude) {
     void reply(Invocation call) {
         call.work().add(2 * PRINT_STEPS);
         call.reply().array(2);
-        call.reply().fraction(rounded(longitude, REPLY_PLACES).stripTrailingZeros().toPlainString());
-        call.reply().fraction(rounded(latitude, REPLY_PLACES).stripTrailingZeros().toPlainString());
+        call.reply().fraction(forReply(longitude));
+        call.reply().fraction(forReply(latitude));
+    }
+
+    private static String forReply(double degrees) {
+        return rounded(degrees, REPLY_PLACES).stripTrailingZeros().toPlainString();
     }
 
     /// Returns the distance along a great circle, by the haversine formula.

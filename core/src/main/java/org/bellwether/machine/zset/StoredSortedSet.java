@@ -145,7 +145,8 @@ public final class StoredSortedSet {
         byte[] key = cursor.key();
         work.addBytes(key.length);
         long sortable = ByteBuffer.wrap(key).getLong(1);
-        double score = Double.longBitsToDouble(sortable < 0 ? sortable ^ Long.MIN_VALUE : ~sortable);
+        double score = Double
+                .longBitsToDouble(sortable < 0 ? sortable ^ Long.MIN_VALUE : ~sortable);
         return new ScoredMember(Arrays.copyOfRange(key, MEMBER_AT, key.length),
                 score == 0 && cursor.hasValue(NEGATIVE_ZERO) ? -0.0 : score);
     }

@@ -71,7 +71,8 @@ class GeoDifferentialTest extends CollectionDifferential {
             var area = random.nextBoolean()
                     ? " BYRADIUS " + kilometers()
                     : " BYBOX " + kilometers() + " " + kilometers();
-            var options = oneOf(List.of("", " DESC WITHDIST", " COUNT 5 WITHCOORD", " COUNT 9 ANY"));
+            var options = oneOf(
+                    List.of("", " DESC WITHDIST", " COUNT 5 WITHCOORD", " COUNT 9 ANY"));
             assertSame(("GEOSEARCH g FROMLONLAT " + anywhere() + area + " km" + options)
                     .split(" ", -1));
         }

@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.bellwether.server.resp.collections.DocumentedCommand.Parameter;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -31,7 +32,8 @@ class SortedSetDifferentialTest extends CollectionDifferential {
     @Override
     List<String> setUp() {
         return List.of(
-                oneOf(List.of("ZADD k1 1 a 2 b 2 c -1 d 0.1 e inf 1", "ZADD k1 0 a 0 b 0 c 0 d 0 1")),
+                oneOf(List.of("ZADD k1 1 a 2 b 2 c -1 d 0.1 e inf 1",
+                        "ZADD k1 0 a 0 b 0 c 0 d 0 1")),
                 oneOf(List.of("ZADD k2 3 a -inf b 0 2 1.5 e", "SADD k2 a c 1", "SADD k2 1 2")));
     }
 
@@ -67,7 +69,10 @@ class SortedSetDifferentialTest extends CollectionDifferential {
     /// Gives `ZRANGE` limits that fit its options. Members are compared only in a compact set: if the scores of a large one
     /// differ, Redis's result is random.
     @Override
+    @Nullable
     List<String> adjusted(List<String> request) {
+        // An empty key is refused here, which aborts the transaction around a blocking command.
+        if (request.getFirst().startsWith("bz") && request.contains("")) return null;
         var words = new ArrayList<>(request);
         int at = request.getFirst().equals("zrangestore") ? 3 : 2;
         boolean isReverse = request.contains("REV");
