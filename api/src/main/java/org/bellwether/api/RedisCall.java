@@ -63,7 +63,8 @@ public record RedisCall(RedisCommand command, List<Bytes> arguments, boolean isR
     @Nullable
     Refusal check(Limits limits) {
         var refusal = limits.checkEach(keys());
-        return refusal != null
+        // The payload of RESTORE holds many values. Only the size of the command limits it.
+        return refusal != null || command == RedisCommand.RESTORE
                 ? refusal
                 : Limits.firstRefusal(arguments, each -> limits.checkValue(each.length()));
     }

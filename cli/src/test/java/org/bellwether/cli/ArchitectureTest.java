@@ -52,13 +52,14 @@ class ArchitectureTest {
             module("lua").uses("lua.library", "lua.syntax", "lua.tree", "lua.value").outside(JDK),
             module("fields").uses("api").outside(JDK),
             module("glob").uses("api").outside(JDK),
+            module("rdb").outside(JDK),
             module("raft").uses("fields", "api").outside(JDK),
             module("disk").outside(JDK, SLF4J),
             module("log").uses("disk", "raft", "api").outside(JDK, SLF4J),
             module("storage").uses("disk", "fields", "api").outside(JDK),
             module("storage.rocksdb").uses("storage", "disk", "fields", "api")
                     .outside(JDK, "org.rocksdb.."),
-            module("machine").uses("fields", "storage", "api").outside(JDK),
+            module("machine").uses("fields", "rdb", "storage", "api").outside(JDK),
             module("transport").uses("fields", "raft", "storage", "api").outside(JDK, SLF4J),
             module("node.parts").uses("transport", "machine", "storage", "log", "disk", "raft",
                     "api")
@@ -104,7 +105,7 @@ class ArchitectureTest {
             module("server.resp.scripts")
                     .uses("server.resp.connection", "server.resp.pubsub", "server.resp.protocol",
                             "server.connections", "server.security", "lua", "lua.value", "fields",
-                            "glob", "api")
+                            "glob", "rdb", "api")
                     .outside(JDK, SLF4J),
             module("server.resp.commands")
                     .uses("server.resp.scripts", "server.resp.cluster", "server.resp.connection",

@@ -1,6 +1,7 @@
 package org.bellwether.machine.call;
 
-/// The timeout of a blocking command. The methods return milliseconds, and 0 for no limit.
+/// The timeout of a blocking command. The methods return milliseconds, and 0 for no limit. The sum
+/// of a timeout and the present time fits into 64 bits.
 public final class BlockingTimeout {
     private static final int SECOND_MILLIS = 1000;
     /// Exact arithmetic with a short fraction such as 0.01.
@@ -52,8 +53,6 @@ public final class BlockingTimeout {
 
     private static long checked(long millis, long nowMillis) {
         if (millis < 0) throw new CallError("ERR timeout is negative");
-        if (millis > Long.MAX_VALUE - Math.max(0, nowMillis))
-            throw new CallError("ERR timeout is out of range");
-        return millis;
+        return Math.min(millis, Long.MAX_VALUE - Math.max(0, nowMillis));
     }
 }

@@ -56,7 +56,7 @@ public final class CallReply {
             nullString();
             return;
         }
-        if (length > bytesMax) throw new WorkLimitException("reply", length, bytesMax, "bytes");
+        checkRoom(0);
         work.addBytes(value.length);
         line('$', value.length);
         append(value);
@@ -96,6 +96,13 @@ public final class CallReply {
 
     public void set(long count) {
         line(isResp3 ? '~' : '*', count);
+    }
+
+    /// Fails if the reply would be full after this many more bytes, for a string that is built in
+    /// steps.
+    public void checkRoom(int more) {
+        long total = (long) length + more;
+        if (total > bytesMax) throw new WorkLimitException("reply", total, bytesMax, "bytes");
     }
 
     /// Returns the current place, for [#insertArray].

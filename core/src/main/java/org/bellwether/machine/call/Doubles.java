@@ -41,20 +41,31 @@ public final class Doubles {
         return parse(text, 0, text.length, work).inRange();
     }
 
-    /// Parses the text from an index on, as Redis parses the limit of a range or a weight of `SORT`. It ends at a zero byte,
+    /// Parses the text from an index on, as Redis parses the limit of a range. It ends at a zero byte,
     /// may begin with spaces, and is 0 if it is empty. A number that is too large is infinite.
     ///
     /// @return NaN if it is no number
     public static double parseLeniently(byte[] text, int from, Work work) {
+        return lenient(text, from, work).value;
+    }
+
+    /// Parses a weight of `SORT`: like [#parseLeniently], but a number that overflows or is
+    /// subnormal is none.
+    public static double parseWeight(byte[] text, Work work) {
+        double value = lenient(text, 0, work).inRange();
+        return value != 0 && Math.abs(value) < Double.MIN_NORMAL ? Double.NaN : value;
+    }
+
+    private static Parsed lenient(byte[] text, int from, Work work) {
         work.addBytes(text.length);
         int end = from;
         while (end < text.length && text[end] != 0)
             end++;
-        if (end == from) return 0;
+        if (end == from) return new Parsed(0, false);
         int start = from;
         while (start < end && (text[start] == ' ' || (text[start] >= '\t' && text[start] <= '\r')))
             start++;
-        return parse(text, start, end, work).value;
+        return parse(text, start, end, work);
     }
 
     private record Parsed(double value, boolean isOutOfRange) {

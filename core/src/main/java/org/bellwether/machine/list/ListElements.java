@@ -2,7 +2,10 @@ package org.bellwether.machine.list;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.machine.call.Invocation;
 import org.bellwether.machine.call.StoredCollection;
+import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Element;
 
 /// Reads and builds whole lists. A list is a tree whose elements have empty keys.
@@ -17,11 +20,12 @@ public final class ListElements {
         return elements;
     }
 
-    /// Fills an empty list.
-    public static void fill(StoredCollection list, List<byte[]> values) {
+    /// Replaces whatever a key holds with these elements. The caller announces the change.
+    public static void store(Invocation call, Bytes key, List<byte[]> values) {
+        call.work().add(values.size());
         var elements = new ArrayList<Element>(values.size());
         for (var value : values)
             elements.add(new Element(Element.NONE, value));
-        list.tree().load(elements);
+        call.keys().replace(key, ValueType.LIST).tree().load(elements);
     }
 }

@@ -1,12 +1,154 @@
 package org.bellwether.machine.sort;
 
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.RedisCommand;
+import org.bellwether.machine.call.CallDatabase;
+import org.bellwether.machine.call.CallError;
+import org.bellwether.machine.call.Doubles;
 import org.bellwether.machine.call.Handler;
+import org.bellwether.machine.call.Invocation;
+import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.list.ListElements;
+import org.bellwether.machine.set.StoredSet;
+import org.bellwether.machine.tree.Element;
+import org.bellwether.machine.zset.RankRange;
+import org.bellwether.machine.zset.StoredSortedSet;
+import org.jspecify.annotations.Nullable;
 
-/// The commands on the order of elements: `SORT`.
+/// The commands on the order of elements: `SORT` and `SORT_RO`. An instance performs one.
 public final class Sorting {
-    private Sorting() {}
+    /// Equal numbers are ordered by their texts. An absent text comes first.
+    private static final Comparator<Weighted> ASCENDING = (one, other) -> one.number == other.number
+            ? Arrays.compareUnsigned(one.text, other.text)
+            : Double.compare(one.number, other.number);
 
-    public static void register(Map<RedisCommand, Handler> handlers) {}
+    private final Invocation call;
+    private final SortOptions options;
+    private final Bytes key;
+
+    /// An element with what decides its place.
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Weighted(byte[] element, double number, byte @Nullable [] text) {}
+
+    private Sorting(Invocation call) {
+        this.call = call;
+        this.options = new SortOptions(call);
+        this.key = call.key(1);
+    }
+
+    public static void register(Map<RedisCommand, Handler> handlers) {
+        handlers.put(RedisCommand.SORT, call -> new Sorting(call).perform());
+        handlers.put(RedisCommand.SORT_RO, call -> new Sorting(call).perform());
+    }
+
+    private void perform() {
+        var elements = select();
+        if (options.target != null) {
+            store(elements, options.target);
+            return;
+        }
+        call.reply().array((long) elements.size() * Math.max(1, options.gets.size()));
+        for (var element : elements) {
+            if (options.gets.isEmpty()) call.reply().string(element);
+            for (var pattern : options.gets)
+                call.reply().string(pattern.lookUp(element));
+        }
+    }
+
+    /// Returns the elements within the limit, in their order.
+    private List<byte[]> select() {
+        var type = call.keys().type(key);
+        if (type == null) return List.of();
+        if (type == ValueType.SET) return selectFromSet();
+        if (type != ValueType.LIST && type != ValueType.ZSET) throw CallError.wrongType();
+        long size = type == ValueType.LIST
+                ? requireNonNull(call.keys().find(key, type)).tree().size()
+                : requireNonNull(StoredSortedSet.find(call, key)).size();
+        if (options.sorts) return limited(sorted(range(type, 0, size)));
+        long from = options.from(size);
+        long to = options.to(size);
+        return options.isDescending
+                ? range(type, size - to, size - from).reversed()
+                : range(type, from, to);
+    }
+
+    private List<byte[]> selectFromSet() {
+        var members = new ArrayList<byte[]>();
+        StoredSet.of(call, key).forEach(members::add);
+        // Redis gives the stored list a defined order, although a set has none.
+        if (!options.sorts && options.target != null) {
+            options.sorts = true;
+            options.isAlphabetic = true;
+            options.by = null;
+        }
+        return limited(options.sorts ? sorted(members) : members);
+    }
+
+    /// @param type of the key: a list or a sorted set
+    private List<byte[]> range(ValueType type, long from, long to) {
+        if (type == ValueType.LIST)
+            return ListElements.range(requireNonNull(call.keys().find(key, type)), from, to);
+        var members = new ArrayList<byte[]>();
+        requireNonNull(StoredSortedSet.find(call, key)).iterator(new RankRange(from, to), false)
+                .forEachRemaining(each -> members.add(each.member()));
+        return members;
+    }
+
+    private List<byte[]> limited(List<byte[]> elements) {
+        return elements.subList((int) options.from(elements.size()),
+                (int) options.to(elements.size()));
+    }
+
+    private List<byte[]> sorted(List<byte[]> elements) {
+        // Each pass of a merge sort compares an element about once.
+        int passes = Integer.SIZE - Integer.numberOfLeadingZeros(elements.size());
+        var weighted = new ArrayList<Weighted>(elements.size());
+        for (var element : elements) {
+            var each = weigh(element);
+            call.work().add(passes);
+            call.work().addBytes(each.text == null ? 0 : (long) passes * each.text.length);
+            weighted.add(each);
+        }
+        weighted.sort(options.isDescending ? ASCENDING.reversed() : ASCENDING);
+        return weighted.stream().map(Weighted::element).toList();
+    }
+
+    private Weighted weigh(byte[] element) {
+        var weight = options.by == null ? element : options.by.lookUp(element);
+        if (options.isAlphabetic) return new Weighted(element, 0, weight);
+        double number = weight == null ? 0 : Doubles.parseWeight(weight, call.work());
+        if (Double.isNaN(number))
+            throw new CallError("ERR One or more scores can't be converted into double");
+        return new Weighted(element, number, element);
+    }
+
+    private void store(List<byte[]> elements, Bytes target) {
+        var values = new ArrayList<byte[]>();
+        for (var element : elements) {
+            if (options.gets.isEmpty()) values.add(element);
+            for (var pattern : options.gets)
+                values.add(asElement(pattern.lookUp(element)));
+        }
+        if (!values.isEmpty()) {
+            ListElements.store(call, target, values);
+            call.keys().announce(target, "sortstore");
+        } else if (call.keys().delete(target)) {
+            call.keys().announce(target, CallDatabase.GENERIC_EVENT, "del");
+        }
+        call.reply().integer(values.size());
+    }
+
+    private byte[] asElement(byte @Nullable [] value) {
+        if (value == null) return Element.NONE;
+        var tooLong = call.limits().checkValue(value.length);
+        if (tooLong != null) throw new CallError(tooLong);
+        return value;
+    }
 }

@@ -1,0 +1,39 @@
+package org.bellwether.machine.dump;
+
+import org.bellwether.machine.call.Integers;
+import org.bellwether.machine.call.Invocation;
+import org.bellwether.rdb.RdbWriter;
+
+/// Writes the payload of `DUMP`, within the limits of work and of a reply.
+final class PayloadOutput {
+    private static final int STRING_STEPS = 2;
+
+    final RdbWriter fields = new RdbWriter();
+    private final Invocation call;
+
+    PayloadOutput(Invocation call) {
+        this.call = call;
+    }
+
+    void writeType(DumpType type) {
+        fields.writeByte(type.code);
+    }
+
+    void writeString(byte[] string) {
+        call.reply().checkRoom(fields.length());
+        call.work().add(STRING_STEPS);
+        call.work().addBytes(string.length);
+        var number = Integers.parse(string);
+        if (number != null && number == number.intValue()) {
+            fields.writeDigits(number.intValue());
+        } else {
+            fields.writeString(string);
+        }
+    }
+
+    /// Writes the payload as the reply.
+    void finish(int version) {
+        call.work().add(fields.length() / PayloadInput.STEP_BYTES);
+        call.reply().string(fields.finish(version));
+    }
+}
