@@ -44,7 +44,7 @@ public record CollectionRow(ValueType type, Block root, boolean isLarge, long ti
         boolean hasTimer = timer != Versioned.NEVER;
         int length = root.length() + 3 + Long.BYTES * (numbers.length + (hasTimer ? 1 : 0));
         var out = ByteBuffer.allocate(Block.padded(length)).put(root.array(), 0, root.length())
-                .put((byte) type.ordinal())
+                .put((byte) TYPES.indexOf(type))
                 .put((byte) (lengthBits << FLAG_BITS | (isLarge ? LARGE : 0) | (hasTimer ? HAS_TIMER : 0)));
         if (hasTimer) out.putLong(timer);
         out.put((byte) numbers.length);

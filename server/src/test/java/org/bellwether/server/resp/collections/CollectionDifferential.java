@@ -48,7 +48,7 @@ abstract class CollectionDifferential {
     private static final List<String> ODD_WORDS = List.of("", "x", "-1", "0", "1.5", "+1", " 1",
             "nan", "inf", "(", "9223372036854775808");
     private static final List<String> ON_ANY_KEY = List.of("TYPE %s", "EXISTS %s", "DEL %s",
-            "OBJECT ENCODING %s", "RENAME %s k3", "COPY %s k2 REPLACE", "EXPIRE %s 1000",
+            "OBJECT ENCODING %s", "RENAME %s k3", "COPY %s k2 REPLACE", "EXPIRE %s %d",
             "PERSIST %s", "SET k3 text", "GET %s", "MGET %s k2", "DBSIZE");
 
     /// Clients of Redis and of the node, for further tests of the subclass.
@@ -200,7 +200,9 @@ abstract class CollectionDifferential {
 
     private List<String> nextRequest() {
         if (random.nextInt(10) == 0)
-            return List.of(oneOf(ON_ANY_KEY).replace("%s", oneOf(KEYS)).split(" ", -1));
+            return List.of(oneOf(ON_ANY_KEY).replace("%s", oneOf(KEYS))
+                    // The same expiry time again is no event here.
+                    .replace("%d", Integer.toString(1_000 * said.size() + 1_000)).split(" ", -1));
         var open = commands.stream().filter(command -> neverSucceeded.stream()
                 .anyMatch(each -> (each + " ").startsWith(command.name() + " "))).toList();
         var command = oneOf(open.isEmpty() || random.nextBoolean() ? commands : open);
@@ -237,7 +239,9 @@ abstract class CollectionDifferential {
         if (!request.getFirst().matches("(?i)b[lrz].*|xread.*")) return client.call(words);
         client.send("MULTI").send(words).send("EXEC").read();
         var queued = client.read();
-        return client.read() instanceof List<?> replies ? replies.getFirst() : queued;
+        var executed = client.read();
+        if (executed instanceof List<?> replies) return replies.getFirst();
+        return queued.equals("+QUEUED") ? executed : queued;
     }
 
     private void noteSuccess(List<String> request) {
