@@ -48,32 +48,46 @@ public final class CollectionsBench {
         this.storage = storage;
         this.machine = new Machine(storage);
         this.rows = rows;
-        machine.apply(1, Payload.upgrade(Machine.VERSION, NOW));
     }
 
     static void main(String[] args) {
         // Lets the JVM compile.
-        new CollectionsBench(new MemoryStorage(), new HashMap<>()).run(List.of(10_000, 100, 10_000));
+        measureBoth(10_000, Path.of(args[0], "warm-up"), new HashMap<>());
         var rows = new LinkedHashMap<String, List<String>>();
-        new CollectionsBench(new MemoryStorage(), rows).run(SIZES);
-        try (var rocks = RocksStorage.open(Path.of(args[0]), RocksConfig.DEFAULT)) {
-            new CollectionsBench(rocks, rows).run(SIZES);
-        }
-        System.out.println("| µs | memory: 100 | 10,000 | 1,000,000 | RocksDB: 100 | 10,000 | 1,000,000 |");
+        for (int size : SIZES)
+            measureBoth(size, Path.of(args[0], "size-" + size), rows);
+        System.out.println("| µs | 100: memory | RocksDB | 10,000: memory | RocksDB | 1,000,000: memory | RocksDB |");
         System.out.println("|---|---:|---:|---:|---:|---:|---:|");
         rows.forEach((name, cells) -> System.out
                 .println("| " + name + " | " + String.join(" | ", cells) + " |"));
     }
 
-    private void run(List<Integer> sizes) {
-        for (int size : sizes) {
-            perform(1, _ -> new Command.Clear());
-            perform(size, i -> call(RedisCommand.HSET, "hash", "field:" + i, VALUE));
-            perform(size, _ -> call(RedisCommand.RPUSH, "list", VALUE));
-            perform(size, i -> call(RedisCommand.ZADD, "zset", any(size), "member:" + i));
-            perform(size, i -> call(RedisCommand.XADD, "stream", (i + 1) + "-0", "field", VALUE));
-            measureAll(size);
+    /// RocksDB gets the filled tables as it gets a snapshot, and 1 GiB of native memory.
+    private static void measureBoth(int size, Path folder, Map<String, List<String>> rows) {
+        var memory = new MemoryStorage();
+        var inMemory = new CollectionsBench(memory, rows);
+        inMemory.fill(size);
+        try (var rocks = RocksStorage.open(folder, RocksConfig.ofNativeMemory(1L << 30));
+                var restore = rocks.restore()) {
+            try (var view = memory.view()) {
+                view.scan(Bytes.EMPTY, (key, value) -> {
+                    restore.put(key, value);
+                    return true;
+                });
+            }
+            restore.finish(memory.metadata(), Bytes.EMPTY);
+            rocks.install(restore);
+            inMemory.measureAll(size);
+            new CollectionsBench(rocks, rows).measureAll(size);
         }
+    }
+
+    private void fill(int size) {
+        machine.apply(1, Payload.upgrade(Machine.VERSION, NOW));
+        perform(size, i -> call(RedisCommand.HSET, "hash", "field:" + i, VALUE));
+        perform(size, _ -> call(RedisCommand.RPUSH, "list", VALUE));
+        perform(size, i -> call(RedisCommand.ZADD, "zset", "" + i, "member:" + i));
+        perform(size, i -> call(RedisCommand.XADD, "stream", (i + 1) + "-0", "field", VALUE));
     }
 
     private void measureAll(int size) {
