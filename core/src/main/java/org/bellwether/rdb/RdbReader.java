@@ -16,8 +16,6 @@ public final class RdbReader {
     static final int INTEGER_8 = 0xc0;
     private static final int COMPRESSED = 0xc3;
 
-    /// The version of Redis 7.4 to 8.
-    private static final int VERSION_MAX = 12;
     private static final int FOOTER_BYTES = Short.BYTES + Long.BYTES;
     /// In LZF, 3 bytes stand for at most 264.
     private static final int EXPANSION_MAX = 88;
@@ -39,12 +37,12 @@ public final class RdbReader {
         this.guard = guard;
     }
 
-    /// Whether the payload ends with a known version and with its checksum.
-    public static boolean hasValidFooter(byte[] payload) {
+    /// Whether the payload ends with a version up to this one, and with its checksum.
+    public static boolean hasValidFooter(byte[] payload, int versionMax) {
         if (payload.length < FOOTER_BYTES) return false;
         var footer = new ByteInput(payload, payload.length);
         footer.skip(payload.length - FOOTER_BYTES);
-        return footer.littleEndian(Short.BYTES) <= VERSION_MAX && footer
+        return footer.littleEndian(Short.BYTES) <= versionMax && footer
                 .littleEndian(Long.BYTES) == Crc64.of(payload, payload.length - Long.BYTES);
     }
 

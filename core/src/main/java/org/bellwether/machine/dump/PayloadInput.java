@@ -15,6 +15,8 @@ final class PayloadInput {
     /// Bytes for which one step computes the checksum, or which it decompresses.
     static final int STEP_BYTES = 16;
     private static final int ITEM_STEPS = 2;
+    /// The version of Redis 8.8. A new encoding gets a new [DumpType], so the old ones stay valid.
+    private static final int VERSION_MAX = 14;
 
     final RdbReader fields;
     private final Invocation call;
@@ -22,7 +24,8 @@ final class PayloadInput {
     /// @throws CallError if the version or the checksum is wrong
     PayloadInput(Invocation call, byte[] payload) {
         call.work().add(payload.length / STEP_BYTES);
-        if (!RdbReader.hasValidFooter(payload)) throw new CallError(RdbReader.INVALID_FOOTER);
+        if (!RdbReader.hasValidFooter(payload, VERSION_MAX))
+            throw new CallError(RdbReader.INVALID_FOOTER);
         this.call = call;
         this.fields = new RdbReader(payload, this::countString);
     }

@@ -50,7 +50,7 @@ final class StreamRestorer {
             readPack(idIn(in.fields.readString()), in.readPacked(Packing.LISTPACK).listIterator());
         require(in.fields.readNumber() == entries.size());
         var lastId = readId();
-        // The ID of the first entry.
+        // Skips the ID of the first entry.
         if (hasCounters) readId();
         var maxDeletedId = hasCounters ? readId() : StreamId.MIN;
         long entriesAdded = hasCounters ? in.fields.readNumber() : entries.size();

@@ -13,6 +13,8 @@ import org.bellwether.server.resp.protocol.CommandError;
 /// library is a type byte and an RDB string.
 final class FunctionDump {
     private static final int LIBRARY = 0xf5;
+    /// The versions of Redis 7.2 to 8 store libraries in the same way.
+    private static final int VERSION_MAX = 12;
 
     private FunctionDump() {}
 
@@ -29,7 +31,8 @@ final class FunctionDump {
     ///
     /// @throws CommandError if the payload is invalid, or the libraries are too large
     static List<Bytes> decode(byte[] payload) {
-        if (!RdbReader.hasValidFooter(payload)) throw new CommandError(RdbReader.INVALID_FOOTER);
+        if (!RdbReader.hasValidFooter(payload, VERSION_MAX))
+            throw new CommandError(RdbReader.INVALID_FOOTER);
         var in = new RdbReader(payload, new SizeLimit());
         var codes = new ArrayList<Bytes>();
         try {

@@ -156,7 +156,7 @@ class DumpDifferentialTest extends CollectionDifferential {
                 "0502" + ("0161" + "00".repeat(8)).repeat(2), "00c303" + "8000100000" + "e0ff00",
                 "00c302" + "03" + "2000", "0b0c" + "0200000002000000" + "02000100"))
             assertEquals(BAD_FORMAT, restore(ours, payload(body)), body);
-        for (var payload : List.of("", withFooter(hex("000161"), 13), "x" + payload("000161")))
+        for (var payload : List.of("", withFooter(hex("000161"), 15), "x" + payload("000161")))
             assertEquals("-ERR DUMP payload version or checksum are wrong", restore(ours, payload));
         assertEquals("old", ours.say("GET k"));
     }
