@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.bellwether.server.resp.collections.DocumentedCommand.Parameter;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -76,8 +77,10 @@ class BitmapDifferentialTest extends CollectionDifferential {
             for (var overflow : List.of("WRAP", "SAT", "FAIL")) {
                 var line = new StringBuilder("BITFIELD k SET u1 99 1 OVERFLOW " + overflow);
                 for (long first : NUMBERS) {
-                    for (long second : NUMBERS)
-                        line.append(" SET " + type + " 3 " + first + " INCRBY " + type + " 3 " + second);
+                    for (long second : NUMBERS) {
+                        line.append(" SET " + type + " 3 " + first);
+                        line.append(" INCRBY " + type + " 3 " + second);
+                    }
                 }
                 assertSameLine(line.toString());
             }
@@ -94,13 +97,26 @@ class BitmapDifferentialTest extends CollectionDifferential {
     }
 
     @Test
+    void oneBitOfALongStringCostsOnlyItsPiece() throws IOException {
+        reset(2);
+        assertSameLine("SETBIT k 268435455 1");
+        // These calls would exceed the work of a transaction if each used the whole string.
+        ours.say("MULTI");
+        for (int i = 1; i <= 10; i++) {
+            ours.say("SETBIT k " + i * 200L * PIECE_BITS + " 1");
+            ours.say("GETBIT k " + i * 200L * PIECE_BITS);
+        }
+        assertEquals(LongStream.range(0, 20).mapToObj(i -> i % 2).toList(), ours.say("EXEC"));
+    }
+
+    @Test
     void bitsEndAt32MiB() throws IOException {
         reset(2);
         for (var line : List.of("SETBIT k 268435455 1", "GETBIT k 268435455", "GETBIT k 4294967295",
                 "BITFIELD_RO k GET i64 268435450 GET i64 4294967295", "BITPOS k 1 -9"))
             assertSameLine(line);
-        for (var line : List.of("SETBIT new 268435456 0", "BITFIELD new SET u8 0 1 SET u2 268435455 1",
-                "BITOP NOT new k")) {
+        for (var line : List.of("SETBIT new 268435456 0", "BITOP NOT new k",
+                "BITFIELD new SET u8 0 1 SET u2 268435455 1")) {
             assertTrue(ours.say(line).toString().contains("over the limit"), line);
             assertEquals(theirs.say("EXISTS new"), ours.say("EXISTS new"));
         }

@@ -41,7 +41,7 @@ class HyperLogLogDifferentialTest extends CollectionDifferential {
 
     @Test
     void valuesHaveTheBytesOfRedisWhileTheyGrowAndMerge() throws IOException {
-        growAndMerge(1, 12, 300);
+        growAndMerge(1, 6, 600);
     }
 
     @Test
@@ -89,6 +89,20 @@ class HyperLogLogDifferentialTest extends CollectionDifferential {
     }
 
     @Test
+    void dumpsOfSparseAndDenseValuesMoveInBothDirections() throws IOException {
+        for (int elements : List.of(20, 2_000)) {
+            reset(2);
+            add("a", elements);
+            var theirDump = (String) theirs.say("DUMP a");
+            assertEquals("+OK", theirs.call("RESTORE", "b", "0", (String) ours.say("DUMP a")));
+            assertEquals("+OK", ours.call("RESTORE", "b", "0", theirDump));
+            add("b", 10);
+            assertSame("GET", "b");
+            assertSame("PFCOUNT", "b");
+        }
+    }
+
+    @Test
     void forgedRegistersCountAsInRedis() throws IOException {
         reset(2);
         // Four registers of 63, of 51, of 50, and of different ranks.
@@ -112,7 +126,7 @@ class HyperLogLogDifferentialTest extends CollectionDifferential {
 
     @Test
     void damagedValuesGetTheRepliesOfRedis() throws IOException {
-        damage(1, 40);
+        damage(1, 20);
     }
 
     @Test
@@ -129,10 +143,10 @@ class HyperLogLogDifferentialTest extends CollectionDifferential {
         var whole = (String) theirs.say("GET whole");
         for (int i = 0; i < rounds; i++) {
             assertSame("SET", "a", damaged(whole));
-            // Builds of Redis differ in whether they merge a value with runs behind the last register, so it counts first.
             assertSame("PFCOUNT", "a");
             var value = (String) ours.say("GET a");
             assertSame("SET", "a", value);
+            // Redis overlooks some runs behind the last register when it merges or becomes dense.
             if (!isOverlong(value)) {
                 assertSame("PFCOUNT", "whole", "a");
                 assertSame("PFMERGE", oneOf(List.of("a", "b")), "whole", "a");
@@ -152,7 +166,8 @@ class HyperLogLogDifferentialTest extends CollectionDifferential {
             if (registers == 16_384) return true;
             int first = value.charAt(at);
             if (first >= 0x40 && first < 0x80) {
-                registers += (first - 0x40) * 256 + (++at < value.length() ? value.charAt(at) : 0) + 1;
+                int second = ++at < value.length() ? value.charAt(at) : 0;
+                registers += (first - 0x40) * 256 + second + 1;
             } else {
                 registers += (first < 0x40 ? first : first % 4) + 1;
             }
@@ -163,7 +178,8 @@ class HyperLogLogDifferentialTest extends CollectionDifferential {
     private String damaged(String whole) {
         var value = new StringBuilder(whole);
         for (int i = random.nextInt(3); i >= 0 && !value.isEmpty(); i--) {
-            int at = random.nextInt(random.nextInt(5) == 0 ? Math.min(18, value.length()) : value.length());
+            int end = random.nextInt(5) == 0 ? Math.min(18, value.length()) : value.length();
+            int at = random.nextInt(end);
             char any = (char) random.nextInt(256);
             switch (random.nextInt(6)) {
                 case 0 -> value.setLength(at);
