@@ -71,6 +71,7 @@ class BitmapDifferentialTest extends CollectionDifferential {
     }
 
     @Test
+    @Tag("long")
     void fieldsOverflowAsInRedis() throws IOException {
         reset(3);
         for (var type : TYPES) {

@@ -39,14 +39,6 @@ class HyperLogLogDifferentialTest extends CollectionDifferential {
         return reply.toString().replaceAll("(?s)(HYLL.{4}).{8}", "$1");
     }
 
-    /// The commands have no options, so the other tests cover them in the usual suite.
-    @Test
-    @Tag("long")
-    @Override
-    void everyCommandAndOptionRepliesAsInRedis() throws IOException {
-        super.everyCommandAndOptionRepliesAsInRedis();
-    }
-
     @Test
     void valuesHaveTheBytesOfRedisWhileTheyGrowAndMerge() throws IOException {
         growAndMerge(1, 6, 600);
