@@ -48,6 +48,19 @@ public interface KeyValueStore {
         read(getMany, consistency, timeout, reply);
     }
 
+    /// Performs a blocking command of Redis as soon as it finds data. Calls that take elements are served in the order in which
+    /// they began, on all nodes together. A call waits through changes of the leader, and writes to the log only to take an element.
+    ///
+    /// The response is that of a [RedisCall], and [Result.Absent] at the end of the call's own timeout. The outcome is
+    /// [Outcome.Unknown] only if the leader was lost while it took an element for the call.
+    ///
+    /// @param consistency of the first read of `XREAD`; all other calls are linearizable at their start
+    default Wait await(BlockingCall call, Consistency consistency,
+            Consumer<? super Outcome> reply) {
+        reply.accept(new Outcome.Overloaded(Outcome.Busy.NOT_READY, "this store cannot wait"));
+        return Wait.ENDED;
+    }
+
     /// Announces that single reads of these keys follow at once, in this order, which this node answers from its own
     /// data. This is only a hint for performance.
     void expect(List<Bytes> keys);

@@ -169,6 +169,23 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     /// The reply to such a read, or a twelfth of the heap if that is less.
     public static final int LONG_READ_BYTES_MAX = 128 * 1024 * 1024;
 
+    /// Keys that one [BlockingCall] waits for.
+    public static final int WAIT_KEYS_MAX = 1_024;
+    /// Memory of such a call beside its arguments, and again of each of its keys.
+    public static final int WAIT_KEY_BYTES = 256;
+    /// Memory of the waiting calls of one node's clients, …
+    public static final int WAITS_BYTES_MAX = 32 * 1024 * 1024;
+    /// … and of those of all nodes in the leader's queues.
+    public static final int LEADER_WAITS_BYTES_MAX = 96 * 1024 * 1024;
+    /// Of the calls that one node has sent to the leader's queues without a reply so far. Later calls follow after replies.
+    public static final int WAITS_ENTERING_BYTES_MAX = 512 * 1024;
+    /// Of the calls that the leader serves at the same time.
+    public static final int WAITS_SERVED_BYTES_MAX = 1024 * 1024;
+    /// Time for the leader to take an element for a call, or to confirm after the call's timeout that there is none.
+    public static final Duration WAIT_LEADER_TIMEOUT = Duration.ofSeconds(5);
+    /// For how long one turn of the event loop works on waiting calls.
+    public static final Duration TURN_WAIT_TIME = Duration.ofMillis(3);
+
     /// Keys of one [Read.Scan].
     public static final int SCAN_KEYS_MAX = 1_000;
     /// Values in the response to one read or transaction, which must fit into a frame. The last value may exceed the limit.

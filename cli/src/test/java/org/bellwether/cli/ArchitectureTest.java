@@ -78,8 +78,9 @@ class ArchitectureTest {
                     .uses("node.parts", "node.membership", "transport", "machine", "storage",
                             "log", "raft", "api")
                     .outside(JDK, SLF4J),
+            module("node.waits").uses("node.parts", "transport", "machine", "api").outside(JDK),
             module("node").uses("node.parts", "node.state", "node.membership", "node.reads",
-                    "node.writes", "transport", "machine", "storage", "log", "raft", "api")
+                    "node.writes", "node.waits", "transport", "machine", "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
             // A front end uses only the api.
             module("server.connections").uses("api").outside(JDK, "com.sun.management", "jdk.net",

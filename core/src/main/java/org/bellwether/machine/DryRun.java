@@ -47,8 +47,8 @@ public final class DryRun {
     }
 
     /// @param encoded a command that the entries will contain
-    public void perform(byte[] encoded) {
-        execution.perform(CommandCodec.decode(encoded));
+    public Outcome perform(byte[] encoded) {
+        return execution.perform(CommandCodec.decode(encoded));
     }
 
     /// @throws StorageException if the tables cannot be read

@@ -9,17 +9,20 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.api.RedisCall;
 import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.call.Invocation;
 import org.bellwether.machine.keyspace.AppliedKeyspace;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ViewKeyspace;
+import org.bellwether.machine.tree.Work;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
@@ -308,6 +311,13 @@ public final class Machine implements ChangeFeed {
     /// Returns the number of keys in database 0, as defined for [Read.Size].
     public long size() {
         return applied.size(0);
+    }
+
+    /// Returns a call on the current state whose only argument is this key, to look at its collection without a reply. It is valid
+    /// until the tables change.
+    public Invocation inspect(int database, Bytes key) {
+        return new Invocation(new RedisCall(RedisCommand.XLEN, List.of(key), false), applied,
+                new Invocation.Setting(database, 0, 0, new Work(Long.MAX_VALUE), 0, limits));
     }
 
     /// Returns the catalog of the current state.

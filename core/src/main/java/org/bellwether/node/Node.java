@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Backup;
+import org.bellwether.api.BlockingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.ClusterEvent;
@@ -28,6 +29,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Wait;
 import org.bellwether.log.LogStore.LogSpace;
 import org.bellwether.log.Recovered;
 import org.bellwether.node.membership.ClusterMonitor;
@@ -43,6 +45,7 @@ import org.bellwether.node.state.ClusterTime;
 import org.bellwether.node.state.LogApplier;
 import org.bellwether.node.state.Startup;
 import org.bellwether.node.state.StateMaintenance;
+import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.GracefulShutdown;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Entry;
@@ -72,6 +75,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
     private final ClusterMonitor cluster;
     private final Writes writes;
     private final Reads reads;
+    private final Waits waits;
     private final TermChanges terms;
     private final EntryApplier applier;
     private final GracefulShutdown shutdown;
@@ -106,7 +110,8 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         this.terms = new TermChanges(parts, context, events, time, cluster, writes);
         this.applier = new EntryApplier(parts, context, events, time, cluster, maintenance,
                 writes, reads);
-        this.shutdown = new GracefulShutdown(parts, context, writes);
+        this.waits = new NodeWaitHost(parts, context, terms, writes, this).createWaits();
+        this.shutdown = new GracefulShutdown(parts, context, writes, waits::hasClaims);
         this.broadcast = new Broadcast(self, limits, context);
     }
 
@@ -136,7 +141,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         time.tablesReplaced(0);
         logWriter.start(space, driver);
         parts.transport().start(new PeerReceiver(self, context, driver, cluster, writes,
-                maintenance, terms, time, broadcast));
+                maintenance, terms, time, broadcast, waits));
         cluster.follow(core.membership());
         loop.schedule(config.tick(), this::tick);
         started.run();
@@ -197,6 +202,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
             reads.answerAll(outcome);
             terms.close(outcome);
             writes.close(why);
+            waits.close(why);
             maintenance.close(outcome);
         }
     }
@@ -296,6 +302,14 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
                 reply.accept(notReady());
             }
         }
+    }
+
+    @Override
+    public Wait await(BlockingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
+        if (state == State.RUNNING && !shutdown.isLeaving())
+            return waits.add(call, consistency, reply);
+        reply.accept(notReady());
+        return Wait.ENDED;
     }
 
     @Override
@@ -486,6 +500,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         cluster.onTick(raft());
         driver().onTick();
         terms.onTick(raft());
+        waits.onTick();
         if (++ticks % parts.config().ticks(parts.config().heartbeat()) == 0) heartbeat();
     }
 

@@ -6,6 +6,7 @@ import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.parts.NodeContext;
 import org.bellwether.node.state.ClusterTime;
 import org.bellwether.node.state.StateMaintenance;
+import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Event;
 import org.bellwether.transport.PeerMessage;
@@ -14,7 +15,7 @@ import org.bellwether.transport.Transport;
 /// Passes messages from other nodes, and changes of their links, to the parts of a node.
 record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, ClusterMonitor cluster,
         Writes writes, StateMaintenance maintenance, TermChanges terms, ClusterTime time,
-        Broadcast broadcast) implements Transport.Receiver {
+        Broadcast broadcast, Waits waits) implements Transport.Receiver {
     @Override
     public void received(NodeId from, PeerMessage message) {
         context.guard(() -> {
@@ -32,6 +33,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                     time.received(driver.core(), from, status);
                 }
                 case PeerMessage.Published published -> broadcast.received(published);
+                case PeerMessage.OfWaits about -> waits.received(from, about);
                 case PeerMessage.OfSnapshot part -> maintenance.received(from, part);
             }
         });
@@ -49,6 +51,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
     public void disconnected(NodeId peer) {
         context.guard(() -> {
             writes.linkClosed(peer);
+            waits.linkClosed(peer);
             terms.disconnected(peer);
             driver.step(new Event.Disconnected(peer));
         });
@@ -66,6 +69,9 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
 
     @Override
     public void outgoingClosed(NodeId peer) {
-        context.guard(() -> writes.linkClosed(peer));
+        context.guard(() -> {
+            writes.linkClosed(peer);
+            waits.linkClosed(peer);
+        });
     }
 }

@@ -43,6 +43,8 @@ public final class PeerCodec {
     static final int HEALTH = 41;
     static final int HEALTHS = 42;
     static final int CORRUPTION_REPORT = 43;
+    static final int WAIT_REQUESTS = 44;
+    static final int WAIT_REPLIES = 45;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -89,18 +91,7 @@ public final class PeerCodec {
                 }
                 yield finish(out, List.of());
             }
-            case PeerMessage.StatusBroadcast(long term, long commitIndex, var nodes, var verdict, long elapsedMillis) -> {
-                var out = begin(128 + NODE_STATUS_BYTES * nodes.size());
-                out.u8(STATUS_BROADCAST).i64(term).i64(commitIndex);
-                writeVerdict(out, verdict);
-                out.i32(nodes.size());
-                for (var heard : nodes) {
-                    out.node(heard.node()).i64(heard.appliedIndex()).i64(heard.sinceMillis());
-                    writeCatchUp(out, heard.catchUp());
-                }
-                if (elapsedMillis > 0) out.i64(elapsedMillis);
-                yield finish(out, List.of());
-            }
+            case PeerMessage.StatusBroadcast status -> encodeStatus(status);
             case PeerMessage.SnapshotRequest(long transfer, int part) ->
                 finish(begin(32).u8(SNAPSHOT_REQUEST).i64(transfer).i32(part), List.of());
             case PeerMessage.SnapshotBegin(long transfer, var head) -> {
@@ -135,6 +126,10 @@ public final class PeerCodec {
             }
             case PeerMessage.CorruptionReport(var whose) ->
                 finish(begin(32).u8(CORRUPTION_REPORT).node(whose), List.of());
+            case PeerMessage.WaitRequests requests ->
+                finish(WaitFields.write(begin(128).u8(WAIT_REQUESTS), requests), List.of());
+            case PeerMessage.WaitReplies replies ->
+                finish(WaitFields.write(begin(128).u8(WAIT_REPLIES), replies), List.of());
             case PeerMessage.Report(int versionMax, var newest) -> {
                 var out = begin(64).u8(REPORT).i32(versionMax | SUPPORTS_HEALTH)
                         .bool(newest != null);
@@ -143,6 +138,19 @@ public final class PeerCodec {
                 yield finish(out, List.of());
             }
         };
+    }
+
+    private static Frame encodeStatus(PeerMessage.StatusBroadcast status) {
+        var out = begin(128 + NODE_STATUS_BYTES * status.nodes().size());
+        out.u8(STATUS_BROADCAST).i64(status.term()).i64(status.commitIndex());
+        writeVerdict(out, status.verdict());
+        out.i32(status.nodes().size());
+        for (var heard : status.nodes()) {
+            out.node(heard.node()).i64(heard.appliedIndex()).i64(heard.sinceMillis());
+            writeCatchUp(out, heard.catchUp());
+        }
+        if (status.elapsedMillis() > 0) out.i64(status.elapsedMillis());
+        return finish(out, List.of());
     }
 
     private static void writeVerdict(FieldWriter out,
@@ -207,6 +215,8 @@ public final class PeerCodec {
             case HEALTH -> readHealth(in);
             case HEALTHS -> readHealths(in);
             case CORRUPTION_REPORT -> new PeerMessage.CorruptionReport(in.node());
+            case WAIT_REQUESTS -> WaitFields.readRequests(in);
+            case WAIT_REPLIES -> WaitFields.readReplies(in);
             case PUBLISHED -> readPublished(in, payloads);
             case SNAPSHOT_REQUEST -> new PeerMessage.SnapshotRequest(in.i64(), in.i32());
             case SNAPSHOT_BEGIN -> new PeerMessage.SnapshotBegin(in.i64(), SnapshotHead.read(in));

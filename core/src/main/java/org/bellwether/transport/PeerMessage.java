@@ -98,6 +98,20 @@ public sealed interface PeerMessage {
     /// A published message for the subscribers of the receiving node. It may be lost.
     record Published(byte[] channel, byte[] message) implements PeerMessage {}
 
+    /// Messages about calls that wait for elements (ADR 17). They are sent only under version 4 of the state machine's rules.
+    sealed interface OfWaits extends PeerMessage {}
+
+    /// Requests of a node to the leader. The sender never repeats this message.
+    ///
+    /// @param session    the sender never uses it again; a new one replaces all earlier sessions of the sender
+    /// @param sequence   counts the messages of the session from 0
+    /// @param isComplete whether all calls have entered that the sender had at the start of the session
+    record WaitRequests(long session, long sequence, boolean isComplete,
+            List<WaitRequest> requests) implements OfWaits {}
+
+    /// @param session of the requests
+    record WaitReplies(long session, List<WaitReply> replies) implements OfWaits {}
+
     /// Messages for the transfer of a snapshot.
     sealed interface OfSnapshot extends PeerMessage {}
 

@@ -3,6 +3,7 @@ package org.bellwether.node.writes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
@@ -19,13 +20,17 @@ public final class GracefulShutdown {
     private final NodeParts parts;
     private final NodeContext context;
     private final Writes writes;
+    private final BooleanSupplier hasOtherWrites;
     private final NodeId self;
     /// Requests to remove this node that clients sent to it, and that were not refused.
     private int removalsPending;
     private final List<Runnable> listeners = new ArrayList<>();
     private boolean wasRemovedAtLastHeartbeat;
 
-    public GracefulShutdown(NodeParts parts, NodeContext context, Writes writes) {
+    /// @param hasOtherWrites whether the leader performs writes for this node that did not pass `writes`
+    public GracefulShutdown(NodeParts parts, NodeContext context, Writes writes,
+            BooleanSupplier hasOtherWrites) {
+        this.hasOtherWrites = hasOtherWrites;
         this.parts = parts;
         this.context = context;
         this.writes = writes;
@@ -71,7 +76,7 @@ public final class GracefulShutdown {
 
     private void awaitWritesAnswered(long deadlineNanos, Runnable done) {
         var loop = parts.loop();
-        if (context.core() != null && writes.hasUnanswered()
+        if (context.core() != null && (writes.hasUnanswered() || hasOtherWrites.getAsBoolean())
                 && loop.nanoTime() - deadlineNanos < 0) {
             loop.schedule(parts.config().tick(), () -> awaitWritesAnswered(deadlineNanos, done));
         } else {

@@ -121,10 +121,10 @@ public final class RespServer implements AutoCloseable {
         }
     }
 
-    /// Ends the connections of a node that has lost leadership or is leaving. Pending requests are answered first, and
+    /// Ends the connections of a node that is leaving. Pending requests are answered first, and
     /// subscribers stay connected. Called on the event loop.
     public void dismissClients() {
-        state.dismissClients();
+        state.retireClients();
     }
 
     /// Accepts no more connections, and no more requests except from subscribers. Pending requests are still answered.

@@ -98,6 +98,7 @@ public final class FakeNode implements AutoCloseable {
         this.store = store;
         this.loops = loops;
         loop = loops.next();
+        store.loop = loop;
         security = new ClusterSecurity(loop, SecurityRecord.NONE, dir);
         var scripts = new RespScripts(store, security);
         store.programs = scripts;

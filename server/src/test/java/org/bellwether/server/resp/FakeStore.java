@@ -1,11 +1,13 @@
 package org.bellwether.server.resp;
 
+import io.netty.channel.IoEventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -13,6 +15,7 @@ import java.util.function.Function;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
 import org.bellwether.api.Backup;
+import org.bellwether.api.BlockingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.ClusterEvent;
@@ -38,10 +41,12 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Wait;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.keyspace.KeyView;
+import org.bellwether.node.waits.Waits;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +97,11 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
     /// Called with each new version of the security settings.
     Consumer<SecurityRecord> onSecurity = _ -> {
     };
+
+    /// For the timeouts of blocking commands.
+    @Nullable
+    IoEventLoop loop;
+    private @Nullable Waits waits;
 
     FakeStore(Limits limits) {
         this.limits = limits;
@@ -146,6 +156,13 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
         }
         found++;
         return new Outcome.Applied(new Result.Batch(results), tables.revision());
+    }
+
+    @Override
+    public Wait await(BlockingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
+        if (waits == null)
+            waits = new FakeWaitHost(this, member(1).id()).start(Objects.requireNonNull(loop), machine);
+        return waits.add(call, consistency, reply);
     }
 
     @Override

@@ -68,7 +68,11 @@ final class ClientCommands {
                                 .immediate(ClientCommands::setInfo)
                                 .since("7.2.0", "Sets the name and version of the client library."),
                         own("setname", 3).immediate(ClientCommands::setName).since("2.6.9",
-                                "Sets the name of this connection.")))
+                                "Sets the name of this connection."),
+                        all("unblock", -3)
+                                .cost("O(N) where N is the number of connections.")
+                                .immediate(ClientCommands::unblock)
+                                .since("5.0.0", "Ends the blocking command of a connection.")))
                 .help("5.0.0", AclCategory.CONNECTION)
                 .since("2.4.0", "Commands about connections."));
     }
@@ -212,7 +216,8 @@ final class ClientCommands {
 
     private static String flags(Session session) {
         var flags = (session.subscriptions().isEmpty() ? "" : "P")
-                + (session.multi().isOpen() ? "x" : "") + TrackingCommands.flags(session)
+                + (session.multi().isOpen() ? "x" : "")
+                + (session.connection().isBlocked() ? "b" : "") + TrackingCommands.flags(session)
                 + (session.isSpared() ? "e" : "");
         return flags.isEmpty() ? "N" : flags;
     }
@@ -250,6 +255,23 @@ final class ClientCommands {
             // The message below is for both cases.
         }
         throw new CommandError(error);
+    }
+
+    private static void unblock(Session session, Arguments arguments, RespWriter out) {
+        if (arguments.count() > 4) {
+            throw new CommandError("ERR unknown subcommand or wrong number of arguments for '"
+                    + arguments.text(1) + "'. Try CLIENT HELP.");
+        }
+        boolean isError = arguments.count() == 4 && !arguments.is(3, "timeout");
+        if (isError && !arguments.is(3, "error"))
+            throw new CommandError("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
+        long id = WholeNumber.parse(arguments.get(2));
+        var error = isError ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null;
+        boolean wasBlocked = false;
+        for (var connection : session.server().connections()) {
+            if (connection.id() == id) wasBlocked = connection.blocking().unblock(error);
+        }
+        out.integer(wasBlocked ? 1 : 0);
     }
 
     // Closing.

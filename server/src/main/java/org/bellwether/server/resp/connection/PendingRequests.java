@@ -78,7 +78,8 @@ final class PendingRequests {
     /// The first started request decides: only requests of its kind may start beside it.
     boolean mayStart(RespRequest next) {
         var first = started.peekFirst();
-        return first == null || switch (first.action()) {
+        if (first == null) return true;
+        return !first.blocks() && !next.blocks() && switch (first.action()) {
             case Action.Reads _ -> mayJoinReads(next);
             case Action.Writes _ -> mayJoinWrites(next);
             case Action.Exclusive _, Action.Immediate _ -> false;
@@ -107,10 +108,15 @@ final class PendingRequests {
     }
 
     void onStarted(RespRequest request) {
-        if (request.isRead()) readsStarted++;
+        if (request.isRead() && !request.blocks()) readsStarted++;
         started.addLast(request);
         startedBytes += request.bytes();
         startedKeys += request.keyCount();
+    }
+
+    /// A read that waits for data counts only from its result on, because invalidations wait for running reads.
+    void onWaitEnded(RespRequest request) {
+        if (request.isRead()) readsStarted++;
     }
 
     /// The request whose reply is next; null if none is started.

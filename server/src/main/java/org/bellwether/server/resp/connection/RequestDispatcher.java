@@ -51,6 +51,10 @@ final class RequestDispatcher {
             answer(request, (_, _, reply) -> multi.queue(request, reply));
             return;
         }
+        if (request.blocks()) {
+            start(request, (Action.Task) session.connection().blocking()::start);
+            return;
+        }
         switch (request.action()) {
             case Action.Immediate(var answer) -> {
                 if (isPermitted(request)) answer(request, answer);

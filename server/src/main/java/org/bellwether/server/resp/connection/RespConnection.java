@@ -47,6 +47,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private final PendingRequests pending;
     private final ClientQuota quota;
     private final ClientWrites writes;
+    private final ConnectionWait blocking = new ConnectionWait(this);
     private @Nullable ChannelHandlerContext context;
     private @Nullable RespWriter writer;
     private @Nullable MessageOrder order;
@@ -105,6 +106,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         closed = true;
         ending = true;
         pending.dropWaiting();
+        blocking.onClientGone();
         release();
         reader.close();
         quota.close();
@@ -372,7 +374,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         if (writes.stopsReading() || reader.hasUnparsed()) return true;
         var bounds = server.bounds();
         boolean authenticated = session().isAuthenticated();
-        if (authenticated && unreadReplies.letReadOn()) return false;
+        // Only a connection that reads notices that its client is gone.
+        if (authenticated && (unreadReplies.letReadOn() || blocking.isBlocked())) return false;
         int bytesMax = authenticated
                 ? bounds.pipelineBytes()
                 : RequestLimits.beforeAuth().requestBytesMax();
@@ -387,6 +390,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         boolean endsTls = event instanceof SslCloseCompletionEvent && !lastReplyWritten;
         if (!endsTls && !(event instanceof ChannelInputShutdownEvent)) return;
+        blocking.onClientGone();
         if (gracefulClose.onInputEnd(ctx.channel())) return;
         if (!reader.hasUnparsed()) ending = true;
         activate();
@@ -423,6 +427,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         ending = true;
         closed = true;
         pending.dropWaiting();
+        blocking.onClientGone();
         quota.close();
         writes.close();
         channel().close();
@@ -439,6 +444,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     public void flushAndClose() {
         ending = true;
         pending.dropWaiting();
+        blocking.onRetired();
         endTurn();
         GracefulClose.whenSent(channel());
     }
@@ -447,6 +453,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     ///
     /// @param idleTimeout zero for none
     void closeIfStale(long nowNanos, Duration idleTimeout) {
+        blocking.onSecond();
+        if (blocking.isBlocked() && !channel().config().isAutoRead()) activate();
         var bounds = server.bounds();
         long silenceMax = bounds.silence().toNanos();
         if (!gracefulClose.isDiscardingInput() && !channel().isWritable() && !stalled) {
@@ -514,10 +522,21 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         return pending.readsAnswered();
     }
 
-    /// Whether `WAIT` or `WAITAOF` is running.
+    public ConnectionWait blocking() {
+        return blocking;
+    }
+
+    /// The time of a wait counts neither as idle nor as the latency of its request.
+    void onWaitEnded(RespRequest request) {
+        lastReadNanos = System.nanoTime();
+        request.setArrived(lastReadNanos);
+        pending.onWaitEnded(request);
+    }
+
+    /// Whether a command waits for data or for replicas.
     public boolean isBlocked() {
         var first = pending.first();
-        return first != null && first.name().startsWith("wait");
+        return blocking.isBlocked() || first != null && first.name().startsWith("wait");
     }
 
     public Session session() {

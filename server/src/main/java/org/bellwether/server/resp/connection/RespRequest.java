@@ -62,6 +62,7 @@ public final class RespRequest implements ReadCaller {
     private final int keyCount;
     private final int bytes;
     private final boolean isExec;
+    private final boolean blocks;
     /// The error reply if `command` is null.
     private final @Nullable String refusal;
 
@@ -93,6 +94,8 @@ public final class RespRequest implements ReadCaller {
         this.keyCount = keyCount(command.keys(), arguments.count());
         this.bytes = bytes(arguments);
         this.isExec = command.name().equals(EXEC);
+        this.blocks = command.is(CommandFlag.BLOCKING)
+                && ConnectionWait.callOf(action, arguments, false) != null;
         this.refusal = null;
     }
 
@@ -126,6 +129,7 @@ public final class RespRequest implements ReadCaller {
         this.keyCount = 1;
         this.bytes = bytes(arguments);
         this.isExec = isExec;
+        this.blocks = false;
         this.refusal = refusal;
     }
 
@@ -224,6 +228,12 @@ public final class RespRequest implements ReadCaller {
         this.format = format;
     }
 
+    /// Like [#setFormat], for a command that may write.
+    void expectOutcome(ReplyFormat format) {
+        this.format = format;
+        writes = mayWrite();
+    }
+
     void perform(CommandPlan plan) {
         // The action decides what runs at the same time, so the plan must agree with it.
         if (action instanceof Action.Reads != plan.step() instanceof Read)
@@ -293,6 +303,7 @@ public final class RespRequest implements ReadCaller {
         if (isAnswered()) throw new IllegalStateException("a request was answered twice");
         session().tracking().onRead(trackedKeys);
         this.reply = reply;
+        if (blocks) connection.onWaitEnded(this);
         connection.activate();
     }
 
@@ -358,6 +369,7 @@ public final class RespRequest implements ReadCaller {
             kept = outOfMemory();
         }
         outcome = kept;
+        if (blocks) connection.onWaitEnded(this);
         if (kept instanceof Outcome.Applied(var found, var _)) counters().countLookups(found);
         session().tracking().onRead(trackedKeys);
         connection.activate();
@@ -389,6 +401,11 @@ public final class RespRequest implements ReadCaller {
 
     public Action action() {
         return action;
+    }
+
+    /// Whether the request waits for data, outside of a transaction. It then runs alone.
+    boolean blocks() {
+        return blocks;
     }
 
     /// Whether the request runs together with reads. For a script, the answer can change until it has started.

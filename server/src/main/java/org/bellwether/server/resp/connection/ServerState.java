@@ -285,6 +285,14 @@ public final class ServerState {
         }
     }
 
+    /// Like [#dismissClients], and ends their blocking commands, because this node goes away.
+    public void retireClients() {
+        dismissClients();
+        for (var connection : connections()) {
+            if (connection.isEnding()) connection.blocking().onRetired();
+        }
+    }
+
     long nextId() {
         return ++lastId;
     }

@@ -308,11 +308,13 @@ public final class Session implements CommandContext {
         }
         if (login.hasEnded()) setLogin(Login.NONE);
         access = login.access();
+        connection.blocking().onSecurityChanged();
         boolean listens = !subscriptions.isEmpty() || tracking.options() != null;
         if (!connection.lacksTls() && (access == before || !listens)) return;
         subscriptions.end();
         tracking.end();
         connection.dismiss();
+        connection.blocking().onRetired();
     }
 
     // Memory.

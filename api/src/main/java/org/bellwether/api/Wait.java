@@ -1,0 +1,21 @@
+package org.bellwether.api;
+
+/// A call of [KeyValueStore#await]. Used only on the node's event loop.
+public interface Wait {
+    /// A wait that had its outcome before [KeyValueStore#await] returned.
+    Wait ENDED = new Wait() {
+        @Override
+        public void end() {}
+
+        @Override
+        public boolean isBlocked() {
+            return false;
+        }
+    };
+
+    /// Stops waiting. The outcome is [Result.Absent], unless the call is being performed already: then its outcome follows.
+    void end();
+
+    /// Whether the call has found nothing and waits. Calls that begin later are served after it.
+    boolean isBlocked();
+}

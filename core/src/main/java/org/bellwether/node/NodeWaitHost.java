@@ -1,0 +1,75 @@
+package org.bellwether.node;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Member;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.node.parts.NodeContext;
+import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.waits.WaitHost;
+import org.bellwether.node.waits.WaitHost.KnownLeader;
+import org.bellwether.node.waits.WaitParts;
+import org.bellwether.node.waits.Waits;
+import org.bellwether.node.writes.Writes;
+import org.bellwether.transport.PeerMessage;
+import org.jspecify.annotations.Nullable;
+
+/// Connects the waiting calls with the other parts of a node.
+record NodeWaitHost(NodeParts parts, NodeContext context, TermChanges terms, Writes writes,
+        KeyValueStore store) implements WaitHost {
+    /// Returns the waiting calls of this node.
+    Waits createWaits() {
+        return new Waits(new WaitParts(parts.identity().node(), this, parts.loop(), parts.machine(),
+                parts.config(), parts.limits(),
+                () -> (long) parts.random().nextInt(Integer.MAX_VALUE) << 31));
+    }
+
+    @Override
+    public @Nullable KnownLeader leader() {
+        var core = context.core();
+        if (core == null) return null;
+        var leader = core.leader();
+        return leader != null && (core.leads() || parts.transport().isLinked(leader))
+                ? new KnownLeader(leader, core.term())
+                : null;
+    }
+
+    @Override
+    public boolean acceptsWrites() {
+        var core = context.core();
+        var leading = terms.leading();
+        return core != null && leading != null && leading.acceptsWrites(core);
+    }
+
+    @Override
+    public List<NodeId> linkedPeers() {
+        var core = context.core();
+        return core == null
+                ? List.of()
+                : core.membership().members().stream().map(Member::id)
+                        .filter(parts.transport()::isLinked).toList();
+    }
+
+    @Override
+    public void send(NodeId to, PeerMessage message) {
+        if (context.core() != null) context.send(to, message);
+    }
+
+    @Override
+    public void write(Command command, Duration timeout, Consumer<Outcome> reply) {
+        writes.add(command, Ack.QUORUM, parts.deadlineNanos(timeout), reply);
+    }
+
+    @Override
+    public void read(Read read, Consistency consistency, Duration timeout,
+            Consumer<Outcome> reply) {
+        store.read(read, consistency, timeout, reply);
+    }
+}

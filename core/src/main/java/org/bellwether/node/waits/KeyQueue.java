@@ -1,0 +1,26 @@
+package org.bellwether.node.waits;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.TreeSet;
+
+/// The calls that wait for one [Source].
+final class KeyQueue {
+    final Source source;
+    /// The calls without an offer, oldest first.
+    final TreeSet<QueuedCall> waiting = new TreeSet<>();
+    /// The calls with an offer from this source that are not running yet, in the order of the offers.
+    final Deque<QueuedCall> offered = new ArrayDeque<>(1);
+    /// Elements that the offered and the running calls may take.
+    long reserved;
+    /// The calls that name this source, in any state.
+    int users;
+
+    KeyQueue(Source source) {
+        this.source = source;
+    }
+
+    boolean hasOlderThan(QueuedCall call) {
+        return !waiting.isEmpty() && waiting.first().compareTo(call) < 0;
+    }
+}

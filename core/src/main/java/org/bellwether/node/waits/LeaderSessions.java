@@ -1,0 +1,138 @@
+package org.bellwether.node.waits;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.bellwether.api.Limits;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Outcome.Busy;
+import org.bellwether.transport.PeerMessage;
+import org.bellwether.transport.WaitPlace;
+import org.bellwether.transport.WaitReply;
+import org.bellwether.transport.WaitRequest;
+
+/// The sessions of all nodes with this leader, in one term. It passes their requests to [WaitQueues], and drops the calls of a node
+/// whose messages are missing.
+final class LeaderSessions {
+    /// For how many heartbeats a new leader waits for the first message of a node.
+    private static final int REPORT_HEARTBEATS = 3;
+
+    final long term;
+    private final WaitParts parts;
+    private final WaitTurn turn;
+    private final ReplyOutbox outbox;
+    private final WaitQueues queues;
+    private final long beganNanos;
+    private final Map<NodeId, SessionFromNode> sessions = new LinkedHashMap<>();
+    /// Whether calls are served. Before that, older calls of other nodes may be on their way.
+    private boolean isServing;
+    private long ticks;
+    private long serial;
+
+    LeaderSessions(WaitParts parts, WaitTurn turn, ReplyOutbox outbox, long term) {
+        this.term = term;
+        this.parts = parts;
+        this.turn = turn;
+        this.outbox = outbox;
+        this.queues = new WaitQueues(parts, turn, outbox, () -> ticks);
+        this.beganNanos = parts.loop().nanoTime();
+    }
+
+    void received(NodeId from, PeerMessage.WaitRequests message) {
+        if (message.sequence() == 0) {
+            drop(from);
+            sessions.put(from, new SessionFromNode(from, message.session()));
+        }
+        var session = sessions.get(from);
+        boolean isKnown = session != null && session.id == message.session();
+        if (session == null || !isKnown || session.nextSequence != message.sequence()) {
+            if (isKnown) drop(from);
+            outbox.reject(from, message);
+            return;
+        }
+        session.nextSequence++;
+        session.heardTick = ticks;
+        session.isComplete = message.isComplete();
+        for (var request : message.requests()) {
+            var known = session.calls.get(request.id());
+            switch (request) {
+                case WaitRequest.Enter enter -> {
+                    if (known == null) enter(session, enter);
+                }
+                case WaitRequest.Claim(long id) -> {
+                    if (known == null) outbox.add(session, ReplyOutbox.notPerformed(id));
+                    if (known != null) queues.claim(known);
+                }
+                case WaitRequest.Leave _ -> {
+                    if (known != null) queues.leave(known);
+                }
+            }
+        }
+        if (!message.requests().isEmpty() || !isServing) turn.schedule();
+    }
+
+    private void enter(SessionFromNode session, WaitRequest.Enter enter) {
+        var refusal = enter.call().check(parts.limits());
+        if (refusal != null || !queues.hasRoomFor(enter.call())) {
+            outbox.add(session, new WaitReply.Removed(enter.id(), refusal != null
+                    ? new Outcome.Refused(refusal)
+                    : new Outcome.Overloaded(Busy.FULL, "the waiting commands of all nodes take "
+                            + Limits.LEADER_WAITS_BYTES_MAX + " bytes")));
+            return;
+        }
+        var call = new QueuedCall(session, enter, placeOf(session, enter), serial++);
+        call.hasEarlyClaim = enter.isClaim() && isServing;
+        if (!call.hasEarlyClaim) outbox.add(session, new WaitReply.Queued(call.id, call.place));
+        queues.add(call);
+    }
+
+    /// The delay of messages varies, and must not change the order of the calls of one node.
+    private WaitPlace placeOf(SessionFromNode session, WaitRequest.Enter enter) {
+        var given = enter.place();
+        if (given != null) return given;
+        session.lastPlaceNanos = Math.max(session.lastPlaceNanos + 1,
+                parts.loop().nanoTime() - beganNanos - enter.ageNanos());
+        return new WaitPlace(term, session.lastPlaceNanos);
+    }
+
+    /// Drops the session of a node, if it has one.
+    void drop(NodeId node) {
+        var session = sessions.remove(node);
+        if (session == null) return;
+        session.isDropped = true;
+        outbox.add(session, new WaitReply.Dropped());
+        queues.removeAll(session);
+    }
+
+    void onTick() {
+        ticks++;
+        if (!isServing && mayServe()) turn.schedule();
+        if (ticks % parts.heartbeatTicks() != 0) return;
+        for (var session : List.copyOf(sessions.values())) {
+            if (session.isSilentSince(ticks - parts.timeoutTicks())) drop(session.node);
+        }
+    }
+
+    private boolean mayServe() {
+        if (!parts.host().acceptsWrites()) return false;
+        for (var session : sessions.values()) {
+            if (!session.isComplete) return false;
+        }
+        return ticks >= (long) REPORT_HEARTBEATS * parts.heartbeatTicks()
+                || sessions.containsKey(parts.self())
+                        && sessions.keySet().containsAll(parts.host().linkedPeers());
+    }
+
+    void work() {
+        isServing = isServing || mayServe();
+        queues.work(isServing);
+    }
+
+    /// Ends the term. Running calls still get their outcomes.
+    void close() {
+        for (var node : List.copyOf(sessions.keySet()))
+            drop(node);
+        queues.close();
+    }
+}

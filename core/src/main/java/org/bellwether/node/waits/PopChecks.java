@@ -1,0 +1,85 @@
+package org.bellwether.node.waits;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Result;
+import org.bellwether.machine.CommandCodec;
+
+/// Tries each waiting call once in a dry run, after a linearizable read. That finds the errors of a call, and makes sure that an
+/// empty reply is not stale, without an entry in the log. All calls that begin at about the same time share the read.
+final class PopChecks {
+    private static final Read ANY_READ = new Read.Count(List.of(Bytes.utf8("-")));
+
+    private final WaitParts parts;
+    private final WaitTurn turn;
+    /// Calls that wait for the next read, for the running one, and for their dry run.
+    private SequencedSet<PendingPop> beforeRead = new LinkedHashSet<>();
+    private SequencedSet<PendingPop> inRead = new LinkedHashSet<>();
+    private SequencedSet<PendingPop> afterRead = new LinkedHashSet<>();
+    private boolean isReading;
+    /// Whether the last read has failed. The next tick repeats it.
+    private boolean hasFailed;
+
+    PopChecks(WaitParts parts, WaitTurn turn) {
+        this.parts = parts;
+        this.turn = turn;
+    }
+
+    void add(PendingPop pop) {
+        beforeRead.add(pop);
+    }
+
+    void remove(PendingPop pop) {
+        beforeRead.remove(pop);
+        inRead.remove(pop);
+        afterRead.remove(pop);
+    }
+
+    void onTick() {
+        if (hasFailed) turn.schedule();
+        hasFailed = false;
+    }
+
+    void work() {
+        while (!afterRead.isEmpty() && turn.hasTime())
+            check(afterRead.removeFirst());
+        if (isReading || hasFailed || !afterRead.isEmpty()) return;
+        if (inRead.isEmpty()) {
+            if (beforeRead.isEmpty()) return;
+            inRead = beforeRead;
+            beforeRead = new LinkedHashSet<>();
+        }
+        isReading = true;
+        parts.host().read(ANY_READ, Consistency.LINEARIZABLE, Limits.WAIT_LEADER_TIMEOUT,
+                this::onRead);
+    }
+
+    private void onRead(Outcome outcome) {
+        isReading = false;
+        // A new cluster gets its rules in a moment.
+        hasFailed = !(outcome instanceof Outcome.Applied) || parts.machine().isNew();
+        if (hasFailed) return;
+        afterRead = inRead;
+        inRead = new LinkedHashSet<>();
+        turn.schedule();
+    }
+
+    /// A call with a claim is added again if it takes nothing.
+    private void check(PendingPop pop) {
+        if (pop.hasClaim || pop.isChecked) return;
+        var outcome = parts.machine().dryRun()
+                .perform(CommandCodec.encode(pop.call.asCommand()));
+        if (outcome instanceof Outcome.Applied(var result, var _)) {
+            pop.isChecked = true;
+            pop.foundNothing = result instanceof Result.Absent;
+        } else {
+            pop.answer(outcome);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package org.bellwether.node.waits;
+
+import java.util.List;
+import java.util.Objects;
+import org.bellwether.api.BlockingCall;
+import org.bellwether.transport.WaitPlace;
+import org.bellwether.transport.WaitRequest;
+import org.jspecify.annotations.Nullable;
+
+/// A waiting call of any node, as the leader knows it.
+final class QueuedCall implements Comparable<QueuedCall> {
+    enum State {
+        /// The leader has not looked at the call's keys yet.
+        ARRIVED,
+        /// The call is in the queues of all its keys.
+        WAITING,
+        /// An element is reserved, and the call's node has not claimed it yet.
+        OFFERED,
+        /// The call waits for the claims of older calls on the same key.
+        CLAIMED,
+        /// The call is a write that has no outcome yet.
+        RUNNING
+    }
+
+    final SessionFromNode session;
+    final long id;
+    final BlockingCall call;
+    final long heldBytes;
+    final int count;
+    final WaitPlace place;
+    /// Orders calls with equal places.
+    private final long serial;
+    State state = State.ARRIVED;
+    /// Whether the call has never waited. Then all its keys count, and a key of the wrong type is an error.
+    boolean isNew;
+    /// Whether the call has entered with a claim, to which the leader has not replied.
+    boolean hasEarlyClaim;
+    /// One for each key; empty until the leader has looked at the keys.
+    List<KeyQueue> queues = List.of();
+    /// Null in the states before [State#OFFERED].
+    @Nullable
+    Reservation reservation;
+
+    /// @param call the call for the keys from which it may take
+    record Reservation(KeyQueue queue, BlockingCall call, long tick) {}
+
+    QueuedCall(SessionFromNode session, WaitRequest.Enter enter, WaitPlace place, long serial) {
+        this.session = session;
+        this.id = enter.id();
+        this.call = enter.call();
+        this.heldBytes = call.heldBytes();
+        this.count = call.count();
+        this.place = place;
+        this.serial = serial;
+        this.isNew = enter.place() == null;
+    }
+
+    Reservation reservation() {
+        return Objects.requireNonNull(reservation, "the call has an offer");
+    }
+
+    @Override
+    public int compareTo(QueuedCall other) {
+        int byPlace = place.compareTo(other.place);
+        return byPlace != 0 ? byPlace : Long.compare(serial, other.serial);
+    }
+}

@@ -1,0 +1,36 @@
+package org.bellwether.node.waits;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import org.bellwether.api.NodeId;
+
+/// The leader's side of a [SessionToLeader].
+final class SessionFromNode {
+    final NodeId node;
+    final long id;
+    final Map<Long, QueuedCall> calls = new LinkedHashMap<>();
+    /// The calls with an offer that the node has not claimed, oldest offer first.
+    final SequencedSet<QueuedCall> unclaimed = new LinkedHashSet<>();
+    long nextSequence;
+    long heardTick;
+    /// Whether all calls have entered that the node had at the start of the session.
+    boolean isComplete;
+    boolean isDropped;
+    /// Of the newest place that this leader has given to a call of this session.
+    long lastPlaceNanos = Long.MIN_VALUE;
+
+    SessionFromNode(NodeId node, long id) {
+        this.node = node;
+        this.id = id;
+    }
+
+    /// Whether the node keeps other calls waiting, or would do so.
+    ///
+    /// @param tick the last one that is too long ago
+    boolean isSilentSince(long tick) {
+        return (!calls.isEmpty() || !isComplete) && heardTick <= tick
+                || !unclaimed.isEmpty() && unclaimed.getFirst().reservation().tick() <= tick;
+    }
+}

@@ -1,0 +1,28 @@
+package org.bellwether.node.waits;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.api.BlockingCall;
+import org.bellwether.api.Bytes;
+import org.bellwether.machine.keyspace.ValueType;
+import org.jspecify.annotations.Nullable;
+
+/// The elements for which calls compete: those of a list or a sorted set, or the new entries of a consumer group.
+///
+/// @param group null unless the type is a stream
+record Source(int database, Bytes key, ValueType type, @Nullable Bytes group) {
+    /// Returns one source for each of the [BlockingCall#awaitedKeys].
+    static List<Source> of(BlockingCall call) {
+        var type = switch (call.call().command()) {
+            case BZPOPMIN, BZPOPMAX, BZMPOP -> ValueType.ZSET;
+            case XREADGROUP -> ValueType.STREAM;
+            default -> ValueType.LIST;
+        };
+        var group = call.group();
+        var keys = call.awaitedKeys();
+        var sources = new ArrayList<Source>(keys.size());
+        for (var key : keys)
+            sources.add(new Source(call.database(), key, type, group));
+        return sources;
+    }
+}

@@ -1,0 +1,24 @@
+package org.bellwether.node.waits;
+
+import java.util.function.LongSupplier;
+import org.bellwether.api.Limits;
+import org.bellwether.api.NodeId;
+import org.bellwether.machine.Machine;
+import org.bellwether.node.parts.ClusterConfig;
+import org.bellwether.node.parts.Loop;
+
+/// What [Waits] is built from.
+///
+/// @param firstId gives a number above all IDs of calls that this node has used before a restart
+public record WaitParts(NodeId self, WaitHost host, Loop loop, Machine machine,
+        ClusterConfig config, Limits limits, LongSupplier firstId) {
+    /// Returns for how many ticks a node and the leader wait for each other's next message. A pause of the own process counts as
+    /// one tick.
+    int timeoutTicks() {
+        return config.ticks(config.electionTimeout());
+    }
+
+    int heartbeatTicks() {
+        return config.ticks(config.heartbeat());
+    }
+}

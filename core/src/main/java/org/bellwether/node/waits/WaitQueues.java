@@ -1,0 +1,305 @@
+package org.bellwether.node.waits;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import org.bellwether.api.BlockingCall;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.node.waits.QueuedCall.State;
+import org.bellwether.transport.WaitReply;
+import org.jspecify.annotations.Nullable;
+
+/// The leader's queues of waiting calls, for each key.
+///
+/// When a key has more elements than are reserved, the oldest calls get an *offer* each. Their nodes claim the offers, and the
+/// leader adds the calls to its writes in the order of the offers. So many calls share a round trip and a log entry, and the oldest
+/// still gets the first element. A call that finds nothing after all returns to its place.
+///
+/// The queues only decide when a call is tried. What it takes is decided by the log, like for any other write.
+final class WaitQueues {
+    private static final String STREAM_IS_GONE = "UNBLOCKED the stream key no longer exists";
+    private static final String GROUP_IS_GONE = "NOGROUP the consumer group this client was"
+            + " blocked on no longer exists";
+
+    private final WaitHost host;
+    private final WaitTurn turn;
+    private final ReplyOutbox outbox;
+    private final LongSupplier ticks;
+    private final Supply supply;
+    private final KeyIndex<Map<Source, KeyQueue>> index;
+    private final TreeSet<QueuedCall> arrived = new TreeSet<>();
+    /// Queues that may have elements for their calls, in the order of the changes.
+    private final SequencedSet<KeyQueue> changed = new LinkedHashSet<>();
+    /// Queues whose first offer may be claimed.
+    private final SequencedSet<KeyQueue> startable = new LinkedHashSet<>();
+    /// The calls of dropped sessions. No call is served until they have left the queues.
+    private final Deque<Iterator<QueuedCall>> leaving = new ArrayDeque<>();
+    private long heldBytes;
+    /// Of the calls that have a reservation.
+    private long servedBytes;
+
+    WaitQueues(WaitParts parts, WaitTurn turn, ReplyOutbox outbox, LongSupplier ticks) {
+        this.host = parts.host();
+        this.turn = turn;
+        this.outbox = outbox;
+        this.ticks = ticks;
+        this.supply = new Supply(parts.machine());
+        this.index = new KeyIndex<>(parts.machine(), ofKey -> ofKey.values().forEach(this::mark));
+    }
+
+    private void mark(KeyQueue queue) {
+        if (!queue.waiting.isEmpty() && changed.add(queue)) turn.schedule();
+    }
+
+    // Requests of nodes.
+
+    boolean hasRoomFor(BlockingCall call) {
+        return heldBytes + call.heldBytes() <= Limits.LEADER_WAITS_BYTES_MAX;
+    }
+
+    void add(QueuedCall call) {
+        call.session.calls.put(call.id, call);
+        heldBytes += call.heldBytes;
+        arrived.add(call);
+    }
+
+    void claim(QueuedCall call) {
+        if (call.state != State.OFFERED) return;
+        call.state = State.CLAIMED;
+        call.session.unclaimed.remove(call);
+        startable.add(call.reservation().queue());
+    }
+
+    void leave(QueuedCall call) {
+        if (call.state == State.RUNNING) return;
+        returnClaim(call);
+        call.session.calls.remove(call.id);
+        remove(call);
+    }
+
+    private void returnClaim(QueuedCall call) {
+        if (call.state == State.CLAIMED || call.hasEarlyClaim)
+            outbox.add(call.session, ReplyOutbox.notPerformed(call.id));
+    }
+
+    /// Removes the calls of a dropped session, except for the running ones.
+    void removeAll(SessionFromNode session) {
+        var calls = new ArrayList<QueuedCall>(session.calls.size());
+        for (var call : session.calls.values()) {
+            returnClaim(call);
+            if (call.state != State.RUNNING) calls.add(call);
+        }
+        leaving.add(calls.iterator());
+        turn.schedule();
+    }
+
+    private void remove(QueuedCall call) {
+        if (call.state == State.ARRIVED) arrived.remove(call);
+        release(call);
+        heldBytes -= call.heldBytes;
+        for (var queue : call.queues) {
+            queue.waiting.remove(call);
+            if (--queue.users == 0) remove(queue);
+        }
+    }
+
+    private void remove(KeyQueue queue) {
+        var source = queue.source;
+        var ofKey = Objects.requireNonNull(index.get(source.database(), source.key()));
+        ofKey.remove(source);
+        if (ofKey.isEmpty()) index.remove(source.database(), source.key());
+        changed.remove(queue);
+        startable.remove(queue);
+    }
+
+    /// Ends the reservation of a call, if it has one.
+    private void release(QueuedCall call) {
+        if (call.reservation == null) return;
+        var queue = call.reservation.queue();
+        call.reservation = null;
+        queue.reserved -= call.count;
+        servedBytes -= call.heldBytes;
+        call.session.unclaimed.remove(call);
+        if (call.state != State.RUNNING) {
+            queue.offered.remove(call);
+            startable.add(queue);
+        }
+        mark(queue);
+        turn.schedule();
+    }
+
+    void close() {
+        index.close();
+    }
+
+    // Offers.
+
+    /// Each step needs the one before it to be complete, so that no call overtakes an older one.
+    void work(boolean isServing) {
+        while (!leaving.isEmpty()) {
+            if (!turn.hasTime()) return;
+            var calls = leaving.getFirst();
+            if (calls.hasNext()) {
+                remove(calls.next());
+            } else {
+                leaving.removeFirst();
+            }
+        }
+        if (!isServing) return;
+        startClaimed();
+        while (!arrived.isEmpty() && turn.hasTime())
+            examine(arrived.removeFirst());
+        while (arrived.isEmpty() && !changed.isEmpty() && mayOffer() && turn.hasTime()) {
+            var queue = changed.getFirst();
+            if (offerToOldest(queue, null)) changed.remove(queue);
+        }
+        startClaimed();
+    }
+
+    private boolean mayOffer() {
+        return servedBytes < Limits.WAITS_SERVED_BYTES_MAX;
+    }
+
+    /// Puts a call into its queues. It gets an offer from the first of its keys that has an element left for it.
+    private void examine(QueuedCall call) {
+        if (call.queues.isEmpty()) call.queues = queuesOf(call);
+        call.state = State.WAITING;
+        for (var queue : call.queues)
+            queue.waiting.add(call);
+        boolean isDecided = true;
+        for (var queue : call.queues) {
+            if (call.state != State.WAITING) break;
+            isDecided = isDecided && offerToOldest(queue, call);
+            if (!isDecided) mark(queue);
+        }
+        if (call.state != State.WAITING) return;
+        if (call.hasEarlyClaim) outbox.add(call.session, new WaitReply.Queued(call.id, call.place));
+        call.hasEarlyClaim = false;
+        call.isNew &= !isDecided;
+    }
+
+    private List<KeyQueue> queuesOf(QueuedCall call) {
+        var sources = Source.of(call.call);
+        var queues = new ArrayList<KeyQueue>(sources.size());
+        for (var source : sources) {
+            var queue = index.getOrAdd(source.database(), source.key(),
+                    () -> LinkedHashMap.newLinkedHashMap(1)).computeIfAbsent(source, KeyQueue::new);
+            queue.users++;
+            queues.add(queue);
+        }
+        return queues;
+    }
+
+    /// Makes offers while the source has elements that are not reserved.
+    ///
+    /// @param last the youngest call that may get one; null for no such limit
+    /// @return false if it had to stop early
+    private boolean offerToOldest(KeyQueue queue, @Nullable QueuedCall last) {
+        long count = supply.count(queue.source);
+        while (!queue.waiting.isEmpty() && queue.reserved < count) {
+            var call = queue.waiting.first();
+            if (last != null && call.compareTo(last) > 0) break;
+            if (!mayOffer() || call != last && !turn.hasTime()) return false;
+            offer(call, queue);
+        }
+        return true;
+    }
+
+    /// As in Redis, a call that has waited takes from the key that woke it up.
+    private void offer(QueuedCall call, KeyQueue from) {
+        int position = call.queues.indexOf(from);
+        var narrowed = call.call.withKeys(
+                at -> at == position || call.isNew && isFreeFor(call, call.queues.get(at)));
+        for (var queue : call.queues)
+            queue.waiting.remove(call);
+        call.reservation = new QueuedCall.Reservation(from, narrowed, ticks.getAsLong());
+        from.reserved += call.count;
+        from.offered.addLast(call);
+        servedBytes += call.heldBytes;
+        call.state = State.OFFERED;
+        if (call.hasEarlyClaim) {
+            call.hasEarlyClaim = false;
+            claim(call);
+        } else {
+            call.session.unclaimed.add(call);
+            outbox.add(call.session, new WaitReply.Offer(call.id));
+        }
+    }
+
+    /// Whether a call takes nothing from older calls if it uses this key too.
+    private boolean isFreeFor(QueuedCall call, KeyQueue queue) {
+        return !queue.hasOlderThan(call)
+                && (queue.reserved == 0 || queue.reserved < supply.count(queue.source));
+    }
+
+    // Writes.
+
+    private void startClaimed() {
+        while (!startable.isEmpty() && turn.hasTime()) {
+            var queue = startable.getFirst();
+            var call = queue.offered.peekFirst();
+            if (call == null || call.state != State.CLAIMED) {
+                startable.removeFirst();
+                continue;
+            }
+            queue.offered.removeFirst();
+            call.state = State.RUNNING;
+            host.write(call.reservation().call().asCommand(), Limits.WAIT_LEADER_TIMEOUT,
+                    outcome -> onOutcome(call, outcome));
+        }
+    }
+
+    private void onOutcome(QueuedCall call, Outcome outcome) {
+        var last = finalOutcome(call, outcome);
+        if (last == null && !call.session.isDropped) {
+            release(call);
+            call.state = State.ARRIVED;
+            call.isNew &= !(outcome instanceof Outcome.Applied);
+            arrived.add(call);
+            outbox.add(call.session, new WaitReply.Queued(call.id, call.place));
+            return;
+        }
+        outbox.add(call.session, last == null
+                ? ReplyOutbox.notPerformed(call.id)
+                : new WaitReply.Removed(call.id, last));
+        call.session.calls.remove(call.id);
+        remove(call);
+    }
+
+    /// Returns the outcome for the caller; null if the call has taken nothing and continues to wait.
+    private @Nullable Outcome finalOutcome(QueuedCall call, Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Applied(Result.Absent _, var _), Outcome.NotLeader _ -> null;
+            case Outcome.Overloaded(var cause, var _) -> cause == Busy.FULL ? outcome : null;
+            case Outcome.Refused(var why) -> call.isNew ? outcome : afterWaiting(call, why);
+            case Outcome.Applied _, Outcome.Accepted _, Outcome.Unknown _ -> outcome;
+        };
+    }
+
+    /// Returns the outcome of a call whose key has changed while it waited, as Redis gives it; null if it continues to wait.
+    private @Nullable Outcome afterWaiting(QueuedCall call, Refusal why) {
+        var source = call.reservation().queue().source;
+        boolean isWrongType = Refusals.isWrongType(why);
+        if (source.group() != null && (isWrongType || Refusals.startsWith(why, "NOGROUP"))) {
+            return new Outcome.Refused(
+                    new Refusal.Rejected(supply.hasType(source) ? GROUP_IS_GONE : STREAM_IS_GONE));
+        }
+        // The target of a move must be a list.
+        return isWrongType && !(call.call.moves() && supply.hasType(source))
+                ? null
+                : new Outcome.Refused(why);
+    }
+}

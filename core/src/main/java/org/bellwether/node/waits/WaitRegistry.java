@@ -1,0 +1,96 @@
+package org.bellwether.node.waits;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.TreeSet;
+import org.bellwether.api.BlockingCall;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.Result;
+
+/// All waiting calls of this node's clients: their memory and their timeouts.
+final class WaitRegistry {
+    /// A longer timeout never ends. So deadlines fit into nanoseconds.
+    private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
+    /// The time that a call is overdue, divided by the time until the next look at it.
+    private static final int RETRY_PART = 4;
+
+    private final WaitParts parts;
+    private final long originNanos;
+    private final TreeSet<PendingWait> byDueTime = new TreeSet<>(
+            Comparator.<PendingWait>comparingLong(wait -> wait.dueNanos)
+                    .thenComparingLong(wait -> wait.id));
+    private long heldBytes;
+    private long lastId;
+
+    WaitRegistry(WaitParts parts) {
+        this.parts = parts;
+        this.originNanos = parts.loop().nanoTime();
+    }
+
+    long nowNanos() {
+        return parts.loop().nanoTime() - originNanos;
+    }
+
+    /// Returns an ID for a call or a session.
+    long nextId() {
+        if (lastId == 0) lastId = parts.firstId().getAsLong();
+        return ++lastId;
+    }
+
+    Outcome empty() {
+        return new Outcome.Applied(Result.Absent.ABSENT, parts.machine().revision());
+    }
+
+    boolean hasRoomFor(BlockingCall call) {
+        return heldBytes + call.heldBytes() <= Limits.WAITS_BYTES_MAX;
+    }
+
+    void add(PendingWait wait) {
+        var timeout = wait.call.timeout();
+        wait.deadlineNanos = timeout.isZero() || timeout.compareTo(TIMEOUT_MAX) > 0
+                ? Long.MAX_VALUE
+                : wait.beganNanos + timeout.toNanos();
+        wait.dueNanos = wait.deadlineNanos;
+        byDueTime.add(wait);
+        heldBytes += wait.heldBytes;
+    }
+
+    void remove(PendingWait wait) {
+        byDueTime.remove(wait);
+        heldBytes -= wait.heldBytes;
+    }
+
+    boolean hasOverdue() {
+        return !byDueTime.isEmpty() && byDueTime.first().dueNanos <= nowNanos();
+    }
+
+    void expire(WaitTurn turn) {
+        while (hasOverdue() && turn.hasTime()) {
+            var wait = byDueTime.first();
+            long now = nowNanos();
+            long overdue = now - wait.deadlineNanos;
+            if (wait.mayReplyEmpty()) {
+                wait.answerEmpty();
+            } else if (!wait.isClaimed() && overdue > Limits.WAIT_LEADER_TIMEOUT.toNanos()) {
+                wait.answer(new Outcome.Overloaded(Busy.NO_LEADER,
+                        "no leader confirmed in time that there is nothing to take"));
+            } else {
+                byDueTime.remove(wait);
+                wait.dueNanos = now + 1 + overdue / RETRY_PART + parts.config().tick().toNanos() / 2;
+                byDueTime.add(wait);
+            }
+        }
+    }
+
+    /// Answers all calls, because the node stops.
+    void close(String why) {
+        while (!byDueTime.isEmpty()) {
+            var wait = byDueTime.first();
+            wait.answer(wait.isClaimed()
+                    ? new Outcome.Unknown(why)
+                    : new Outcome.Overloaded(Busy.NOT_READY, why));
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package org.bellwether.node.waits;
+
+import java.time.Duration;
+import org.bellwether.api.Limits;
+import org.bellwether.node.parts.Loop;
+
+/// Runs the work on waiting calls at the end of a turn of the loop, for [Limits#TURN_WAIT_TIME]. The rest follows in the next turn.
+final class WaitTurn {
+    private static final long TURN_NANOS = Limits.TURN_WAIT_TIME.toNanos();
+
+    private final Loop loop;
+    private final Runnable work;
+    private boolean isScheduled;
+    /// Time spent since the loop last had the chance to do something else.
+    private long usedNanos;
+    private long beganNanos;
+
+    /// @param work asks [#hasTime] before each of its steps
+    WaitTurn(Loop loop, Runnable work) {
+        this.loop = loop;
+        this.work = work;
+    }
+
+    void schedule() {
+        if (isScheduled) return;
+        isScheduled = true;
+        if (usedNanos < TURN_NANOS) {
+            loop.atEndOfTurn(this::run);
+        } else {
+            loop.schedule(Duration.ZERO, () -> {
+                usedNanos = 0;
+                run();
+            });
+        }
+    }
+
+    private void run() {
+        isScheduled = false;
+        beganNanos = loop.nanoTime();
+        work.run();
+        usedNanos += loop.nanoTime() - beganNanos;
+    }
+
+    /// Whether another step may run now. If not, the work runs again later.
+    boolean hasTime() {
+        if (usedNanos + loop.nanoTime() - beganNanos < TURN_NANOS) return true;
+        usedNanos = TURN_NANOS;
+        schedule();
+        return false;
+    }
+}

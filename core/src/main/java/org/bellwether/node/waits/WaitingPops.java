@@ -1,0 +1,246 @@
+package org.bellwether.node.waits;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.bellwether.api.BlockingCall;
+import org.bellwether.api.Limits;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Wait;
+import org.bellwether.node.waits.WaitHost.KnownLeader;
+import org.bellwether.transport.PeerMessage;
+import org.bellwether.transport.WaitPlace;
+import org.bellwether.transport.WaitReply;
+import org.bellwether.transport.WaitRequest;
+import org.jspecify.annotations.Nullable;
+
+/// The calls of this node's clients that wait to take elements, and this node's side of the exchange with [WaitQueues].
+///
+/// The leader performs a call only after this node has *claimed* an element for it, and once for each claim. So a call without a
+/// claim has taken nothing, whatever happens to the leader, and can enter the queues of the next one.
+final class WaitingPops {
+    private final WaitParts parts;
+    private final WaitRegistry registry;
+    private final WaitTurn turn;
+    private final BiConsumer<NodeId, PeerMessage.OfWaits> send;
+    private final Supply supply;
+    private final PopChecks checks;
+    /// Oldest first.
+    private final Map<Long, PendingPop> pops = new LinkedHashMap<>();
+    private final Set<PendingPop> claimed = new LinkedHashSet<>();
+    private @Nullable SessionToLeader session;
+    private long ticks;
+
+    WaitingPops(WaitParts parts, WaitRegistry registry, WaitTurn turn,
+            BiConsumer<NodeId, PeerMessage.OfWaits> send) {
+        this.parts = parts;
+        this.registry = registry;
+        this.turn = turn;
+        this.send = send;
+        this.supply = new Supply(parts.machine());
+        this.checks = new PopChecks(parts, turn);
+    }
+
+    boolean hasSession() {
+        return session != null;
+    }
+
+    boolean hasClaims() {
+        return !claimed.isEmpty();
+    }
+
+    boolean hasSupply(BlockingCall call) {
+        return supply.existsFor(call);
+    }
+
+    /// A call that will probably find an element enters with a claim. So it costs one round trip, like a plain pop.
+    Wait add(BlockingCall call, Consumer<? super Outcome> reply) {
+        var pop = new PendingPop(this, registry, call, reply);
+        registry.add(pop);
+        pops.put(pop.id, pop);
+        var current = session;
+        if (current != null && current.unsent.isEmpty() && current.hasRoom()) {
+            if (hasSupply(call)) claim(pop);
+            current.enter(pop, registry.nowNanos());
+        } else if (current != null) {
+            current.unsent.add(pop);
+        }
+        if (!pop.hasClaim) checks.add(pop);
+        turn.schedule();
+        return pop;
+    }
+
+    private void claim(PendingPop pop) {
+        pop.hasClaim = true;
+        pop.claimEndTick = ticks + parts.config().ticks(Limits.WAIT_LEADER_TIMEOUT)
+                + parts.timeoutTicks();
+        claimed.add(pop);
+    }
+
+    void end(PendingPop pop) {
+        if (!pop.hasClaim) {
+            pop.answerEmpty();
+        } else if (!pop.isEntering) {
+            // The claim may still wait for those of older calls.
+            leave(pop);
+        }
+    }
+
+    private void leave(PendingPop pop) {
+        if (session == null || pop.session != session) return;
+        session.add(new WaitRequest.Leave(pop.id));
+        turn.schedule();
+    }
+
+    void remove(PendingPop pop) {
+        pops.remove(pop.id);
+        claimed.remove(pop);
+        checks.remove(pop);
+        if (session != null) session.unsent.remove(pop);
+        if (pop.session != null) pop.session.entered(pop);
+        leave(pop);
+    }
+
+    // Sessions.
+
+    /// Begins a session if there is none with this leader. A node without waiting calls does so too, because a new leader waits
+    /// for the calls of all nodes.
+    void follow(@Nullable KnownLeader leader) {
+        if (Objects.equals(leader, session == null ? null : session.leader)) return;
+        endSession();
+        if (leader == null) return;
+        session = new SessionToLeader(registry.nextId(), leader, pops.values());
+        turn.schedule();
+        // A former leader that handed over answers soon, or not at all.
+        for (var pop : claimed) {
+            if (!sessionOf(pop).leader.equals(leader))
+                pop.claimEndTick = Math.min(pop.claimEndTick, ticks + parts.timeoutTicks());
+        }
+    }
+
+    private static SessionToLeader sessionOf(PendingPop claimed) {
+        return Objects.requireNonNull(claimed.session, "a claim has a session");
+    }
+
+    /// Sends the last claims, because only a reply to them shows that nothing was taken.
+    private void endSession() {
+        var ended = session;
+        session = null;
+        if (ended != null && ended.hasNews()) send.accept(ended.leader.node(), ended.takeMessage());
+    }
+
+    void linkClosed(NodeId peer) {
+        if (session != null && session.leader.node().equals(peer)) session = null;
+        abandon(pop -> sessionOf(pop).leader.node().equals(peer),
+                "the link to the leader closed while it took an element");
+    }
+
+    private void abandon(Predicate<PendingPop> which, String why) {
+        if (claimed.isEmpty()) return;
+        for (var pop : claimed.stream().filter(which).toList())
+            pop.answer(new Outcome.Unknown(why));
+    }
+
+    void onTick() {
+        ticks++;
+        checks.onTick();
+        abandon(pop -> ticks >= pop.claimEndTick, "the leader did not answer in time");
+        var current = session;
+        if (current == null) return;
+        current.onTick();
+        if (current.ticksWithoutReply() > parts.timeoutTicks()) {
+            endSession();
+        } else if (!pops.isEmpty() && current.ticksSinceSent() >= parts.heartbeatTicks()) {
+            // The leader drops the calls of a silent node, and notices a lost message by the next one.
+            send.accept(current.leader.node(), current.takeMessage());
+        }
+    }
+
+    void work() {
+        var current = session;
+        if (current != null) {
+            while (!current.unsent.isEmpty() && current.hasRoom() && turn.hasTime()) {
+                var pop = current.unsent.removeFirst();
+                if (!pop.hasClaim) current.enter(pop, registry.nowNanos());
+            }
+            if (current.hasNews()) send.accept(current.leader.node(), current.takeMessage());
+        }
+        checks.work();
+    }
+
+    // Replies of the leader.
+
+    void received(NodeId from, PeerMessage.WaitReplies message) {
+        if (isCurrent(message.session()) && session != null) session.onReply();
+        for (var reply : message.replies()) {
+            switch (reply) {
+                case WaitReply.Queued(long id, var place) -> {
+                    var pop = find(from, message, id);
+                    if (pop != null) queued(pop, place);
+                }
+                case WaitReply.Offer(long id) -> offered(find(from, message, id));
+                case WaitReply.Removed(long id, var outcome) -> {
+                    var pop = find(from, message, id);
+                    if (pop != null) removed(pop, outcome);
+                }
+                case WaitReply.Dropped() -> {
+                    if (isCurrent(message.session())) endSession();
+                }
+            }
+        }
+        turn.schedule();
+    }
+
+    private boolean isCurrent(long sessionId) {
+        return session != null && session.id == sessionId;
+    }
+
+    /// Returns null if the call has ended, or has entered again in a later session.
+    private @Nullable PendingPop find(NodeId from, PeerMessage.WaitReplies message, long id) {
+        var pop = pops.get(id);
+        if (pop == null || pop.session == null || pop.session.id != message.session()
+                || !pop.session.leader.node().equals(from))
+            return null;
+        pop.session.entered(pop);
+        return pop;
+    }
+
+    private void queued(PendingPop pop, WaitPlace place) {
+        pop.place = place;
+        resume(pop);
+    }
+
+    private void offered(@Nullable PendingPop pop) {
+        if (pop == null || pop.hasClaim || session == null || pop.session != session) return;
+        claim(pop);
+        session.add(new WaitRequest.Claim(pop.id));
+    }
+
+    private void removed(PendingPop pop, Outcome outcome) {
+        pop.session = null;
+        if (outcome instanceof Outcome.NotLeader) {
+            resume(pop);
+        } else {
+            pop.answer(outcome);
+        }
+    }
+
+    /// Lets a call that has taken nothing continue to wait.
+    private void resume(PendingPop pop) {
+        boolean hadClaim = pop.hasClaim;
+        pop.hasClaim = false;
+        claimed.remove(pop);
+        if (pop.isEnding) {
+            pop.answerEmpty();
+            return;
+        }
+        if (hadClaim && !pop.isChecked) checks.add(pop);
+        if (session != null && pop.session != session) session.unsent.add(pop);
+    }
+}

@@ -1,0 +1,130 @@
+package org.bellwether.node.waits;
+
+import java.util.function.Consumer;
+import org.bellwether.api.BlockingCall;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Limits;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.Wait;
+import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.node.waits.WaitHost.KnownLeader;
+import org.bellwether.transport.PeerMessage;
+import org.jspecify.annotations.Nullable;
+
+/// Implements [org.bellwether.api.KeyValueStore#await]. Each node keeps the calls of its own clients ([WaitingPops],
+/// [WaitingReads]), and the leader decides whose turn it is ([WaitQueues]). The leader's own calls take the same way as those of
+/// other nodes, without the network. Used on the loop only.
+public final class Waits {
+    private final WaitParts parts;
+    private final WaitTurn turn;
+    private final WaitRegistry registry;
+    private final WaitingPops pops;
+    private final WaitingReads reads;
+    private final ReplyOutbox outbox;
+    /// Null unless this node leads.
+    private @Nullable LeaderSessions leading;
+    private boolean isClosed;
+
+    public Waits(WaitParts parts) {
+        this.parts = parts;
+        this.turn = new WaitTurn(parts.loop(), this::work);
+        this.registry = new WaitRegistry(parts);
+        this.pops = new WaitingPops(parts, registry, turn, this::send);
+        this.reads = new WaitingReads(parts, registry, turn);
+        this.outbox = new ReplyOutbox(turn, this::send, parts.limits());
+    }
+
+    /// See [org.bellwether.api.KeyValueStore#await].
+    public Wait add(BlockingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
+        var refusal = call.check(parts.limits());
+        if (refusal != null) {
+            reply.accept(new Outcome.Refused(refusal));
+            return Wait.ENDED;
+        }
+        if (!registry.hasRoomFor(call)) {
+            reply.accept(new Outcome.Overloaded(Busy.FULL, "the waiting commands of this node take "
+                    + Limits.WAITS_BYTES_MAX + " bytes"));
+            return Wait.ENDED;
+        }
+        if (!call.call().command().writes()) return reads.add(call, consistency, reply);
+        pops.follow(followTerm());
+        return pops.add(call, reply);
+    }
+
+    /// Whether the leader may be performing a call of this node.
+    public boolean hasClaims() {
+        return pops.hasClaims();
+    }
+
+    /// Begins or ends this node's work as the leader.
+    ///
+    /// @return the leader; null also under older rules, because a node may not know the messages then
+    private @Nullable KnownLeader followTerm() {
+        var leader = parts.machine().version() < Catalog.VERSION ? null : parts.host().leader();
+        boolean leads = leader != null && leader.node().equals(parts.self());
+        if (leading != null && (leader == null || !leads || leader.term() != leading.term)) {
+            leading.close();
+            leading = null;
+        }
+        if (leader != null && leads && leading == null)
+            leading = new LeaderSessions(parts, turn, outbox, leader.term());
+        return leader;
+    }
+
+    private void send(NodeId to, PeerMessage.OfWaits message) {
+        if (to.equals(parts.self())) {
+            received(to, message);
+        } else {
+            parts.host().send(to, message);
+        }
+    }
+
+    public void received(NodeId from, PeerMessage.OfWaits message) {
+        switch (message) {
+            case PeerMessage.WaitReplies replies -> pops.received(from, replies);
+            case PeerMessage.WaitRequests requests -> {
+                followTerm();
+                if (leading == null) {
+                    outbox.reject(from, requests);
+                } else {
+                    leading.received(from, requests);
+                }
+            }
+        }
+    }
+
+    /// Messages to this peer or from it may be lost.
+    public void linkClosed(NodeId peer) {
+        if (leading != null) leading.drop(peer);
+        pops.linkClosed(peer);
+    }
+
+    public void onTick() {
+        if (isClosed) return;
+        pops.follow(followTerm());
+        pops.onTick();
+        reads.onTick();
+        if (leading != null) leading.onTick();
+        if (registry.hasOverdue()) turn.schedule();
+    }
+
+    private void work() {
+        if (isClosed) return;
+        followTerm();
+        pops.work();
+        if (leading != null) leading.work();
+        outbox.flush();
+        registry.expire(turn);
+        reads.work();
+    }
+
+    /// Answers all calls, because the node stops.
+    public void close(String why) {
+        isClosed = true;
+        if (leading != null) leading.close();
+        leading = null;
+        registry.close(why);
+    }
+}

@@ -1,0 +1,20 @@
+package org.bellwether.transport;
+
+import org.bellwether.api.Outcome;
+
+/// What the leader tells a node about its waiting calls.
+public sealed interface WaitReply {
+    /// The call has taken nothing, and has this place in the queues. The leader needs a new claim to perform it.
+    record Queued(long id, WaitPlace place) implements WaitReply {}
+
+    /// An element is reserved for the call.
+    record Offer(long id) implements WaitReply {}
+
+    /// The call has left the queues.
+    ///
+    /// @param outcome [Outcome.NotLeader] if the call has taken nothing and must enter again
+    record Removed(long id, Outcome outcome) implements WaitReply {}
+
+    /// The receiver of the requests has dropped their session. The node must begin a new one.
+    record Dropped() implements WaitReply {}
+}

@@ -1,0 +1,24 @@
+package org.bellwether.transport;
+
+import org.bellwether.api.BlockingCall;
+import org.jspecify.annotations.Nullable;
+
+/// What a node tells the leader about one of its waiting calls.
+public sealed interface WaitRequest {
+    /// Identifies the call; its node never uses it again.
+    long id();
+
+    /// Adds a call to the queues of its keys.
+    ///
+    /// @param place    what a leader has given to this call before; null if none has
+    /// @param ageNanos time since the call began
+    /// @param isClaim  whether the leader may perform the call without an offer, if it can do so at once
+    record Enter(long id, BlockingCall call, @Nullable WaitPlace place, long ageNanos,
+            boolean isClaim) implements WaitRequest {}
+
+    /// Accepts a [WaitReply.Offer]: the leader may perform the call once.
+    record Claim(long id) implements WaitRequest {}
+
+    /// Removes a call from the queues, unless the leader is performing it.
+    record Leave(long id) implements WaitRequest {}
+}

@@ -1,0 +1,134 @@
+package org.bellwether.server.resp.connection;
+
+import java.util.Objects;
+import org.bellwether.api.BlockingCall;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.Result;
+import org.bellwether.api.Wait;
+import org.bellwether.server.resp.protocol.Arguments;
+import org.bellwether.server.resp.protocol.CommandError;
+import org.bellwether.server.resp.protocol.ReplyFormat;
+import org.jspecify.annotations.Nullable;
+
+/// The blocking command of one connection, such as `BLPOP`. It runs alone, and the requests behind it wait.
+public final class ConnectionWait {
+    /// Redis's error when a node stops being the master. Client libraries connect again after it.
+    private static final String MOVED_ON = "UNBLOCKED force unblock from blocking operation,"
+            + " instance state changed (master -> replica?)";
+    private static final ReplyFormat FORMAT = (result, out) -> {
+        if (result instanceof Result.Output(var reply)) {
+            out.encoded(reply.array());
+        } else {
+            out.nullArray();
+        }
+    };
+
+    private final RespConnection connection;
+    /// Null unless a blocking command is running.
+    private @Nullable RespRequest request;
+    private Wait wait = Wait.ENDED;
+    /// Replaces the empty reply of a wait that is ended early.
+    private RespRequest.@Nullable Reply earlyReply;
+    /// Whether the connection must end, so that no later command may wait either.
+    private boolean isFinal;
+    private long secondsWithoutLeader;
+
+    ConnectionWait(RespConnection connection) {
+        this.connection = connection;
+    }
+
+    /// Returns the call of a request; null if it never waits.
+    static @Nullable RedisCall callOf(Action action, Arguments arguments, boolean isResp3) {
+        var planner = switch (action) {
+            case Action.Reads reads -> reads.planner();
+            case Action.Writes writes -> writes.planner();
+            case Action.Exclusive _, Action.Immediate _, Action.RunsScript _ -> null;
+        };
+        if (!(planner instanceof CallPlanner(var command))) return null;
+        var call = new RedisCall(command, arguments.allBytes(), isResp3);
+        return BlockingCall.mayWait(call) ? call : null;
+    }
+
+    /// @param started [blocks][RespRequest#blocks]
+    void start(RespRequest started) {
+        var denial = started.denial();
+        if (denial != null) throw new CommandError(denial.error());
+        var session = connection.session();
+        var call = Objects
+                .requireNonNull(callOf(started.action(), started.arguments(), session.isResp3()));
+        started.expectOutcome(FORMAT);
+        request = started;
+        secondsWithoutLeader = 0;
+        var begun = session.server().store().await(new BlockingCall(session.database(), call),
+                session.consistency(), outcome -> onOutcome(started, outcome));
+        if (request == null) return;
+        wait = begun;
+        if (isFinal) wait.end();
+    }
+
+    private void onOutcome(RespRequest answered, Outcome outcome) {
+        var reply = earlyReply;
+        request = null;
+        wait = Wait.ENDED;
+        if (!isFinal) earlyReply = null;
+        if (reply != null && outcome instanceof Outcome.Applied(Result.Absent _, var _)) {
+            answered.answer(reply);
+            if (isFinal) connection.endAfterThis();
+        } else {
+            answered.accept(outcome);
+        }
+    }
+
+    /// Whether a command has found nothing, and waits.
+    public boolean isBlocked() {
+        return wait.isBlocked();
+    }
+
+    /// Ends the running command, unless the leader is taking an element for it.
+    ///
+    /// @param error the reply; null for that of a timeout
+    /// @return whether there is such a command
+    public boolean unblock(@Nullable String error) {
+        if (request == null) return false;
+        if (error != null && !isFinal) earlyReply = out -> out.error(error);
+        wait.end();
+        return true;
+    }
+
+    /// Called when the client has closed the connection, or its side of it. As in Redis, it gets no reply.
+    void onClientGone() {
+        endForever(_ -> {
+        });
+    }
+
+    /// Called when the client must continue with another node.
+    void onRetired() {
+        if (!isFinal) endForever(out -> out.error(MOVED_ON));
+    }
+
+    private void endForever(RespRequest.Reply reply) {
+        isFinal = true;
+        earlyReply = reply;
+        wait.end();
+    }
+
+    void onSecurityChanged() {
+        if (request == null) return;
+        var denial = request.denial();
+        if (!connection.session().isAuthenticated()) {
+            unblock("NOAUTH Authentication required.");
+        } else if (denial != null) {
+            unblock(denial.error());
+        }
+    }
+
+    /// A former leader closes its connections after their replies. Their commands continue to wait, unless it finds no new leader:
+    /// it may be cut off from the other nodes.
+    void onSecond() {
+        if (request == null || !connection.isEnding()) return;
+        boolean hasLeader = connection.session().server().store().node().leaderServes();
+        secondsWithoutLeader = hasLeader ? 0 : secondsWithoutLeader + 1;
+        if (secondsWithoutLeader > RespRequest.TIMEOUT.toSeconds()) onRetired();
+    }
+}
