@@ -9,13 +9,17 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
+import org.bellwether.api.BlockingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.CatchUp;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.ClusterView.Trouble;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.Result;
@@ -41,6 +45,23 @@ final class Samples {
         this.payloadBytesMax = payloadBytesMax;
     }
 
+    private List<PeerMessage> waitMessages() {
+        var call = new BlockingCall(random.nextInt(Limits.DATABASES),
+                RedisCall.of(RedisCommand.BLPOP, "queue", "0"));
+        var place = new WaitPlace(natural(), random.nextLong());
+        var requests = List.<WaitRequest>of(
+                new WaitRequest.Enter(natural(), call, place, natural(), false),
+                new WaitRequest.Enter(natural(), call, null, natural(), true),
+                new WaitRequest.Claim(natural()), new WaitRequest.Leave(natural()));
+        var replies = List.<WaitReply>of(new WaitReply.Queued(natural(), place),
+                new WaitReply.Offer(natural()),
+                new WaitReply.Removed(natural(), new Outcome.NotLeader(null)),
+                new WaitReply.Dropped());
+        return List.of(
+                new PeerMessage.WaitRequests(natural(), natural(), random.nextBoolean(), requests),
+                new PeerMessage.WaitReplies(natural(), replies));
+    }
+
     /// Returns one message of each kind.
     List<PeerMessage> peerMessages() {
         var all = new ArrayList<PeerMessage>();
@@ -54,6 +75,7 @@ final class Samples {
                         node(), natural(), random.nextInt(4) == 0 ? -1 : natural(), catchUp())),
                 verdict(), random.nextInt(2) * natural()));
         all.add(new PeerMessage.Published(payload(), payload()));
+        all.addAll(waitMessages());
         all.add(new PeerMessage.Report(1 + random.nextInt(9), random.nextBoolean()
                 ? new PeerMessage.MarkerChecksum(position(), metadata().checksum())
                 : null));

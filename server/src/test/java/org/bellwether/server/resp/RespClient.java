@@ -69,6 +69,11 @@ public final class RespClient implements AutoCloseable {
         return reader.read();
     }
 
+    /// Whether a reply has begun to arrive.
+    boolean hasReply() throws IOException {
+        return in.available() > 0;
+    }
+
     int port() {
         return socket.getLocalPort();
     }
