@@ -117,6 +117,8 @@ class WaitsTest {
             await("the rules", () -> node.metadata().version() == Machine.VERSION);
         cluster.awaitReady();
         assertEquals("0", pop(cluster.leader(), "0").element());
+        for (var node : cluster.nodes())
+            assertLength(0, node);
         return cluster;
     }
 
