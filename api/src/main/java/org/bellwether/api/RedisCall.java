@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param arguments without the command's name; the name of a subcommand is the first
 /// @param isResp3   whether the reply is in version 3 of the protocol, and not in version 2
 public record RedisCall(RedisCommand command, List<Bytes> arguments, boolean isResp3) {
+    private static final List<String> ZADD_OPTIONS = List.of("nx", "xx", "gt", "lt", "ch", "incr");
+
     /// @throws IllegalArgumentException if the command does not take this number of arguments
     public RedisCall {
         arguments = List.copyOf(arguments);
@@ -34,7 +36,11 @@ public record RedisCall(RedisCommand command, List<Bytes> arguments, boolean isR
 
     /// Returns the keys whose values the reply or another key may show.
     public List<Bytes> readKeys() {
-        return command.effect.read(keys());
+        // `ZADD … INCR` returns the score. Its options stand before the first score.
+        boolean showsScore = command == RedisCommand.ZADD && arguments.stream().skip(1)
+                .takeWhile(each -> ZADD_OPTIONS.stream().anyMatch(it -> KeyLayout.isWord(each, it)))
+                .anyMatch(each -> KeyLayout.isWord(each, "incr"));
+        return showsScore ? keys() : command.effect.read(keys());
     }
 
     /// Returns the keys that the call may change.
@@ -42,11 +48,16 @@ public record RedisCall(RedisCommand command, List<Bytes> arguments, boolean isR
         return command.effect.written(keys());
     }
 
-    /// Whether the call may read keys that it does not name: `SORT` with a pattern after `BY` or `GET`.
+    /// Whether the call may read keys that it does not name: `SORT` with a `*` after `BY` or `GET`.
     public boolean readsOtherKeys() {
         if (command != RedisCommand.SORT && command != RedisCommand.SORT_RO) return false;
-        return arguments.stream().skip(1)
-                .anyMatch(each -> KeyLayout.isWord(each, "by") || KeyLayout.isWord(each, "get"));
+        for (int i = 1; i < arguments.size() - 1; i++) {
+            var option = arguments.get(i);
+            if (!KeyLayout.isWord(option, "by") && !KeyLayout.isWord(option, "get")) continue;
+            for (byte each : arguments.get(i + 1).array())
+                if (each == '*') return true;
+        }
+        return false;
     }
 
     boolean onlyRemoves() {

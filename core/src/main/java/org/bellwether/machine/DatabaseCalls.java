@@ -29,7 +29,7 @@ final class DatabaseCalls {
             if (call.is(i, "replace")) {
                 replaces = true;
             } else if (call.is(i, "db") && i + 1 < call.count()) {
-                target = call.database(database(call.integer(++i)));
+                target = call.database(database(call, ++i));
             } else {
                 throw CallError.syntax();
             }
@@ -47,7 +47,7 @@ final class DatabaseCalls {
 
     private static void move(Invocation call) {
         var key = call.key(1);
-        var target = call.database(database(call.integer(2)));
+        var target = call.database(database(call, 2));
         if (target.number() == call.keys().number()) throw new CallError(SAME_KEY);
         boolean moves = call.keys().type(key) != null && target.type(key) == null;
         if (moves) {
@@ -70,6 +70,15 @@ final class DatabaseCalls {
                 "ERR invalid second DB index");
         call.reply().ok();
         call.wholeDatabases().swap(database(one), database(other));
+    }
+
+    private static int database(Invocation call, int at) {
+        long number = call.integer(at);
+        if (number != (int) number) {
+            throw new CallError("ERR value is out of range, value must between "
+                    + Integer.MIN_VALUE + " and " + Integer.MAX_VALUE);
+        }
+        return database(number);
     }
 
     private static int database(long number) {

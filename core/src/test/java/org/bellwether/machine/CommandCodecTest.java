@@ -23,6 +23,8 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Read;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisCommand;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptRecord;
@@ -63,11 +65,17 @@ class CommandCodecTest {
         samples.add(new Command.Rename(KEY, VALUE, true));
         samples.add(new Command.Copy(KEY, VALUE, false));
         samples.add(new Command.Clear());
+        var call = new Command.Call(new RedisCall(RedisCommand.HSET, List.of(KEY, VALUE, Bytes.EMPTY), true));
+        samples.addAll(List.of(call, new Command.Call(RedisCall.of(RedisCommand.FLUSHDB)),
+                new Command.InDatabase(15, call), new Command.InDatabase(1, new Command.Batch(singles))));
         var steps = new ArrayList<Step>();
         for (var sample : samples)
             steps.add((Command.Plain) sample);
         steps.addAll(List.of(new Read.Get(KEY), new Read.GetMany(List.of(KEY, VALUE)),
-                new Read.Count(List.of(KEY, KEY)), new Read.Size()));
+                new Read.Count(List.of(KEY, KEY)), new Read.Size(), new Read.Describe(KEY),
+                new Read.Query(RedisCall.of(RedisCommand.XINFO_GROUPS, "groups", "k"), 7, -1),
+                new Read.Unchanged(new Watch(KEY, new Revision(7))),
+                new Read.InDatabase(15, new Read.Unchanged(new Watch(KEY, Revision.NONE)))));
         samples.add(new Command.Transaction(
                 List.of(new Watch(KEY, Revision.NONE), new Watch(VALUE, new Revision(7))), steps));
         samples.add(new Command.Transaction(List.of(), List.of()));

@@ -170,6 +170,8 @@ final class Samples {
                 new Result.Text(Bytes.wrap(payload())), new Result.Output(Bytes.wrap(payload())),
                 new Result.Batch(List.of(new Result.Found(versioned()), Result.Absent.ABSENT)),
                 new Result.Page(List.of(Bytes.wrap(payload()), Bytes.EMPTY)),
+                new Result.TypedPage(List.of(Bytes.wrap(payload())), List.of(text())),
+                new Result.Described(versioned(), text(), text(), natural()),
                 new Result.Steps(List.of(new Outcome.Applied(written, revision()),
                         new Outcome.Applied(new Result.Batch(List.of(deleted)), revision()),
                         new Outcome.Refused(new Refusal.Malformed(text())))));
@@ -182,7 +184,8 @@ final class Samples {
                 new Refusal.OverLimit(text(), random.nextLong(), random.nextLong(), text()),
                 new Refusal.Malformed(text()), new Refusal.Conflict(text()),
                 new Refusal.Lost(token()), new Refusal.Forgotten(token(), natural()),
-                new Refusal.StorageFull(text()), new Refusal.Forbidden(text()));
+                new Refusal.StorageFull(text()), new Refusal.Forbidden(text()),
+                new Refusal.Rejected(text()));
     }
 
     Entry entry() {

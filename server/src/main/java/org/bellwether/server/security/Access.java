@@ -140,17 +140,22 @@ public final class Access {
         };
     }
 
+    /// Only Redis clients send calls, and the row of the command has checked its [CommandKind]. So the key patterns decide,
+    /// also for a user that may run only the commands on one type.
     private Refusal.@Nullable Forbidden check(RedisCall call) {
-        if (call.command() == RedisCommand.FLUSHDB || call.command() == RedisCommand.SWAPDB)
+        if (call.command() == RedisCommand.FLUSHDB)
             return check((Command.Plain) new Command.Clear());
-        var refusal = call.readsOtherKeys() ? check(Right.READ, Bytes.EMPTY) : null;
-        for (var key : call.readKeys()) {
-            refusal = first(refusal,
-                    call.command().writes() ? check(key, true, false) : check(Right.READ, key));
-        }
+        if (call.command() == RedisCommand.SWAPDB) return checkPattern(Right.WRITE, Bytes.EMPTY);
+        var refusal = call.readsOtherKeys() ? checkPattern(Right.READ, Bytes.EMPTY) : null;
+        for (var key : call.readKeys())
+            refusal = first(refusal, checkPattern(Right.READ, key));
         for (var key : call.writtenKeys())
-            refusal = first(refusal, check(Right.WRITE, key));
+            refusal = first(refusal, checkPattern(Right.WRITE, key));
         return refusal;
+    }
+
+    private Refusal.@Nullable Forbidden checkPattern(Right right, Bytes key) {
+        return acl.covers(right, key) ? null : check(right, key);
     }
 
     private Refusal.@Nullable Forbidden checkSingle(Command.Single single, boolean givesBack) {

@@ -18,8 +18,8 @@ public record AclRules(List<Rule> patterns, Set<CommandKind> commands) {
     static final List<Rule> ALL_PATTERNS = List.of(new Rule(Right.READ, Bytes.EMPTY),
             new Rule(Right.WRITE, Bytes.EMPTY), new Rule(Right.CHANNEL, Bytes.EMPTY));
     /// An administrator can read and replace all data, so the user must be allowed that anyway.
-    private static final Set<CommandKind> OF_ADMIN = Set.of(CommandKind.ADMIN, CommandKind.READ,
-            CommandKind.KEYS, CommandKind.WRITE, CommandKind.FLUSHALL, CommandKind.FLUSHDB);
+    private static final Set<CommandKind> OF_ADMIN = Set.copyOf(EnumSet.complementOf(EnumSet.of(
+            CommandKind.PUBSUB, CommandKind.SCRIPTING, CommandKind.INFO, CommandKind.METRICS)));
 
     public AclRules {
         patterns = List.copyOf(patterns);

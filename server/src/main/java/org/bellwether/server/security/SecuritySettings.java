@@ -177,6 +177,26 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
             case INFO -> 7;
             case METRICS -> 8;
             case SCRIPTING -> 9;
+            case SORT -> 10;
+            case SORT_RO -> 11;
+            case RESTORE -> 12;
+            case SWAPDB -> 13;
+            case READ_HASH -> 14;
+            case WRITE_HASH -> 15;
+            case READ_LIST -> 16;
+            case WRITE_LIST -> 17;
+            case READ_SET -> 18;
+            case WRITE_SET -> 19;
+            case READ_SORTED_SET -> 20;
+            case WRITE_SORTED_SET -> 21;
+            case READ_STREAM -> 22;
+            case WRITE_STREAM -> 23;
+            case READ_GEO -> 24;
+            case WRITE_GEO -> 25;
+            case READ_BITMAP -> 26;
+            case WRITE_BITMAP -> 27;
+            case READ_HYPERLOGLOG -> 28;
+            case WRITE_HYPERLOGLOG -> 29;
         };
     }
 

@@ -38,7 +38,8 @@ class AclTest extends FakeNodeFixture {
             "%R~*", "%W~*", "&*", "&k*", "resetkeys", "resetchannels", "+@all", "+@all", "-@all",
             "+@read", "-@read", "+@write", "-@write", "+@pubsub", "-@pubsub", "-@admin",
             "-@dangerous", "-keys", "-flushall", "+info", "+@connection", "+@hash",
-            "+@scripting", "-@scripting");
+            "+@scripting", "-@scripting", "-@hash", "+@list", "-@list", "+@set", "-@sortedset",
+            "-@stream", "+@geo", "+sort", "-restore", "+swapdb");
 
     @BeforeEach
     void logIn() throws Exception {
@@ -150,6 +151,16 @@ class AclTest extends FakeNodeFixture {
     }
 
     @Test
+    void typeWithOnlyOneHalfIsListedInFull() throws Exception {
+        for (var rules : List.of("+@hash -@write", "+@hash +@geo -@read +@list",
+                "+@all -@hash +@read -@set -keys", "+@all -@list +@write", "+@read +@stream -@set")) {
+            set("a reset " + rules);
+            set("b reset " + listed("a"));
+            assertEquals(stored("a").aclRules(), stored("b").aclRules(), rules);
+        }
+    }
+
+    @Test
     void clusterWithoutUsersHasDefault() throws Exception {
         try (var open = new FakeNode(); var anybody = open.connect()) {
             assertEquals(List.of("user default on nopass ~* &* +@all"), anybody.say("ACL LIST"));
@@ -198,7 +209,8 @@ class AclTest extends FakeNodeFixture {
     /// Returns the requests that need a right here.
     private static List<String> guardedRequests() {
         var requests = new ArrayList<>(List.of("flushall", "flushdb", "dbsize", "keys *", "info",
-                "scan 0", "config get x", "acl list", "eval x 0", "fcall_ro f 0", "script load x"));
+                "scan 0", "swapdb 0 1", "sort k", "sort_ro k", "restore k 0 x", "llen k",
+                "sadd k m", "zcard k", "xlen k", "geopos k", "config get x", "acl list", "eval x 0", "fcall_ro f 0", "script load x"));
         for (var needed : List.of(Set.of(Right.READ), Set.of(Right.WRITE), Set.of(Right.CHANNEL),
                 Set.of(Right.READ, Right.WRITE))) {
             requests.addAll(CommandRightsTest
@@ -220,14 +232,15 @@ class AclTest extends FakeNodeFixture {
             for (var rules : List.of("~k* &k* +@all -@dangerous", "+@read ~k*", "+@write ~k*",
                     "+@all ~* &*", "~* +@all", "+@pubsub &*", "~* +@all -@write -@admin",
                     "~* -@dangerous +@read +@write", "+@all -@admin -flushall -keys allkeys",
-                    "~* +@all -@scripting", "~k* +@read +@write +@scripting")) {
+                    "~* +@all -@scripting", "~k* +@read +@write +@scripting",
+                    "~k* +@hash +@list", "~* +@all -@admin -@set", "~k* +@hash -@write")) {
                 for (var each : ("reset " + rules).split(" ", -1)) {
                     theirs.say("ACL SETUSER a " + each);
                     set("a " + each);
                 }
                 for (var request : guardedRequests()) {
                     // Redis lets these touch keys outside the patterns.
-                    if (request.matches("flush.*|dbsize") && rules.contains("~k*")) continue;
+                    if (request.matches("flush.*|dbsize|swapdb.*") && rules.contains("~k*")) continue;
                     assertEquals(allows(theirs, request), allows(client, request),
                             request + " with " + rules);
                 }

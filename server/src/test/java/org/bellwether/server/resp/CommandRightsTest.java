@@ -19,7 +19,7 @@ import org.bellwether.server.security.Rule;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Runs every command of the table with every set of rights. A new command needs a line here.
+/// Runs every command of the table with every set of rights. A new command needs a line here, or in [CollectionRightsTest].
 @Timeout(120)
 class CommandRightsTest extends FakeNodeFixture {
     /// Requests by the rights that they need. Their keys and channels begin with `k`.
@@ -41,12 +41,12 @@ class CommandRightsTest extends FakeNodeFixture {
             eval return(1) 0, eval_ro return(1) 0, evalsha x 0, evalsha_ro x 0, fcall f 0,
             fcall_ro f 0, function dump, function help, function kill, function list,
             function load x, function stats, script debug no, script exists x, script help,
-            script kill, script load return(1)""",
+            script kill, script load return(1), xgroup help, xinfo help""",
             Set.of(Right.READ), """
                     exists k, expiretime k, get k, getex k, getrange k 0 1, memory usage k,
                     mget k k2, object encoding k, object freq k, object idletime k,
                     object refcount k, pexpiretime k, pttl k, strlen k, touch k, ttl k, type k,
-                    watch k, eval_ro return(1) 1 k, evalsha_ro x 1 k, fcall_ro f 1 k""",
+                    watch k, hget k f, eval_ro return(1) 1 k, evalsha_ro x 1 k, fcall_ro f 1 k""",
             Set.of(Right.WRITE), """
                     append k 1, del k k2, delex k, expire k 99, expireat k 9999999999,
                     mset k 1 k2 2, msetnx k 1, persist k, pexpire k 99999,
@@ -56,7 +56,7 @@ class CommandRightsTest extends FakeNodeFixture {
                     copy k k2, decr k, decrby k 1, delex k ifeq 1, delifeq k 1, getdel k,
                     getex k persist, getset k 1, incr k, incrby k 1, incrbyfloat k 1, rename k k2,
                     renamenx k k2, set k 1 get, set k 1 ifeq 1, eval return(1) 1 k, evalsha x 1 k,
-                    fcall f 1 k""",
+                    fcall f 1 k, lpop k, move k 1, copy k k2 db 1""",
             Set.of(Right.CHANNEL), "psubscribe k*, publish k m, subscribe k",
             Set.of(Right.ADMIN), """
                     acl deluser x, acl dryrun admin ping, acl getuser admin, acl list, acl load,
@@ -68,7 +68,7 @@ class CommandRightsTest extends FakeNodeFixture {
                     function delete x, function flush, function restore x""");
     /// These need their right for all keys.
     private static final Map<String, Right> ON_ALL_KEYS = Map.of("dbsize", Right.READ, "flushall",
-            Right.WRITE, "flushdb", Right.WRITE);
+            Right.WRITE, "flushdb", Right.WRITE, "swapdb 0 1", Right.WRITE);
     private static final List<String> BEFORE_LOGIN = List.of("auth admin pw",
             "hello 2 auth admin pw", "quit", "reset");
 
@@ -105,6 +105,7 @@ class CommandRightsTest extends FakeNodeFixture {
             if (words.length == 1 || !missing.remove(words[0] + "|" + words[1]))
                 missing.remove(words[0]);
         }
+        CollectionRightsTest.REQUESTS.forEach(each -> missing.remove(CollectionRightsTest.row(each).name()));
         assertEquals(Set.of(), missing);
     }
 

@@ -34,7 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
 class RealRedisTest {
     /// Commands that are newer than Redis 7.0, the version of Debian 12, or from other programs.
     private static final Set<String> NOT_IN_REDIS_7_0 = Set.of("client|no-touch",
-            "client|reads", "client|setinfo", "delex", "delifeq", "waitaof", "sentinel");
+            "client|reads", "client|setinfo", "delex", "delifeq", "waitaof", "sentinel", "hexpire",
+            "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hpersist", "hpexpire", "hpexpireat",
+            "hpexpiretime", "hpttl", "hsetex", "httl");
+    /// Redis explains the flags of their keys in prose, which clients do not use.
+    private static final Set<String> WITHOUT_NOTES = Set.of("bitfield", "pfcount", "sort",
+            "sort_ro", "xadd");
 
     private RealRedis redis;
     private RespClient client;
@@ -66,6 +71,8 @@ class RealRedisTest {
             var theirs = withOurSubcommands(say("COMMAND", "INFO", name), command);
             var ours = withOurSubcommands(CommandCommandTest.read(true, "COMMAND INFO " + name),
                     command);
+            if (WITHOUT_NOTES.contains(name))
+                theirs = theirs.replaceAll("notes, .*?, flags", "flags");
             assertEquals(theirs, ours, name);
             compared++;
         }
@@ -112,6 +119,14 @@ class RealRedisTest {
                 "COMMAND GETKEYS ping", "COMMAND GETKEYS nope x", "COMMAND GETKEYS get",
                 "COMMAND GETKEYS mset a 1 b 2", "COMMAND GETKEYS mset a 1 b",
                 "COMMAND GETKEYS client id", "COMMAND GETKEYS client nope",
+                "COMMAND GETKEYS sort a by b get store store d store e", "COMMAND GETKEYS sort a store",
+                "COMMAND GETKEYS sort_ro a by x", "COMMAND GETKEYS xread count 1 streams a b 0 0",
+                "COMMAND GETKEYS xreadgroup group streams streams streams a >",
+                "COMMAND GETKEYS georadius a 1 1 1 m store b storedist c",
+                "COMMAND GETKEYS zunionstore a 2 b c weights 1 2", "COMMAND GETKEYS xread a b c",
+                "COMMAND GETKEYS lmpop x a left", "COMMAND GETKEYS blpop a b 0",
+                "COMMAND GETKEYS bitop and a b c", "COMMAND GETKEYS xinfo stream a",
+                "COMMAND GETKEYS eval x 0", "COMMAND GETKEYS eval x 5 a",
                 "COMMAND GETKEYS get a b", "COMMAND GETKEYS copy a b", "COMMAND COUNT 1",
                 "COMMAND nope", "CLIENT nope", "CLIENT", "foo", "foo a b", "GET", "SET k",
                 "foo " + "x".repeat(200) + " y", "F".repeat(300), "client " + "x".repeat(200))) {

@@ -19,7 +19,7 @@ final class RedisWords {
             "", "01", " 1");
     private static final List<String> NO_TIMES = List.of("0", "-1", "abc", "1.5", "");
     private static final List<String> SIMPLE = List.of("ping", "echo x", "dbsize", "select 0",
-            "select 1", "select x", "object encoding", "memory", "config get databases",
+            "select 1", "select 1", "select 15", "select 16", "select x", "object encoding", "memory", "config get databases",
             "client getname", "client id", "client info", "client setname me", "client setname ",
             "client nope", "client reply", "client no-evict off",
             "client no-evict x", "pubsub channels", "pubsub numpat", "pubsub numsub news e:1",
@@ -27,7 +27,7 @@ final class RedisWords {
     /// The channels to which [#listening] subscribes, and one without subscribers.
     private static final List<String> CHANNELS = List.of("news", "now", "e:1", "nobody");
     private static final List<String> PATTERNS = List.of("n*", "[en]*", "*", "__key*",
-            "__keyevent@0__:*", "__keyspace@0__:a");
+            "__keyevent@0__:*", "__keyspace@0__:a", "__keyspace@1__:*");
     private static final int LONG_VALUE_BYTES_MAX = 1 << 16;
 
     private final SplittableRandom random;
@@ -77,7 +77,7 @@ final class RedisWords {
     private List<String> sensible(boolean transacting) {
         if (transacting && random.nextInt(5) == 0)
             return List.of(one(List.of("exec", "exec", "exec", "discard", "multi")));
-        return switch (random.nextInt(transacting ? 31 : 36)) {
+        return switch (random.nextInt(transacting ? 33 : 38)) {
             case 0, 1, 2 -> set();
             case 3, 4 -> List.of("get", key());
             case 5 -> pairs(one(List.of("mset", "msetnx")));
@@ -110,10 +110,14 @@ final class RedisWords {
                     : List.of("dbsize");
             case 29 -> List.of("publish", one(CHANNELS), value());
             case 30 -> List.of("memory", "usage", key());
-            case 31 -> List.of("multi");
-            case 32 -> keys("watch");
-            case 33 -> List.of(one(List.of("unwatch", "exec", "discard")));
-            case 34 -> List.of("keys", one(List.of("*", "?", "[a-c]", "*1", "x", "d\\{*")));
+            case 31 -> List.of("select", database());
+            case 32 -> random.nextInt(3) == 0
+                    ? List.of("swapdb", database(), database())
+                    : List.of("move", key(), database());
+            case 33 -> List.of("multi");
+            case 34 -> keys("watch");
+            case 35 -> List.of(one(List.of("unwatch", "exec", "discard")));
+            case 36 -> List.of("keys", one(List.of("*", "?", "[a-c]", "*1", "x", "d\\{*")));
             default -> scan();
         };
     }
@@ -167,8 +171,13 @@ final class RedisWords {
     private List<String> copy() {
         var words = new ArrayList<>(List.of("copy", key(), key()));
         if (random.nextBoolean()) words.add("replace");
-        if (random.nextInt(5) == 0) words.addAll(List.of("db", "0"));
+        if (random.nextInt(3) == 0) words.addAll(List.of("db", database()));
         return words;
+    }
+
+    /// Mostly one of two databases, so that the commands interact.
+    private String database() {
+        return one(random.nextInt(8) == 0 ? NUMBERS : List.of("0", "0", "1"));
     }
 
     private List<String> scan() {

@@ -182,7 +182,7 @@ class RespCommandsTest extends FakeNodeFixture {
         expect("-ERR wrong number of arguments for 'ping' command", "PING a b");
         expect("hi", "ECHO hi");
         expect("+OK", "SELECT 0");
-        expect("-ERR DB index is out of range", "SELECT 1");
+        expect("-ERR DB index is out of range", "SELECT 16");
         expect("+OK", "ASKING");
         expect(List.of(), "SLOWLOG GET 10");
         expect(0L, "SLOWLOG LEN");
@@ -278,7 +278,9 @@ class RespCommandsTest extends FakeNodeFixture {
         expect(List.of("appendonly", "yes"), "CONFIG GET appendonly");
         expect(List.of("appendonly", "yes", "save", ""), "CONFIG GET SAVE appendonly");
         expect(List.of(), "CONFIG GET nope");
-        expect("+OK", "CONFIG SET databases 1");
+        expect(List.of("hash-max-listpack-entries", "512", "hash-max-ziplist-entries", "512"),
+                "CONFIG GET hash-max-*-entries");
+        expect("+OK", "CONFIG SET databases 16");
         expect("-ERR CONFIG SET failed (possibly related to argument 'maxmemory') - can't set"
                 + " immutable config", "CONFIG SET maxmemory 5");
         expect("-ERR Unknown option or number of arguments for CONFIG SET - 'nope'",

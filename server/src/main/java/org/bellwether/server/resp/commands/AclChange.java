@@ -115,7 +115,7 @@ final class AclChange {
                 commands.clear();
             }
             case "nopass" -> throw refusal(rule, "Every user needs a password");
-            // There are no selectors, and no `RESTORE` whose payload could be checked.
+            // There are no selectors, and `RESTORE` always checks its payload.
             case "clearselectors", "sanitize-payload", "skip-sanitize-payload" -> {
             }
             default -> throw refusal(rule, "Syntax error");
@@ -227,7 +227,9 @@ final class AclChange {
         throw refusal(rule, isOpenToAll
                 ? "Every user may run these commands"
                 : "Commands are allowed and forbidden by @all, @read, @write, @pubsub, @scripting,"
-                        + " @admin and @dangerous; singly only KEYS, INFO, FLUSHALL and FLUSHDB");
+                        + " @admin, @dangerous and the categories of types other than @string;"
+                        + " singly only KEYS, INFO, FLUSHALL, FLUSHDB, SWAPDB, SORT, SORT_RO and"
+                        + " RESTORE");
     }
 
     private List<CommandInfo> commandsOf(String rule, String word) {

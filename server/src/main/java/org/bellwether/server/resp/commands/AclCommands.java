@@ -256,10 +256,10 @@ final class AclCommands {
                     .requireNonNull(command.permission().refusedChannel(access, tried)))
                     + "' channel";
             case KEY -> {
-                if (command.keys().isEmpty()) yield whole;
+                if (command.keyPositions(tried).isEmpty()) yield whole;
                 // Without such a key, the command shows the value of a key that the user may only write.
                 var key = Objects.requireNonNullElse(command.refusedKey(access, tried),
-                        tried.bytes(command.keys().getFirst().first()));
+                        tried.bytes(command.keyPositions(tried).getFirst()));
                 yield "access the '" + Arguments.text(key) + "' key";
             }
         };

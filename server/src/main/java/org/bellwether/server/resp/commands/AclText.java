@@ -9,7 +9,11 @@ import static org.bellwether.server.security.CommandKind.KEYS;
 import static org.bellwether.server.security.CommandKind.METRICS;
 import static org.bellwether.server.security.CommandKind.PUBSUB;
 import static org.bellwether.server.security.CommandKind.READ;
+import static org.bellwether.server.security.CommandKind.RESTORE;
 import static org.bellwether.server.security.CommandKind.SCRIPTING;
+import static org.bellwether.server.security.CommandKind.SORT;
+import static org.bellwether.server.security.CommandKind.SORT_RO;
+import static org.bellwether.server.security.CommandKind.SWAPDB;
 import static org.bellwether.server.security.CommandKind.WRITE;
 
 import java.security.MessageDigest;
@@ -17,8 +21,10 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Bytes;
@@ -27,35 +33,53 @@ import org.bellwether.server.security.CommandKind;
 import org.bellwether.server.security.PasswordHash;
 import org.bellwether.server.security.Right;
 import org.bellwether.server.security.Rule;
+import org.bellwether.server.security.TypeCategory;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the rights of a user as rules of `ACL SETUSER`, and has the words that [AclChange] reads. Each char of a text stands
 /// for one byte.
 final class AclText {
     /// The categories and commands that can be allowed and forbidden, without `+` or `-`.
-    static final Map<String, Set<CommandKind>> COMMANDS = Map.ofEntries(
-            Map.entry("@all",
-                    Set.of(READ, WRITE, PUBSUB, SCRIPTING, ADMIN, KEYS, FLUSHALL, FLUSHDB, INFO)),
-            Map.entry("@read", Set.of(READ, KEYS)),
-            Map.entry("@write", Set.of(WRITE, FLUSHALL, FLUSHDB)),
-            Map.entry("@pubsub", Set.of(PUBSUB)), Map.entry("@admin", Set.of(ADMIN)),
-            Map.entry("@scripting", Set.of(SCRIPTING)),
-            Map.entry("@dangerous", Set.of(ADMIN, KEYS, FLUSHALL, FLUSHDB, INFO)),
-            Map.entry("@metrics", Set.of(METRICS)), Map.entry("keys", Set.of(KEYS)),
-            Map.entry("flushall", Set.of(FLUSHALL)), Map.entry("flushdb", Set.of(FLUSHDB)),
-            Map.entry("info", Set.of(INFO)));
-    /// The words in the order in which they are written, each with the kind that decides its sign.
-    private static final List<Map.Entry<String, CommandKind>> WRITTEN = List.of(
-            Map.entry("@admin", ADMIN), Map.entry("@read", READ), Map.entry("@write", WRITE),
+    static final Map<String, Set<CommandKind>> COMMANDS = allWords();
+    /// The words in the order in which they are written, each with the kind that decides its sign. The categories of types
+    /// stand between the two lists.
+    private static final List<Map.Entry<String, CommandKind>> WRITTEN_FIRST = List.of(
+            Map.entry("@admin", ADMIN), Map.entry("@read", READ), Map.entry("@write", WRITE));
+    private static final List<Map.Entry<String, CommandKind>> WRITTEN_LAST = List.of(
             Map.entry("@pubsub", PUBSUB), Map.entry("@scripting", SCRIPTING),
             Map.entry("keys", KEYS), Map.entry("flushall", FLUSHALL),
-            Map.entry("flushdb", FLUSHDB), Map.entry("info", INFO), Map.entry("@metrics", METRICS));
+            Map.entry("flushdb", FLUSHDB), Map.entry("info", INFO), Map.entry("sort", SORT),
+            Map.entry("sort_ro", SORT_RO), Map.entry("restore", RESTORE),
+            Map.entry("swapdb", SWAPDB), Map.entry("@metrics", METRICS));
     /// How the ID of a password begins, by which it is told from a SHA-256.
     static final String ID_PREFIX = "0".repeat(16);
     static final int DIGEST_DIGITS = 64;
     private static final String WILDCARDS = "*?[";
 
     private AclText() {}
+
+    private static Map<String, Set<CommandKind>> allWords() {
+        var words = new HashMap<String, Set<CommandKind>>();
+        var reading = EnumSet.of(READ, KEYS, SORT_RO);
+        var writing = EnumSet.of(WRITE, FLUSHALL, FLUSHDB, SORT, RESTORE, SWAPDB);
+        for (var type : TypeCategory.ALL) {
+            reading.add(type.reading());
+            writing.add(type.writing());
+            words.put(type.word(), Set.of("@list", "@set", "@sortedset").contains(type.word())
+                    ? Set.of(type.reading(), type.writing(), SORT, SORT_RO)
+                    : Set.of(type.reading(), type.writing()));
+        }
+        words.put("@all", EnumSet.complementOf(EnumSet.of(METRICS)));
+        words.put("@read", reading);
+        words.put("@write", writing);
+        words.put("@dangerous",
+                Set.of(ADMIN, KEYS, FLUSHALL, FLUSHDB, INFO, SORT, SORT_RO, RESTORE, SWAPDB));
+        for (var kind : List.of(PUBSUB, ADMIN, SCRIPTING, METRICS))
+            words.put("@" + kind.name().toLowerCase(Locale.ROOT), Set.of(kind));
+        for (var kind : List.of(KEYS, FLUSHALL, FLUSHDB, INFO, SORT, SORT_RO, RESTORE, SWAPDB))
+            words.put(kind.name().toLowerCase(Locale.ROOT), Set.of(kind));
+        return Map.copyOf(words);
+    }
 
     /// Returns what stands for a stored password where Redis shows its SHA-256. It cannot be used to log in or to test guesses,
     /// because it depends on the salt, which stays secret.
@@ -78,12 +102,43 @@ final class AclText {
         words.add(apply(fromAll, "@all", given));
         if (fromAll && Collections.disjoint(wanted, kinds("@dangerous")))
             words.add(apply(false, "@dangerous", given));
-        for (var word : WRITTEN) {
+        words.addAll(rulesFor(WRITTEN_FIRST, wanted, given));
+        words.addAll(rulesForTypes(wanted, given));
+        words.addAll(rulesFor(WRITTEN_LAST, wanted, given));
+        return String.join(" ", words);
+    }
+
+    /// @param given changed as by the returned rules
+    private static List<String> rulesFor(List<Map.Entry<String, CommandKind>> words,
+            Set<CommandKind> wanted, Set<CommandKind> given) {
+        var rules = new ArrayList<String>();
+        for (var word : words) {
             boolean isWanted = wanted.contains(word.getValue());
             if (isWanted != given.contains(word.getValue()))
-                words.add(apply(isWanted, word.getKey(), given));
+                rules.add(apply(isWanted, word.getKey(), given));
         }
-        return String.join(" ", words);
+        return rules;
+    }
+
+    /// A type with only one half, as after `+@hash -@write`, needs a rule for the type and then one for the other half. That
+    /// half is the same for all such types of a user, because only the later one of `@read` and `@write` can split a type.
+    private static List<String> rulesForTypes(Set<CommandKind> wanted, Set<CommandKind> given) {
+        var rules = new ArrayList<String>();
+        boolean isDefault = wanted.contains(READ);
+        String restored = null;
+        for (var type : TypeCategory.ALL) {
+            boolean reads = wanted.contains(type.reading());
+            if (reads == wanted.contains(type.writing()) || isDefault != wanted.contains(WRITE))
+                continue;
+            rules.add(apply(!isDefault, type.word(), given));
+            restored = reads == isDefault ? "@read" : "@write";
+        }
+        if (restored != null) rules.add(apply(isDefault, restored, given));
+        for (var type : TypeCategory.ALL) {
+            rules.addAll(rulesFor(List.of(Map.entry(type.word(), type.reading()),
+                    Map.entry(type.word(), type.writing())), wanted, given));
+        }
+        return rules;
     }
 
     /// Allows or forbids the commands of a word in [#COMMANDS], and returns that rule.

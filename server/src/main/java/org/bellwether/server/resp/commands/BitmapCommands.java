@@ -23,15 +23,22 @@ final class BitmapCommands {
 
     static List<CommandInfo> rows() {
         return List.of(
-                GROUP.call(RedisCommand.BITCOUNT).key(RO, ACCESS).since("2.6.0", "TODO"),
+                GROUP.call(RedisCommand.BITCOUNT).key(RO, ACCESS).linearIn("bytes")
+                        .since("2.6.0", "Counts the bits that are 1."),
                 GROUP.call(RedisCommand.BITFIELD, DENYOOM).key(RW, ACCESS, UPDATE, VARIABLE_FLAGS)
-                        .since("3.2.0", "TODO"),
-                GROUP.call(RedisCommand.BITFIELD_RO, FAST).key(RO, ACCESS).since("6.0.0", "TODO"),
+                        .linearIn("operations given")
+                        .since("3.2.0", "Reads and changes integers at any bit position."),
+                GROUP.call(RedisCommand.BITFIELD_RO, FAST).key(RO, ACCESS)
+                        .linearIn("operations given")
+                        .since("6.0.0", "Reads integers at any bit position."),
                 GROUP.call(RedisCommand.BITOP, DENYOOM).key(2, OW, UPDATE)
-                        .keyRange(3, -1, RO, ACCESS).since("2.6.0", "TODO"),
-                GROUP.call(RedisCommand.BITPOS).key(RO, ACCESS).since("2.8.7", "TODO"),
-                GROUP.call(RedisCommand.GETBIT, FAST).key(RO, ACCESS).since("2.2.0", "TODO"),
-                GROUP.call(RedisCommand.SETBIT, DENYOOM).key(RW, ACCESS, UPDATE).since("2.2.0",
-                        "TODO"));
+                        .keyRange(3, -1, RO, ACCESS).linearIn("bytes of all strings")
+                        .since("2.6.0", "Combines strings bit by bit, and stores the result."),
+                GROUP.call(RedisCommand.BITPOS).key(RO, ACCESS).linearIn("bytes searched")
+                        .since("2.8.7", "Returns the position of the first bit that is 0 or 1."),
+                GROUP.call(RedisCommand.GETBIT, FAST).key(RO, ACCESS)
+                        .since("2.2.0", "Returns one bit."),
+                GROUP.call(RedisCommand.SETBIT, DENYOOM).key(RW, ACCESS, UPDATE)
+                        .since("2.2.0", "Sets one bit, and returns its previous value."));
     }
 }

@@ -15,6 +15,7 @@ import org.bellwether.server.resp.connection.CommandRow;
 import org.bellwether.server.resp.connection.CommandRow.Group;
 import org.bellwether.server.resp.connection.CommandTable;
 import org.bellwether.server.resp.connection.KeySpec;
+import org.bellwether.server.resp.connection.KeySpec.Search;
 import org.bellwether.server.resp.connection.Permission;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.RespWriter;
@@ -115,10 +116,10 @@ final class CommandCommand {
 
     /// First position, last position and step of a single range, for clients that do not know key specifications.
     private static void legacyKeys(List<KeySpec> keys, RespWriter out) {
-        boolean hasNoRange = keys.isEmpty() || keys.getFirst().isCounted();
-        out.integer(hasNoRange ? 0 : keys.getFirst().first());
-        out.integer(hasNoRange ? 0 : keys.getLast().legacyLast());
-        out.integer(hasNoRange ? 0 : keys.getFirst().step());
+        var fixed = keys.stream().filter(KeySpec::isFixed).toList();
+        out.integer(fixed.isEmpty() ? 0 : fixed.getFirst().first());
+        out.integer(fixed.isEmpty() ? 0 : fixed.getLast().legacyLast());
+        out.integer(fixed.isEmpty() ? 0 : fixed.getFirst().step());
     }
 
     private static void keySpec(KeySpec spec, RespWriter out) {
@@ -130,20 +131,45 @@ final class CommandCommand {
         out.bulkString("flags");
         statuses(spec.flags().stream().map(flag -> flag.word).toList(), out);
         out.bulkString("begin_search");
-        typeAndSpec("index", 1, out);
-        field("index", spec.isCounted() ? spec.first() - 1 : spec.first(), out);
+        beginSearch(spec, out);
         out.bulkString("find_keys");
-        if (spec.isCounted()) {
-            typeAndSpec("keynum", 3, out);
-            field("keynumidx", 0, out);
-            field("firstkey", 1, out);
-            field("keystep", spec.step(), out);
-            return;
+        switch (spec.search()) {
+            case Search.Fixed _, Search.AfterKeyword _ -> range(spec.last(), spec.step(), 0, out);
+            case Search.AfterStreams _ -> range(-1, spec.step(), 2, out);
+            case Search.Counted _ -> {
+                typeAndSpec("keynum", 3, out);
+                field("keynumidx", 0, out);
+                field("firstkey", 1, out);
+                field("keystep", spec.step(), out);
+            }
+            case Search.SortTarget _, Search.Unknown _ -> typeAndSpec("unknown", 0, out);
         }
+    }
+
+    private static void beginSearch(KeySpec spec, RespWriter out) {
+        switch (spec.search()) {
+            case Search.Fixed _, Search.Counted _ -> {
+                typeAndSpec("index", 1, out);
+                field("index", spec.isFixed() ? spec.first() : spec.first() - 1, out);
+            }
+            case Search.AfterKeyword(var keyword) -> keyword(keyword, spec.first(), out);
+            case Search.AfterStreams _ -> keyword("STREAMS", spec.first(), out);
+            case Search.SortTarget _, Search.Unknown _ -> typeAndSpec("unknown", 0, out);
+        }
+    }
+
+    private static void keyword(String keyword, int from, RespWriter out) {
+        typeAndSpec("keyword", 2, out);
+        field("keyword", keyword, out);
+        field("startfrom", from, out);
+    }
+
+    /// @param limit 2 if only half of the range are keys; otherwise 0
+    private static void range(int last, int step, int limit, RespWriter out) {
         typeAndSpec("range", 3, out);
-        field("lastkey", spec.last(), out);
-        field("keystep", spec.step(), out);
-        field("limit", 0, out);
+        field("lastkey", last, out);
+        field("keystep", step, out);
+        field("limit", limit, out);
     }
 
     private static void typeAndSpec(String type, int fields, RespWriter out) {
@@ -252,6 +278,10 @@ final class CommandCommand {
             out.error("ERR Invalid number of arguments specified for command");
         } else {
             var positions = command.keyPositions(asked);
+            if (positions.isEmpty() && !command.is(CommandFlag.NO_MANDATORY_KEYS)) {
+                out.error("ERR Invalid arguments specified for command");
+                return;
+            }
             out.array(positions.size());
             for (int at : positions)
                 out.bulkString(asked.get(at));

@@ -38,6 +38,14 @@ final class ConfigCommand {
     private static final String REPLICA = "replica-";
     private static final Set<String> SETTABLE = Set.of(TIMEOUT, KeyspaceEvents.PARAMETER);
 
+    /// The defaults of Redis, by which `OBJECT ENCODING` answers.
+    private static final Map<String, String> ENCODING_LIMITS = Map.of(
+            "hash-max-listpack-entries", "512", "hash-max-listpack-value", "64",
+            "zset-max-listpack-entries", "128", "zset-max-listpack-value", "64",
+            "list-max-listpack-size", "-2", "list-compress-depth", "0",
+            "set-max-intset-entries", "512", "stream-node-max-entries", "100",
+            "stream-node-max-bytes", "4096", "hll-sparse-max-bytes", "3000");
+
     private ConfigCommand() {}
 
     static List<CommandInfo> rows() {
@@ -61,7 +69,7 @@ final class ConfigCommand {
     }
 
     private static Map<String, String> all(ServerState server) {
-        var all = new TreeMap<String, String>();
+        var all = new TreeMap<>(ENCODING_LIMITS);
         all.put("appendfsync", "always");
         all.put("appendonly", "yes");
         all.put("cluster-enabled", server.config().cluster() ? "yes" : "no");
@@ -81,10 +89,12 @@ final class ConfigCommand {
         all.put("save", "");
         all.put("tcp-keepalive", Long.toString(KeepAlive.SILENCE.toSeconds()));
         all.put(TIMEOUT, Long.toString(server.idleTimeout().toSeconds()));
-        // Clients from before Redis 5 use these names, and CONFIG GET replies with both.
+        // Clients from before Redis 5 and Redis 7 use these names, and CONFIG GET replies with both.
         for (var name : List.copyOf(all.keySet())) {
             if (name.startsWith(REPLICA))
                 all.put("slave-" + name.substring(REPLICA.length()), all.get(name));
+            if (name.contains("-listpack-"))
+                all.put(name.replace("-listpack-", "-ziplist-"), all.get(name));
         }
         return all;
     }

@@ -21,10 +21,13 @@ final class HyperLogLogCommands {
 
     static List<CommandInfo> rows() {
         return List.of(
-                GROUP.call(RedisCommand.PFADD, DENYOOM, FAST).key(RW, INSERT).since("2.8.9",
-                        "TODO"),
-                GROUP.call(RedisCommand.PFCOUNT).keyRange(1, -1, RW, ACCESS).since("2.8.9", "TODO"),
+                GROUP.call(RedisCommand.PFADD, DENYOOM, FAST).key(RW, INSERT)
+                        .linearIn("elements given").since("2.8.9", "Adds elements."),
+                GROUP.call(RedisCommand.PFCOUNT).keyRange(1, -1, RW, ACCESS)
+                        .linearIn("keys given")
+                        .since("2.8.9", "Estimates the number of different elements."),
                 GROUP.call(RedisCommand.PFMERGE, DENYOOM).key(RW, ACCESS, INSERT)
-                        .keyRange(2, -1, RO, ACCESS).since("2.8.9", "TODO"));
+                        .keyRange(2, -1, RO, ACCESS).linearIn("keys given")
+                        .since("2.8.9", "Adds the elements of other HyperLogLogs."));
     }
 }

@@ -1,9 +1,7 @@
 package org.bellwether.server.resp.connection;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Refusal;
@@ -60,24 +58,15 @@ public record CommandInfo(String name, int arity, Set<CommandFlag> flags,
 
     /// The positions of the keys among arguments that the command [accepts][#accepts].
     public List<Integer> keyPositions(Arguments arguments) {
-        return keyPositions(arguments.count(), spec -> spec.lastAmong(arguments));
+        return keys.stream().flatMapToInt(spec -> spec.positions(arguments)).boxed().toList();
     }
 
     /// The positions of the keys that follow from the number of arguments alone.
     ///
     /// @param argumentCount a number that the command [accepts][#accepts]
     public List<Integer> keyPositions(int argumentCount) {
-        return keyPositions(argumentCount, spec -> spec.lastAmong(argumentCount));
-    }
-
-    private List<Integer> keyPositions(int argumentCount, ToIntFunction<KeySpec> lastKey) {
-        var positions = new ArrayList<Integer>();
-        for (var spec : keys) {
-            int last = Math.min(lastKey.applyAsInt(spec), argumentCount - 1);
-            for (int at = spec.first(); at <= last; at += spec.step())
-                positions.add(at);
-        }
-        return positions;
+        return keys.stream().flatMapToInt(spec -> spec.fixedPositions(argumentCount)).boxed()
+                .toList();
     }
 
     /// Returns why a user may not start the command, null if it may. The keys are not checked.
@@ -113,9 +102,9 @@ public record CommandInfo(String name, int arity, Set<CommandFlag> flags,
     @Nullable
     public Bytes refusedKey(Access access, Arguments arguments) {
         for (var spec : keys) {
-            var right = spec.flags().contains(KeyFlag.RO) ? Right.READ : Right.WRITE;
-            int last = Math.min(spec.lastAmong(arguments), arguments.count() - 1);
-            for (int at = spec.first(); at <= last; at += spec.step())
+            boolean reads = spec.flags().contains(KeyFlag.RO) || is(CommandFlag.READONLY);
+            var right = reads ? Right.READ : Right.WRITE;
+            for (int at : spec.positions(arguments).toArray())
                 if (!allows(access, right, arguments.bytes(at))) return arguments.bytes(at);
         }
         return null;
@@ -123,9 +112,9 @@ public record CommandInfo(String name, int arity, Set<CommandFlag> flags,
 
     /// As in Redis, the keys that a script declares need only patterns. Its commands are checked when it calls them.
     private boolean allows(Access access, Right right, Bytes key) {
-        return action instanceof Action.RunsScript
-                ? access.hasPattern(right, key) && access.hasPattern(Right.READ, key)
-                : access.allows(right, key);
+        if (action instanceof Action.RunsScript)
+            return access.hasPattern(right, key) && access.hasPattern(Right.READ, key);
+        return kind == null ? access.allows(right, key) : access.hasPattern(right, key);
     }
 
     /// Describes a request to the store that is refused.

@@ -5,9 +5,12 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import org.bellwether.api.RedisCommand;
+import org.bellwether.server.resp.connection.KeySpec.Search;
 import org.bellwether.server.security.CommandKind;
+import org.bellwether.server.security.TypeCategory;
 import org.jspecify.annotations.Nullable;
 
 /// Builds one row of the [CommandTable]. [#since] completes it.
@@ -62,30 +65,54 @@ public final class CommandRow {
     }
 
     public CommandRow key(int position, KeyFlag... keyFlags) {
-        return keys(new KeySpec(position, 0, 1, setOf(keyFlags), "", false));
+        return keys(new KeySpec(position, 0, 1, setOf(keyFlags), "", new Search.Fixed()));
     }
 
     /// The first argument is a key, and so is every `step`th argument after it.
     public CommandRow keysEvery(int step, KeyFlag... keyFlags) {
-        return keys(new KeySpec(1, -1, step, setOf(keyFlags), "", false));
+        return keys(new KeySpec(1, -1, step, setOf(keyFlags), "", new Search.Fixed()));
     }
 
     /// @param last see [KeySpec#last]
     public CommandRow keyRange(int first, int last, KeyFlag... keyFlags) {
-        return keys(new KeySpec(first, last, 1, setOf(keyFlags), "", false));
+        return keys(new KeySpec(first, last, 1, setOf(keyFlags), "", new Search.Fixed()));
     }
 
     /// The argument at this position is the number of keys, and they follow it.
     public CommandRow countedKeys(int position, KeyFlag... keyFlags) {
+        return movableKeys(new Search.Counted(), position + 1, keyFlags);
+    }
+
+    /// A key follows a keyword, which stands at this position or later.
+    public CommandRow keyAfter(String keyword, int position, KeyFlag... keyFlags) {
+        return movableKeys(new Search.AfterKeyword(keyword), position, keyFlags);
+    }
+
+    /// The keys follow `STREAMS`, which stands at this position or later.
+    public CommandRow streamKeys(int position, KeyFlag... keyFlags) {
+        return movableKeys(new Search.AfterStreams(), position, keyFlags);
+    }
+
+    /// `SORT` makes keys from patterns and elements.
+    public CommandRow patternKeys(KeyFlag... keyFlags) {
+        return movableKeys(new Search.Unknown(), 0, keyFlags);
+    }
+
+    /// `SORT` can store its result under a key.
+    public CommandRow sortTarget(KeyFlag... keyFlags) {
+        return movableKeys(new Search.SortTarget(), 2, keyFlags);
+    }
+
+    private CommandRow movableKeys(Search search, int first, KeyFlag... keyFlags) {
         flags.add(CommandFlag.MOVABLEKEYS);
-        return keys(new KeySpec(position + 1, 0, 1, setOf(keyFlags), "", true));
+        return keys(new KeySpec(first, 0, 1, setOf(keyFlags), "", search));
     }
 
     /// Explains the flags of the last key.
     public CommandRow note(String notes) {
         var spec = keys.removeLast();
         return keys(new KeySpec(spec.first(), spec.last(), spec.step(), spec.flags(), notes,
-                spec.isCounted()));
+                spec.search()));
     }
 
     public CommandRow tips(String... more) {
@@ -97,6 +124,16 @@ public final class CommandRow {
     public CommandRow cost(String time) {
         cost = time;
         return this;
+    }
+
+    /// The time grows with the number of these things.
+    public CommandRow linearIn(String things) {
+        return cost("O(N) where N is the number of " + things + ".");
+    }
+
+    /// The time grows with the logarithm of the number of these things.
+    public CommandRow logarithmicIn(String things) {
+        return cost("O(log(N)) where N is the number of " + things + ".");
     }
 
     public CommandRow deprecated(String since, String replacedBy) {
@@ -194,11 +231,19 @@ public final class CommandRow {
             case "flushall" -> CommandKind.FLUSHALL;
             case "flushdb" -> CommandKind.FLUSHDB;
             case "info" -> CommandKind.INFO;
+            case "sort" -> CommandKind.SORT;
+            case "sort_ro" -> CommandKind.SORT_RO;
+            case "restore" -> CommandKind.RESTORE;
+            case "swapdb" -> CommandKind.SWAPDB;
             // Every user can subscribe to the events of Sentinel.
             case "unsubscribe", "punsubscribe" -> null;
             default -> {
-                if (flags.contains(CommandFlag.WRITE)) yield CommandKind.WRITE;
-                if (flags.contains(CommandFlag.READONLY)) yield CommandKind.READ;
+                var type = categories.stream().map(each -> TypeCategory.named(each.word))
+                        .filter(Objects::nonNull).findFirst();
+                if (flags.contains(CommandFlag.WRITE))
+                    yield type.map(TypeCategory::writing).orElse(CommandKind.WRITE);
+                if (flags.contains(CommandFlag.READONLY))
+                    yield type.map(TypeCategory::reading).orElse(CommandKind.READ);
                 yield flags.contains(CommandFlag.PUBSUB) ? CommandKind.PUBSUB : null;
             }
         };

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
@@ -90,7 +89,10 @@ public final class RespRequest implements ReadCaller {
         this.arguments = arguments;
         this.command = command;
         this.action = command.actionFor(arguments);
-        this.readKeys = command.is(CommandFlag.READONLY) ? command.keys() : List.of();
+        // A script reports the keys that it has read.
+        this.readKeys = command.is(CommandFlag.READONLY) && !(action instanceof Action.RunsScript)
+                ? command.keys()
+                : List.of();
         this.keyCount = keyCount(command.keys(), arguments.count());
         this.bytes = bytes(arguments);
         this.isExec = command.name().equals(EXEC);
@@ -161,16 +163,14 @@ public final class RespRequest implements ReadCaller {
     /// Tracks the keys that these requests read, because the client may cache them.
     void track(List<RespRequest> reading) {
         var access = session().access();
-        trackedKeys = reading.stream().flatMap(RespRequest::readKeys)
-                .filter(key -> access.allows(Right.READ, key)).toList();
+        trackedKeys = reading.stream().filter(each -> each.denialBeforeStart() == null)
+                .flatMap(RespRequest::readKeys).filter(key -> access.hasPattern(Right.READ, key))
+                .toList();
         session().tracking().onRead(trackedKeys);
     }
 
     private Stream<Bytes> readKeys() {
-        return readKeys.stream().flatMap(spec -> IntStream
-                .iterate(spec.first(), at -> at <= spec.lastAmong(arguments.count()),
-                        at -> at + spec.step())
-                .mapToObj(arguments::bytes));
+        return readKeys.stream().flatMap(spec -> spec.positions(arguments).mapToObj(arguments::bytes));
     }
 
     public void write(Command command, ReplyFormat format) {
@@ -456,7 +456,9 @@ public final class RespRequest implements ReadCaller {
     public byte @Nullable [] firstKey() {
         if (command == null || command.keys().isEmpty()) return null;
         var spec = command.keys().getFirst();
-        return spec.lastAmong(arguments) < spec.first() ? null : arguments.get(spec.first());
+        if (spec.isFixed()) return arguments.get(spec.first());
+        var first = spec.positions(arguments).findFirst();
+        return first.isPresent() ? arguments.get(first.getAsInt()) : null;
     }
 
     boolean isAllowedBeforeAuth() {

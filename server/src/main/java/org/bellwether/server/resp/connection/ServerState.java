@@ -114,7 +114,7 @@ public final class ServerState {
         }
 
         void countLookups(Result result) {
-            if (result instanceof Result.Found) {
+            if (result instanceof Result.Found || result instanceof Result.Described) {
                 hits++;
             } else if (result instanceof Result.Absent) {
                 misses++;
