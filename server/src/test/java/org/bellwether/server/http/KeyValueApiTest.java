@@ -1,6 +1,7 @@
 package org.bellwether.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.http.HttpResponse;
@@ -8,6 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisCommand;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +60,23 @@ class KeyValueApiTest {
             assertEquals("http://127.0.0.1:1", header(response, "KV-Leader"), path);
             assertTrue(Long.parseLong(header(response, "KV-Staleness")) >= 0, path);
         }
+    }
+
+    @Test
+    void collectionCannotBeReadOrListed_butReplacedAndDeleted() throws Exception {
+        for (Command command : List.of(new Command.Call(RedisCall.of(RedisCommand.RPUSH, "a", "e")),
+                new Command.Call(RedisCall.of(RedisCommand.RPUSH, "b", "e")),
+                new Command.InDatabase(3, new Command.Put(Bytes.utf8("c"), Bytes.utf8("v")))))
+            server.store.write(command, Ack.QUORUM, TestServer.HANG).join().orThrow();
+        var refused = server.get("/v1/kv/a");
+        assertEquals(409, refused.statusCode());
+        assertTrue(refused.body().contains("wrong_type"), refused.body());
+        assertEquals(404, server.get("/v1/kv/c").statusCode());
+        assertFalse(server.get("/v1/kv").body().contains("\"key"));
+        assertEquals(200, server.put("/v1/kv/a", "v").statusCode());
+        assertAnswer(200, "v", server.get("/v1/kv/a"));
+        assertTrue(server.delete("/v1/kv/b").body().contains("\"deleted\":1"));
+        assertEquals(404, server.get("/v1/kv/b").statusCode());
     }
 
     @Test

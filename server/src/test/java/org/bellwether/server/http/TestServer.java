@@ -70,7 +70,7 @@ final class TestServer implements AutoCloseable {
     private final Node node;
     private final NodeSecurity security;
     private final HttpServer http;
-    private final StoreFutures store;
+    final StoreFutures store;
     private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
             .build();
 

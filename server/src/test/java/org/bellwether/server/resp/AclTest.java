@@ -38,8 +38,10 @@ class AclTest extends FakeNodeFixture {
             "%R~*", "%W~*", "&*", "&k*", "resetkeys", "resetchannels", "+@all", "+@all", "-@all",
             "+@read", "-@read", "+@write", "-@write", "+@pubsub", "-@pubsub", "-@admin",
             "-@dangerous", "-keys", "-flushall", "+info", "+@connection", "+@hash",
-            "+@scripting", "-@scripting", "-@hash", "+@list", "-@list", "+@set", "-@sortedset",
-            "-@stream", "+@geo", "+sort", "-restore", "+swapdb");
+            "+@scripting", "-@scripting");
+    private static final List<String> RULES_OF_TYPES = List.of("~*", "+@all", "-@all", "+@read",
+            "-@read", "+@write", "-@write", "-@dangerous", "+@hash", "-@hash", "+@list", "-@list",
+            "+@set", "-@sortedset", "-@stream", "+@geo", "+sort", "-restore", "+swapdb");
 
     @BeforeEach
     void logIn() throws Exception {
@@ -251,11 +253,21 @@ class AclTest extends FakeNodeFixture {
     @Test
     @EnabledIf(HAS_REDIS)
     void randomRulesAllowNoMoreThanRedis_andAreListedInFull(@TempDir Path dir) throws Exception {
+        tryRandomRules(dir, RULES, 150);
+    }
+
+    @Test
+    @EnabledIf(HAS_REDIS)
+    void randomRulesOfTypesAllowNoMoreThanRedis(@TempDir Path dir) throws Exception {
+        tryRandomRules(dir, RULES_OF_TYPES, Integer.getInteger("bellwether.acl.rules", 30));
+    }
+
+    private void tryRandomRules(Path dir, List<String> choices, int count) throws Exception {
         var random = new Random(1);
         var requests = guardedRequests();
         try (var redis = new RealRedis(dir); var theirs = redis.connect()) {
-            for (int i = 0; i < 150; i++) {
-                var change = "ACL SETUSER a " + RULES.get(random.nextInt(RULES.size()));
+            for (int i = 0; i < count; i++) {
+                var change = "ACL SETUSER a " + choices.get(random.nextInt(choices.size()));
                 if (client.say(change).equals("+OK")) assertEquals("+OK", theirs.say(change));
                 var rules = listed("a");
                 set("b reset " + rules);

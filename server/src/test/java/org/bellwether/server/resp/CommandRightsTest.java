@@ -51,7 +51,7 @@ class CommandRightsTest extends FakeNodeFixture {
                     append k 1, del k k2, delex k, expire k 99, expireat k 9999999999,
                     mset k 1 k2 2, msetnx k 1, persist k, pexpire k 99999,
                     pexpireat k 9999999999999, psetex k 99999 1, set k 1, set k 1 nx, setex k 99 1,
-                    setnx k 1, setrange k 0 1, unlink k""",
+                    setnx k 1, hset k f 1, setrange k 0 1, unlink k""",
             Set.of(Right.READ, Right.WRITE), """
                     copy k k2, decr k, decrby k 1, delex k ifeq 1, delifeq k 1, getdel k,
                     getex k persist, getset k 1, incr k, incrby k 1, incrbyfloat k 1, rename k k2,

@@ -73,6 +73,10 @@ final class Pipeline {
     }
 
     private void command(List<String> command) {
+        // Redis 7.0 writes a message to the client itself into the reply to `EXEC`, a known difference.
+        if (transacting && command.getFirst().equalsIgnoreCase("publish") && command.size() > 1
+                && channels.contains(command.get(1)))
+            return;
         boolean alone = command.size() == 1;
         switch (command.getFirst().toLowerCase(Locale.ROOT)) {
             // Watching a missing key that is created and deleted is a known difference.

@@ -20,7 +20,7 @@ public final class RealRedis implements AutoCloseable {
         int port = FreePorts.row(1);
         address = new Address("127.0.0.1", port);
         process = new ProcessBuilder("redis-server", "--port", Integer.toString(port), "--bind",
-                "127.0.0.1", "--databases", "1", "--save", "", "--dir", dir.toString())
+                "127.0.0.1", "--save", "", "--dir", dir.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("redis.log").toFile()).start();
         while (!isListening()) {
