@@ -62,9 +62,11 @@ public sealed interface Amendment {
 
         @Override
         public @Nullable Refusal check(Limits limits) {
-            return offset < 0
-                    ? new Refusal.Malformed("an offset of " + offset)
-                    : limits.checkValue(bytes.isEmpty() ? 0 : (long) offset + bytes.length());
+            if (offset < 0) return new Refusal.Malformed("an offset of " + offset);
+            var refusal = limits.checkValue(bytes.length());
+            return refusal != null || bytes.isEmpty()
+                    ? refusal
+                    : Limits.checkString((long) offset + bytes.length());
         }
     }
 }

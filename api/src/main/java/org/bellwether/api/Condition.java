@@ -1,6 +1,7 @@
 package org.bellwether.api;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// A requirement on a key's current state. If it does not hold when the command is applied, the command is refused.
 public sealed interface Condition {
@@ -10,6 +11,20 @@ public sealed interface Condition {
     Condition ABSENT = new Absent();
     /// See [Exists].
     Condition EXISTS = new Exists();
+
+    /// Whether a key meets this condition.
+    ///
+    /// @param current null if the key is absent
+    default boolean holdsFor(@Nullable Versioned current) {
+        return switch (this) {
+            case Always _ -> true;
+            case Absent _ -> current == null;
+            case Exists _ -> current != null;
+            case At(var modified) -> current != null && current.modified().equals(modified);
+            case ValueIs(var value) -> current != null && current.value().equals(value);
+            case ValueIsNot(var value) -> current == null || !current.value().equals(value);
+        };
+    }
 
     /// No condition.
     record Always() implements Condition {}

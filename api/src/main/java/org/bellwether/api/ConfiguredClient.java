@@ -71,13 +71,7 @@ record ConfiguredClient(KeyValueClient client, Consistency consistency,
     public CompletableFuture<Revision> update(Bytes key,
             Function<Optional<Versioned>, Bytes> change) {
         var update = new Update(key, Objects.requireNonNull(change, "change"));
-        get(key).whenComplete((current, failure) -> {
-            if (failure == null) {
-                update.attempt(current.orElse(null));
-            } else {
-                update.done.completeExceptionally(failure);
-            }
-        });
+        update.read();
         return update.done;
     }
 
@@ -115,6 +109,16 @@ record ConfiguredClient(KeyValueClient client, Consistency consistency,
             this.change = change;
         }
 
+        void read() {
+            get(key).whenComplete((current, failure) -> {
+                if (failure == null) {
+                    attempt(current.orElse(null));
+                } else {
+                    done.completeExceptionally(failure);
+                }
+            });
+        }
+
         /// @param current the value that the write replaces; null if the key must be absent
         void attempt(@Nullable Versioned current) {
             try {
@@ -132,7 +136,12 @@ record ConfiguredClient(KeyValueClient client, Consistency consistency,
         private void written(@Nullable Outcome outcome, @Nullable Throwable failure) {
             if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed(var now, var _))
                     && timeLeft().isPositive()) {
-                attempt(now);
+                // The refusal leaves a long value out.
+                if (now != null && now.value().isEmpty()) {
+                    read();
+                } else {
+                    attempt(now);
+                }
             } else if (outcome instanceof Outcome.Applied applied) {
                 done.complete(applied.at());
             } else {

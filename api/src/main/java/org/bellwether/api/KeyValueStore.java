@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public interface KeyValueStore {
     /// Applies a command on all nodes. A node that does not lead forwards it to the leader once.
     ///
+    /// A [Command.Put] can have a value of up to [Limits#STRING_BYTES_MAX]. A write that sets or returns a value above
+    /// [Limits#valueBytesMax] takes several steps, so later writes can overtake it, and it waits for a majority at least.
+    ///
     /// @param timeout how long the caller waits. Then the outcome is [Outcome.Unknown] if the command may have been
     ///                appended, otherwise [Outcome.Overloaded]
     void write(Command command, Ack ack, Duration timeout, Consumer<? super Outcome> reply);

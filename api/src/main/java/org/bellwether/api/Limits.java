@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// message that names the limit.
 ///
 /// @param keyBytesMax            longest key
-/// @param valueBytesMax          longest value
+/// @param valueBytesMax          longest value in one command of the log, and in one row; see [#STRING_BYTES_MAX]
 /// @param batchCommandsMax       commands in one [Command.Batch]; steps, and also watched keys, of one [Command.Transaction]
 /// @param batchBytesMax          keys and values of one command together
 /// @param timeoutMillisMax       longest timeout of a request
@@ -292,7 +292,14 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
         return peerBufferBytesMax / 4;
     }
 
-    /// Checks the sizes and the form of a command, for all protocols.
+    /// Whether this is a put that [KeyValueStore#write] splits into an [Upload], because its value exceeds [#valueBytesMax].
+    public boolean hasLongValue(Command command) {
+        return command instanceof Command.Put put
+                ? put.value().length() > valueBytesMax
+                : command instanceof Command.InDatabase it && hasLongValue(it.command());
+    }
+
+    /// Checks the sizes and the form of a command for the log, for all protocols.
     ///
     /// @return null if the command is well-formed and within the limits
     public @Nullable Refusal check(Command command) {
@@ -332,6 +339,13 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
         return bytes <= valueBytesMax
                 ? null
                 : new Refusal.OverLimit("value", bytes, valueBytesMax, "bytes");
+    }
+
+    /// Checks the size of a value that may be stored in pieces.
+    public static @Nullable Refusal checkString(long bytes) {
+        return bytes <= STRING_BYTES_MAX
+                ? null
+                : new Refusal.OverLimit("value", bytes, STRING_BYTES_MAX, "bytes");
     }
 
     @Nullable

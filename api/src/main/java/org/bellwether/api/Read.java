@@ -76,7 +76,7 @@ public sealed interface Read extends StoreRequest {
     /// [Limits#DUE_KEYS_MAX] of them.
     record Size() implements Plain {}
 
-    /// Like [Get], but the response for a collection is [Result.Described].
+    /// Like [Get], but the response for a collection or a long value is [Result.Described].
     record Describe(Bytes key) implements Plain {
         public Describe {
             Objects.requireNonNull(key, "key");

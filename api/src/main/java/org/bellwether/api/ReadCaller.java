@@ -22,6 +22,15 @@ public interface ReadCaller extends Consumer<Outcome> {
                         Limits.ANSWER_BYTES_MAX, "bytes"));
     }
 
+    /// Called before the node assembles values above [Limits#valueBytesMax]. The time for which the read then waits for memory
+    /// does not count against its timeout.
+    ///
+    /// @param reserved to run on the event loop when there is memory, if this method returns false. The node then asks again
+    /// @return whether there is memory for so many bytes
+    default boolean reserve(long bytes, Runnable reserved) {
+        return true;
+    }
+
     /// Returns the connection of the read; reads with equal objects share one. A read never sees older data than an
     /// earlier read of the same consistency on its connection, even if both are pending at the same time.
     ///

@@ -187,6 +187,7 @@ public enum RedisCommand {
     PFMERGE(-2, STORES, ALL),
 
     // Strings.
+    GETRANGE(4, READS, FIRST),
     LCS(-3, READS, FIRST_TWO),
 
     // Keys of any type.

@@ -9,7 +9,8 @@ public sealed interface Refusal {
 
     /// The condition did not hold when the command was applied.
     ///
-    /// @param current the current value of the key; null if the key is absent
+    /// @param current the current value of the key; null if the key is absent. Its bytes are empty for a collection, and for a
+    ///                value above [Limits#valueBytesMax]
     /// @param at      the store's revision at that moment
     record ConditionFailed(@Nullable Versioned current, Revision at) implements Refusal {}
 

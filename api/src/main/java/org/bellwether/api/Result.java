@@ -86,12 +86,12 @@ public sealed interface Result {
         }
     }
 
-    /// The key holds a collection.
+    /// The key holds a collection, or a value above [Limits#valueBytesMax].
     ///
     /// @param history  its revisions and its expiry time, with an empty value
     /// @param type     as Redis's `TYPE` names it
     /// @param encoding as Redis's `OBJECT ENCODING` names it
-    /// @param bytes    an estimate of its size
+    /// @param bytes    the length of a value, or an estimate of the size of a collection
     record Described(Versioned history, String type, String encoding,
             long bytes) implements Result {}
 

@@ -54,6 +54,6 @@ final class PutCommand implements Runnable {
 
     private byte[] bytes() {
         if (!value.equals("-")) return value.getBytes(UTF_8);
-        return StandardInput.read("a value", Limits.DEFAULT.valueBytesMax());
+        return StandardInput.read("a value", Limits.STRING_BYTES_MAX);
     }
 }

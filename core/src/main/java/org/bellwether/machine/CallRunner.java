@@ -69,6 +69,10 @@ final class CallRunner {
         return handlers;
     }
 
+    Limits limits() {
+        return limits;
+    }
+
     /// Returns the work of all calls so far.
     long steps() {
         return steps;
@@ -99,7 +103,7 @@ final class CallRunner {
                 new RedisCall(RedisCommand.HLEN, List.of(key.key()), false), Hashes::onTimer);
     }
 
-    private Outcome write(ChangedKeyspace keyspace, int database, RedisCall call, Handler handler) {
+    Outcome write(ChangedKeyspace keyspace, int database, RedisCall call, Handler handler) {
         var now = keyspace.now();
         long seed = keyspace.revision().number() << Integer.SIZE ^ now.elapsedMillis();
         var invocation = new Invocation(call, keyspace, new Setting(database, now.clockMillis(),

@@ -14,6 +14,7 @@ import org.bellwether.api.RespAddresses;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Step;
+import org.bellwether.api.Upload;
 import org.bellwether.api.Watch;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
@@ -48,6 +49,8 @@ public final class CommandCodec {
     private static final int UPGRADE = 23;
     private static final int SET_SECURITY = 24;
     private static final int SET_SCRIPTS = 25;
+    private static final int UPLOAD_PIECE = 30;
+    private static final int UPLOAD_FINISH = 31;
 
     private static final int GET = 32;
     private static final int GET_MANY = 33;
@@ -106,6 +109,10 @@ public final class CommandCodec {
                     }
                 }
             }
+            case Upload.Piece(var id, int offset, var content) ->
+                into.u8(UPLOAD_PIECE).uuid(id).i32(offset).bytes(content);
+            case Upload.Finish(var id, int length, int database, var put) ->
+                writeSingle(put, into.u8(UPLOAD_FINISH).uuid(id).i32(length).u8(database));
             case Command.Join join -> into.u8(JOIN).uuid(join.nonce()).text(join.name())
                     .address(join.peer()).address(join.http());
             case Command.Remove(var node) -> into.u8(REMOVE).node(node);
@@ -261,6 +268,9 @@ public final class CommandCodec {
                     from.list(12, "watched keys", () -> new Watch(from.bytes(), from.revision())),
                     from.list(1, "steps", () -> readStep(from.u8(), from)));
             case PROGRAM -> new Command.Program(from.bytes());
+            case UPLOAD_PIECE -> new Upload.Piece(from.uuid(), from.i32(), from.bytes());
+            case UPLOAD_FINISH ->
+                new Upload.Finish(from.uuid(), from.i32(), from.u8(), readPut(from));
             case JOIN, REMOVE, MOVE, MOVE_WITH_RESP, SET_VOTERS, SET_LEASE_READS, TRANSFER,
                     UPGRADE, SET_SECURITY, SET_SCRIPTS ->
                 readChange(code, from);
@@ -346,6 +356,11 @@ public final class CommandCodec {
             case CLEAR -> new Command.Clear();
             default -> readSingle(code, from);
         };
+    }
+
+    private static Command.Put readPut(FieldReader from) {
+        if (readSingle(from.u8(), from) instanceof Command.Put put) return put;
+        throw new IllegalArgumentException("an upload ends with a put");
     }
 
     private static Command.Single readSingle(int code, FieldReader from) {

@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 sealed interface EditResult {
     record Made(Bytes value, Result result) implements EditResult {}
 
+    /// The new value is too long for one row.
+    ///
+    /// @param length of the whole value afterwards
+    record InPieces(int offset, Bytes bytes, long length) implements EditResult {}
+
     record Unchanged(Result result) implements EditResult {}
 
     record Refused(Refusal why) implements EditResult {}
@@ -33,6 +38,22 @@ sealed interface EditResult {
             case Amendment.Overwrite(int offset, var bytes) -> overwrite(
                     before == null ? Bytes.EMPTY : before, offset, bytes, false, limits);
         };
+    }
+
+    /// @param length of a long string
+    static EditResult ofLong(int length, Amendment how) {
+        return switch (how) {
+            case Amendment.Add _ -> fault(Fault.NOT_AN_INTEGER);
+            case Amendment.AddDecimal _ -> fault(Fault.NOT_A_DECIMAL);
+            case Amendment.Append(var bytes) -> overwriteLong(length, length, bytes);
+            case Amendment.Overwrite(int offset, var bytes) -> overwriteLong(length, offset, bytes);
+        };
+    }
+
+    private static EditResult overwriteLong(int length, int offset, Bytes bytes) {
+        return bytes.isEmpty()
+                ? new Unchanged(new Result.Amount(length))
+                : new InPieces(offset, bytes, Math.max(length, (long) offset + bytes.length()));
     }
 
     private static EditResult add(@Nullable Bytes before, long number) {
@@ -59,8 +80,7 @@ sealed interface EditResult {
             Limits limits) {
         if (bytes.isEmpty() && !makesKey) return new Unchanged(new Result.Amount(old.length()));
         long length = Math.max(old.length(), (long) offset + bytes.length());
-        var refusal = limits.checkValue(length);
-        if (refusal != null) return new Refused(refusal);
+        if (length > limits.valueBytesMax()) return new InPieces(offset, bytes, length);
         var made = Arrays.copyOf(old.array(), (int) length);
         System.arraycopy(bytes.array(), 0, made, offset, bytes.length());
         return new Made(Bytes.wrap(made), new Result.Amount(length));

@@ -2,6 +2,8 @@ package org.bellwether.machine;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
@@ -17,12 +19,16 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
+import org.bellwether.api.Upload;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.UploadedPieces;
+import org.bellwether.machine.string.Strings;
 import org.jspecify.annotations.Nullable;
 
 /// Executes the commands of one entry. Each command sees the changes of the previous ones.
@@ -78,6 +84,10 @@ final class EntryExecution {
         return switch (command) {
             case Command.Plain plain -> perform(0, plain);
             case Command.Transaction transaction -> perform(transaction);
+            case Upload.Piece piece -> UploadedPieces.add(keyspace, piece)
+                    ? reader.applied(Result.Done.DONE)
+                    : new Outcome.Refused(Upload.INCOMPLETE);
+            case Upload.Finish finish -> finish(finish);
             case Command.Change _, Command.Program _ ->
                 throw new IllegalArgumentException("not a command for the tables: " + command);
         };
@@ -117,10 +127,45 @@ final class EntryExecution {
     /// @param needsValue whether the command needs a plain value, apart from its condition
     private @Nullable Outcome refusal(Condition condition, boolean needsValue,
             @Nullable Versioned current) {
-        if (CollectionRow.isIn(current) && (needsValue || condition instanceof Condition.ValueIs
-                || condition instanceof Condition.ValueIsNot))
-            return KeyReader.WRONG_TYPE;
-        return holds(condition, current) ? null : reader.failed(current);
+        if (current != null && CollectionRow.isIn(current)) {
+            if (needsValue) return reader.notReturned(current);
+            if (condition instanceof Condition.ValueIs(var value))
+                return refusalByValue(current, value, true);
+            if (condition instanceof Condition.ValueIsNot(var value))
+                return refusalByValue(current, value, false);
+        }
+        return condition.holdsFor(current) ? null : reader.failed(current);
+    }
+
+    /// Reads a long string only if it has the length of the command's own value.
+    private @Nullable Outcome refusalByValue(Versioned collection, Bytes value, boolean wantsEqual) {
+        int length = LongStrings.length(collection);
+        if (length == LongStrings.NONE) return KeyReader.WRONG_TYPE;
+        boolean isEqual = length == value.length()
+                && LongStrings.read(keyspace, collection).equals(value);
+        return isEqual == wantsEqual ? null : reader.failed(collection);
+    }
+
+    private Outcome finish(Upload.Finish finish) {
+        var put = finish.put();
+        var at = new Location(finish.database(), put.key());
+        var current = keyspace.stored(at.database(), at.key());
+        var refusal = UploadedPieces.areComplete(keyspace, finish.id(), finish.length())
+                ? refusal(put.condition(), put.givesBack(), current)
+                : new Outcome.Refused(Upload.INCOMPLETE);
+        if (refusal != null) {
+            UploadedPieces.discard(keyspace, finish.id());
+            return refusal;
+        }
+        var pieces = Objects.requireNonNull(UploadedPieces.take(keyspace, finish.id()));
+        keyspace.release(current);
+        boolean changed = keyspace.write(at.database(), at.key(), new RowValue(pieces, true),
+                deadline(put.expiry(), current));
+        if (changed) {
+            notifier.set(at, revision().next(), keyspace.stored(at.database(), at.key()),
+                    !(put.expiry() instanceof Expiry.Keep));
+        }
+        return applied(put.result(keyspace.shown(current)), changed);
     }
 
     private Outcome performSingle(int database, Command.Single command) {
@@ -168,10 +213,14 @@ final class EntryExecution {
     private Outcome edit(int database, Command.Edit edit) {
         var key = edit.key();
         var current = keyspace.stored(database, key);
-        var refusal = refusal(edit.condition(), true, current);
+        int longBytes = LongStrings.length(current);
+        boolean isLong = longBytes != LongStrings.NONE;
+        var refusal = refusal(edit.condition(), !isLong, current);
         if (refusal != null) return refusal;
-        return switch (EditResult.of(current == null ? null : current.value(), edit.how(),
-                limits)) {
+        return switch (isLong
+                ? EditResult.ofLong(longBytes, edit.how())
+                : EditResult.of(current == null ? null : current.value(), edit.how(), limits)) {
+            case EditResult.InPieces change -> editInPieces(database, edit, change);
             case EditResult.Made(var value, var result) -> {
                 keyspace.write(database, key, new RowValue(value, false),
                         deadline(Expiry.KEEP, current));
@@ -184,6 +233,20 @@ final class EntryExecution {
         };
     }
 
+    private Outcome editInPieces(int database, Command.Edit edit, EditResult.InPieces change) {
+        var refusal = hasCollections()
+                ? Limits.checkString(change.length())
+                : limits.checkValue(change.length());
+        if (refusal != null) return new Outcome.Refused(refusal);
+        // The call only carries the key.
+        var call = new RedisCall(RedisCommand.DUMP, List.of(edit.key()), false);
+        var outcome = calls.write(keyspace, database, call, Strings.overwrite(change.offset(),
+                change.bytes(), edit.how() instanceof Amendment.Append ? "append" : "setrange"));
+        return outcome instanceof Outcome.Applied
+                ? reader.applied(new Result.Amount(change.length()))
+                : outcome;
+    }
+
     private Outcome expire(int database, Command.Expire expire) {
         var key = expire.key();
         var current = keyspace.stored(database, key);
@@ -191,7 +254,7 @@ final class EntryExecution {
             return reader.applied(
                     expire.givesBack() ? new Result.Before(null) : new Result.Timed(false));
         }
-        if (expire.givesBack() && CollectionRow.isIn(current)) return KeyReader.WRONG_TYPE;
+        if (expire.givesBack() && CollectionRow.isIn(current)) return reader.notReturned(current);
         long end = deadline(expire.expiry(), current);
         boolean stays = current.expires() == Versioned.NEVER;
         var now = keyspace.now();
@@ -322,18 +385,5 @@ final class EntryExecution {
     private static boolean isWatch(Read.Plain read) {
         return read instanceof Read.Unchanged
                 || read instanceof Read.InDatabase(var _, Read.Unchanged _);
-    }
-
-    private static boolean holds(Condition condition, @Nullable Versioned current) {
-        return switch (condition) {
-            case Condition.Always _ -> true;
-            case Condition.Absent _ -> current == null;
-            case Condition.Exists _ -> current != null;
-            case Condition.At(var modified) ->
-                current != null && current.modified().equals(modified);
-            case Condition.ValueIs(var value) -> current != null && current.value().equals(value);
-            case Condition.ValueIsNot(var value) ->
-                current == null || !current.value().equals(value);
-        };
     }
 }

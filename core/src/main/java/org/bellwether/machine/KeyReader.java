@@ -14,6 +14,7 @@ import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.Keyspace;
+import org.bellwether.machine.keyspace.LongStrings;
 import org.jspecify.annotations.Nullable;
 
 /// Answers reads from one state of the keys.
@@ -22,8 +23,15 @@ final class KeyReader {
 
     private final Keyspace keyspace;
     private final CallRunner calls;
+    private final boolean assembles;
 
     KeyReader(Keyspace keyspace, CallRunner calls) {
+        this(keyspace, calls, false);
+    }
+
+    /// @param assembles whether it returns long strings, which takes too long for the event loop
+    KeyReader(Keyspace keyspace, CallRunner calls, boolean assembles) {
+        this.assembles = assembles;
         this.keyspace = keyspace;
         this.calls = calls;
     }
@@ -32,7 +40,7 @@ final class KeyReader {
         return switch (read) {
             case Read.Get(var key) -> {
                 var row = keyspace.stored(database, key);
-                yield CollectionRow.isIn(row) ? WRONG_TYPE : applied(described(row));
+                yield row != null && CollectionRow.isIn(row) ? getLong(row) : applied(described(row));
             }
             case Read.GetMany(var keys) -> getMany(database, keys);
             case Read.Count(var keys) -> applied(new Result.Amount(count(database, keys)));
@@ -49,6 +57,29 @@ final class KeyReader {
     Versioned get(int database, Bytes key) {
         var row = keyspace.stored(database, key);
         return CollectionRow.isIn(row) ? null : keyspace.shown(row);
+    }
+
+    private Outcome getLong(Versioned row) {
+        return assembles && LongStrings.length(row) != LongStrings.NONE
+                ? applied(new Result.Found(assembled(row)))
+                : notReturned(row);
+    }
+
+    /// Returns the refusal for a request that needs the plain value of a collection or of a long string.
+    Outcome notReturned(Versioned row) {
+        int length = LongStrings.length(row);
+        return length == LongStrings.NONE ? WRONG_TYPE : notReturned(length);
+    }
+
+    Outcome notReturned(long bytes) {
+        return new Outcome.Refused(new Refusal.OverLimit(LongStrings.RETURNED, bytes,
+                calls.limits().valueBytesMax(), "bytes"));
+    }
+
+    /// Returns a long string as clients see it.
+    private Versioned assembled(Versioned row) {
+        return keyspace.now().shown(new Versioned(LongStrings.read(keyspace, row), row.created(),
+                row.modified(), -row.version(), row.expires()));
     }
 
     private Result described(@Nullable Versioned row) {
@@ -86,14 +117,21 @@ final class KeyReader {
     private Outcome getMany(int database, List<Bytes> keys) {
         var results = new ArrayList<Result>(keys.size());
         long bytes = 0;
+        boolean lacksValues = false;
         for (var key : keys) {
-            var value = get(database, key);
-            var result = value == null ? Result.Absent.ABSENT : new Result.Found(value);
-            results.add(result);
-            bytes += result.valueBytes();
-            if (bytes > Limits.ANSWER_BYTES_MAX) return new Outcome.Refused(tooLong(bytes));
+            var row = keyspace.stored(database, key);
+            int length = LongStrings.length(row);
+            boolean isLong = row != null && length != LongStrings.NONE;
+            var value = CollectionRow.isIn(row) ? null : keyspace.shown(row);
+            bytes += isLong ? length : value == null ? 0 : value.value().length();
+            // A read that assembles has passed the limit of its caller on the event loop.
+            if (bytes > Limits.ANSWER_BYTES_MAX && !assembles)
+                return new Outcome.Refused(tooLong(bytes));
+            if (row != null && isLong && assembles) value = assembled(row);
+            lacksValues |= isLong && !assembles;
+            results.add(value == null ? Result.Absent.ABSENT : new Result.Found(value));
         }
-        return applied(new Result.Batch(results));
+        return lacksValues ? notReturned(bytes) : applied(new Result.Batch(results));
     }
 
     static Refusal tooLong(long bytes) {

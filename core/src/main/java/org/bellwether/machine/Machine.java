@@ -15,12 +15,14 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreRequest;
+import org.bellwether.api.Upload;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.call.Invocation;
 import org.bellwether.machine.keyspace.AppliedKeyspace;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.ViewKeyspace;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.storage.CommitMetadata;
@@ -100,7 +102,7 @@ public final class Machine implements ChangeFeed {
             case Command.SetLeaseReads _ -> LEASE_READS_VERSION;
             case Command.SetSecurity _ -> SECURITY_VERSION;
             case Command.Program _, Command.SetScripts _ -> PROGRAMS_VERSION;
-            case Command.Call _, Command.InDatabase _ -> Catalog.VERSION;
+            case Command.Call _, Command.InDatabase _, Upload _ -> Catalog.VERSION;
             case Command.Put put -> requiredVersion(put.expiry());
             case Command.Expire expire -> requiredVersion(expire.expiry());
             case Command.Batch(var commands) -> requiredVersion(commands);
@@ -144,6 +146,8 @@ public final class Machine implements ChangeFeed {
 
     static Step inOlderRules(Step step) {
         if (step instanceof Read.Describe(var key)) return new Read.Get(key);
+        if (step instanceof Read.Query query && query.call().command() == RedisCommand.GETRANGE)
+            return new Read.Get(query.keys().getFirst());
         return step instanceof Command.Call(var call) && call.command() == RedisCommand.FLUSHDB
                 ? new Command.Clear()
                 : step;
@@ -272,7 +276,24 @@ public final class Machine implements ChangeFeed {
     /// @param stepsMax see [Limits#CALL_STEPS_MAX]
     public Outcome read(View view, Read.Plain read, long stepsMax, int replyBytesMax) {
         return new KeyReader(new ViewKeyspace(view),
-                new CallRunner(limits, stepsMax, replyBytesMax)).answer(0, read);
+                new CallRunner(limits, stepsMax, replyBytesMax), true).answer(0, read);
+    }
+
+    /// Returns the size of the values in a response if it was refused only because one of them is a long string; otherwise 0. A
+    /// read [from a view][#read(View, Read.Plain, long, int)] returns such values.
+    public static long longValueBytes(Outcome outcome) {
+        return outcome instanceof Outcome.Refused(Refusal.OverLimit over)
+                && over.what().equals(LongStrings.RETURNED) ? over.actual() : 0;
+    }
+
+    /// Returns the outcome from which [#longValueBytes] reads this size.
+    public Outcome withLongValues(long bytes) {
+        return reader.notReturned(bytes);
+    }
+
+    /// Returns a stored row with a plain value as clients see it.
+    public Versioned shown(Versioned row) {
+        return applied.now().shown(row);
     }
 
     /// Returns the work of all reads of collections so far; see [Limits#CALL_STEPS_MAX].

@@ -8,6 +8,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Read;
 import org.bellwether.api.Revision;
 import org.bellwether.api.StoreRequest;
+import org.bellwether.api.Upload;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.call.CallError;
 import org.bellwether.machine.keyspace.Catalog;
@@ -45,6 +46,7 @@ final class RowProbe implements Keyspace {
                 transaction.steps().forEach(step -> add(database, step));
             }
             case Command.InDatabase(int other, var command) -> add(other, command);
+            case Upload.Finish finish -> add(finish.database(), finish.put());
             case Read.InDatabase(int other, var read) -> add(other, read);
             default -> addPlain(database, request);
         }

@@ -47,6 +47,9 @@ import org.bellwether.node.state.Startup;
 import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.GracefulShutdown;
+import org.bellwether.node.writes.LongWrites;
+import org.bellwether.node.writes.ReturningWrite;
+import org.bellwether.node.writes.ReturningWrite.Request;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
@@ -74,6 +77,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
     private final StateMaintenance maintenance;
     private final ClusterMonitor cluster;
     private final Writes writes;
+    private final LongWrites longWrites;
     private final Reads reads;
     private final Waits waits;
     private final TermChanges terms;
@@ -106,6 +110,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         this.time = new ClusterTime(parts, context, maintenance);
         this.cluster = new ClusterMonitor(parts, context, events, logWriter, maintenance);
         this.writes = new Writes(parts, context, events, cluster);
+        this.longWrites = new LongWrites(parts, this);
         this.reads = new Reads(parts, context, maintenance::scan, maintenance::readLong);
         this.terms = new TermChanges(parts, context, events, time, cluster, writes);
         this.applier = new EntryApplier(parts, context, events, time, cluster, maintenance,
@@ -203,6 +208,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
             terms.close(outcome);
             writes.close(why);
             waits.close(why);
+            longWrites.close(outcome);
             maintenance.close(outcome);
         }
     }
@@ -255,7 +261,8 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public void write(Command command, Ack ack, Duration timeout,
             Consumer<? super Outcome> reply) {
-        var refusal = writes.refusal(command, ack);
+        boolean isLong = longWrites.accepts(command);
+        var refusal = isLong ? longWrites.refusal(command, ack) : writes.refusal(command, ack);
         if (refusal != null) {
             reply.accept(new Outcome.Refused(refusal));
         } else if (state == State.RUNNING && shutdown.isRequestedBy(command)) {
@@ -263,7 +270,14 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         } else if (state != State.RUNNING || shutdown.isLeaving()) {
             reply.accept(notReady());
         } else {
-            writes.add(command, ack, parts.deadlineNanos(timeout), reply);
+            long deadline = parts.deadlineNanos(timeout);
+            Consumer<? super Outcome> caller = ReturningWrite.returnsValue(command)
+                    ? new ReturningWrite(this, loop, new Request(command, ack, deadline, reply))
+                    : reply;
+            if (isLong)
+                longWrites.add(command, ack, deadline, caller);
+            else
+                writes.add(command, ack, deadline, caller);
         }
     }
 
@@ -518,6 +532,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
             return;
         }
         writes.onHeartbeat(raft(), now);
+        longWrites.onHeartbeat(now);
         reads.expire(now);
         terms.onHeartbeat(raft(), now);
         maintenance.onHeartbeat(raft(), now);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.Arrays;
 import org.bellwether.api.Bytes;
+import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.jspecify.annotations.Nullable;
@@ -57,9 +58,16 @@ public final class CallReply {
             return;
         }
         checkRoom(0);
+        requireRoom(value.length);
         work.addBytes(value.length);
         line('$', value.length);
         append(value);
+    }
+
+    /// Stops the command if one string of this length is too long for the reply. A read then runs in the background.
+    public void requireRoom(int stringBytes) {
+        if (stringBytes > bytesMax)
+            throw new WorkLimitException(LongStrings.RETURNED, stringBytes, bytesMax, "bytes");
     }
 
     /// @param text each char is one byte

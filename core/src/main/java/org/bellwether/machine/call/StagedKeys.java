@@ -13,6 +13,7 @@ import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.Keyspace;
+import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.StagedBlocks;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Work;
@@ -111,9 +112,12 @@ final class StagedKeys {
         } else {
             isChanged = to.unlink(at.database(), at.key());
         }
-        boolean wasString = slot.before != null && !CollectionRow.isIn(slot.before);
-        if (isChanged && (wasString || slot.string != null)) {
-            var after = slot.string == null ? null : to.stored(at.database(), at.key());
+        if (!isChanged || !to.notifier().hasFollowers()) return isChanged;
+        boolean wasString = slot.before != null && (!CollectionRow.isIn(slot.before)
+                || LongStrings.length(slot.before) != LongStrings.NONE);
+        boolean isString = slot.type() == ValueType.STRING;
+        if (wasString || isString) {
+            var after = isString ? to.stored(at.database(), at.key()) : null;
             to.notifier().addChange(after == null ? Kind.DELETED : Kind.SET, at,
                     to.revision().next(), after);
         }

@@ -49,12 +49,13 @@ public final class ChangeNotifier {
     /// Reports a change to the followers that know only the plain values of database 0.
     public void addChange(Kind kind, Location key, Revision at, @Nullable Versioned after) {
         if (followers.isEmpty() || key.database() != 0) return;
-        boolean isCollection = CollectionRow.isIn(after);
+        boolean isLong = LongStrings.length(after) != LongStrings.NONE;
+        boolean isCollection = !isLong && CollectionRow.isIn(after);
         // The collection may have replaced a plain value.
         if (isCollection && kind != Kind.RENAMED_TO && kind != Kind.COPIED_TO) return;
         var change = isCollection
                 ? new KeyChange(Kind.DELETED, key.key(), at, null)
-                : new KeyChange(kind, key.key(), at, after == null ? null : now.shown(after));
+                : new KeyChange(kind, key.key(), at, after == null || isLong ? null : now.shown(after));
         notifications.add(follower -> follower.changed(change));
     }
 

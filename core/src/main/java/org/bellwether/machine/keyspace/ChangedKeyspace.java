@@ -24,7 +24,6 @@ public final class ChangedKeyspace implements Keyspace {
     private final ChangedRows rows;
     private final Stamp now;
     private final ChangeNotifier notifier;
-    private final long firstNewBlock;
     private Revision revision;
     private int expiredKeys;
 
@@ -47,7 +46,6 @@ public final class ChangedKeyspace implements Keyspace {
         this.rows = new ChangedRows(storage, catalog, commands);
         this.now = now;
         this.notifier = notifier;
-        this.firstNewBlock = catalog.nextBlock;
         this.revision = storage.revision();
     }
 
@@ -55,7 +53,7 @@ public final class ChangedKeyspace implements Keyspace {
     /// @param isTick      whether the entry only sets the clocks and removes expired keys
     public void commit(long applied, int nextVersion, boolean isTick) {
         if (catalog().hasGarbage()) {
-            long added = Math.max(0, catalog().nextBlock - firstNewBlock);
+            long added = rows.addedBlocks();
             Garbage.remove(this, rows, added + (isTick ? GARBAGE_PER_TICK : GARBAGE_PER_ENTRY));
         }
         rows.commit(new CommitMetadata(applied, revision, nextVersion, now, TableChecksum.NONE));

@@ -8,6 +8,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.tree.Tree;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.RowStorage.Change;
@@ -28,6 +29,7 @@ final class ChangedRows {
     /// Whether all rows in the storage were deleted by this entry.
     private boolean cleared;
     private long touchedBytes;
+    private long addedBlocks;
     private long count;
     private Catalog catalog;
     private boolean isCatalogChanged;
@@ -98,6 +100,12 @@ final class ChangedRows {
     void addBlock(long id, byte[] bytes) {
         lastRow = new Row(RowKeys.ofBlock(id), null);
         putBlock(id, bytes);
+        addedBlocks += Math.ceilDiv(bytes.length, Tree.BLOCK_BYTES_MAX);
+    }
+
+    /// Returns the number of new blocks. A long one counts several times, as it does for [Garbage].
+    long addedBlocks() {
+        return addedBlocks;
     }
 
     /// Returns the keys of some rows in the storage that have expired. This entry may have changed them since.

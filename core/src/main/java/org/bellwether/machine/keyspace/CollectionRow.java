@@ -62,6 +62,6 @@ public record CollectionRow(ValueType type, Block root, boolean isLarge, long ti
     /// @param history see [Keyspace#shown]
     public Result.Described describe(Versioned history) {
         return new Result.Described(history, type.redisName(), type.encoding(isLarge),
-                estimatedBytes());
+                type == ValueType.STRING ? numbers[StringPieces.LENGTH] : estimatedBytes());
     }
 }

@@ -3,6 +3,7 @@ package org.bellwether.machine.keyspace;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.UUID;
 import org.bellwether.api.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public final class RowKeys {
     private static final byte BLOCK = 'b';
     private static final byte KEY = 'k';
     private static final byte TIMER = 't';
+    private static final byte UPLOAD = 'u';
 
     public static final Bytes CATALOG = Bytes.wrap(begin((byte) 'c', 0).array());
 
@@ -70,6 +72,11 @@ public final class RowKeys {
 
     static Bytes ofBlock(long id) {
         return Bytes.wrap(begin(BLOCK, Long.BYTES).putLong(id).array());
+    }
+
+    static Bytes ofUpload(UUID id) {
+        return Bytes.wrap(begin(UPLOAD, 2 * Long.BYTES).putLong(id.getMostSignificantBits())
+                .putLong(id.getLeastSignificantBits()).array());
     }
 
     /// Returns the key of the row that expires when the timer of a collection is due.

@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Refusal;
 import org.bellwether.machine.call.CallError;
 import org.bellwether.machine.call.Invocation;
 import org.bellwether.machine.call.StoredCollection;
@@ -62,10 +61,8 @@ public final class StringValue {
 
     /// @throws CallError if no string can be this long
     public static void checkLength(long length) {
-        if (length > Limits.STRING_BYTES_MAX) {
-            throw new CallError(
-                    new Refusal.OverLimit("value", length, Limits.STRING_BYTES_MAX, "bytes"));
-        }
+        var refusal = Limits.checkString(length);
+        if (refusal != null) throw new CallError(refusal);
     }
 
     public int length() {

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A caller that waits for an outcome. Only the first answer counts.
 public class PendingCall {
-    public final long deadlineNanos;
+    /// Moves only while a read waits for the memory of its caller.
+    public long deadlineNanos;
     private @Nullable Consumer<? super Outcome> reply;
 
     public PendingCall(long deadlineNanos, Consumer<? super Outcome> reply) {

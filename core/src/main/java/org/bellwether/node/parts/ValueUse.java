@@ -5,6 +5,7 @@ import java.util.List;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.Upload;
 import org.jspecify.annotations.Nullable;
 
 /// How a command changes one value, as far as the time matters that this takes. The new value has the length of the
@@ -51,7 +52,7 @@ public record ValueUse(Bytes key, @Nullable Bytes source, long added, long reach
                     if (step instanceof Command part) add(part, uses);
             }
             case Command.InDatabase(var _, var inner) -> add(inner, uses);
-            case Command.Call _, Command.Clear _, Command.Change _, Command.Program _ -> {
+            case Command.Call _, Command.Clear _, Command.Change _, Command.Program _, Upload _ -> {
             }
         }
     }

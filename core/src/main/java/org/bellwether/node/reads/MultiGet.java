@@ -7,6 +7,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Result;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,7 @@ final class MultiGet {
     Outcome lookUp(int database, List<Bytes> keys, ReadCaller caller, boolean rowsLoaded) {
         var results = new ArrayList<Result>(keys.size());
         long bytes = 0;
+        boolean hasLongValue = false;
         for (int i = 0; i < keys.size(); i++) {
             if (database == 0 && i % PREFETCH_MAX == 0) prefetch(keys, i);
             var key = keys.get(i);
@@ -37,16 +40,23 @@ final class MultiGet {
             if (!rowsLoaded && storage.isSlow()
                     && !storage.isInMemory(machine.catalog().rowKey(database, key)))
                 return null;
-            var row = machine.get(database, key);
-            if (row == null) {
+            var row = machine.stored(database, key);
+            int longBytes = LongStrings.length(row);
+            if (longBytes != LongStrings.NONE) {
+                hasLongValue = true;
+                bytes += longBytes;
+            } else if (row == null || CollectionRow.isIn(row)) {
                 results.add(Result.Absent.ABSENT);
                 continue;
+            } else {
+                results.add(new Result.Found(machine.shown(row)));
+                bytes += row.value().length();
             }
-            results.add(new Result.Found(row));
-            bytes += row.value().length();
             var refusal = caller.refusal(bytes);
-            if (refusal != null) return refusal;
+            // A read of long values waits for memory.
+            if (refusal != null && !(hasLongValue && refusal.isSafeToRetry())) return refusal;
         }
+        if (hasLongValue) return machine.withLongValues(bytes);
         return new Outcome.Applied(new Result.Batch(results), machine.revision());
     }
 

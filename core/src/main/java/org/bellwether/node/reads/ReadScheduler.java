@@ -40,6 +40,7 @@ final class ReadScheduler {
     private final Machine machine;
     private final ReadAhead readAhead;
     private final MultiGet multiGet;
+    private final ReadsAwaitingMemory awaitingMemory;
     private final NodeContext context;
     private final NodeParts parts;
     private final Background background;
@@ -66,6 +67,7 @@ final class ReadScheduler {
         this.machine = parts.machine();
         this.readAhead = readAhead;
         this.multiGet = new MultiGet(storage, machine);
+        this.awaitingMemory = new ReadsAwaitingMemory(loop, this::addFirst);
         this.context = context;
         this.background = background;
     }
@@ -84,13 +86,13 @@ final class ReadScheduler {
                 || storage.isSlow()) {
             return false;
         }
-        if (caller != null && readAhead.holdsBack(caller)) return false;
+        if (caller != null && (readAhead.holdsBack(caller) || awaitingMemory.holdsBack(caller)))
+            return false;
         var outcome = caller == null ? null : refusal(read, caller);
         if (outcome == null) outcome = lookUp(read, caller, false);
         if (outcome == null) return false;
         if (isTooLongForLoop(read, outcome)) {
-            background.readLong.accept(read,
-                    new PendingRead(read, parts.deadlineNanos(timeout), reply));
+            readLong(read, new PendingRead(read, parts.deadlineNanos(timeout), reply), outcome);
         } else {
             reply.accept(outcome);
         }
@@ -99,7 +101,15 @@ final class ReadScheduler {
 
     private static boolean isTooLongForLoop(Read.Plain read, Outcome outcome) {
         if (!(outcome instanceof Outcome.Refused(Refusal.OverLimit _))) return false;
-        return read instanceof Read.Query || read instanceof Read.InDatabase(var _, Read.Query _);
+        return read instanceof Read.Query || read instanceof Read.InDatabase(var _, Read.Query _)
+                || Machine.longValueBytes(outcome) > 0;
+    }
+
+    /// @param refused the outcome on the event loop
+    private void readLong(Read.Plain plain, PendingRead read, Outcome refused) {
+        long bytes = Machine.longValueBytes(refused);
+        if (bytes == 0 || !awaitingMemory.await(read, bytes))
+            background.readLong.accept(plain, read);
     }
 
     void add(PendingRead read) {
@@ -195,7 +205,7 @@ final class ReadScheduler {
     }
 
     private void answer(PendingRead read) {
-        if (read.isAnswered()) return;
+        if (read.isAnswered() || awaitingMemory.addIfBehind(read)) return;
         if (!context.tablesAreTrusted()) {
             read.answer(context.notReady());
             return;
@@ -237,7 +247,7 @@ final class ReadScheduler {
         } else {
             var found = read.rowsLoaded || readAhead.isInMemory(plain) ? lookUp(read, plain) : null;
             if (found != null && isTooLongForLoop(plain, found)) {
-                background.readLong.accept(plain, read);
+                readLong(plain, read, found);
             } else if (found != null) {
                 read.answer(found);
             } else {
@@ -309,5 +319,6 @@ final class ReadScheduler {
         nextInFirst = 0;
         size = 0;
         PendingCall.answerAll(all, outcome);
+        awaitingMemory.answerAll(outcome);
     }
 }

@@ -7,6 +7,8 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.node.parts.CallUse;
 import org.bellwether.node.parts.NodeParts;
@@ -32,6 +34,7 @@ final class WorkEstimator {
 
     private final Machine machine;
     private final RowStorage storage;
+    private final int valueBytesMax;
     /// Lengths of values as the taken writes leave them. The tables may not have these writes yet.
     private Map<Bytes, Long> lengths = new HashMap<>();
     /// The same for older writes, of which the last one is in this entry.
@@ -41,6 +44,7 @@ final class WorkEstimator {
     WorkEstimator(NodeParts parts) {
         this.machine = parts.machine();
         this.storage = parts.storage();
+        this.valueBytesMax = parts.limits().valueBytesMax();
     }
 
     /// Forgets the writes that are in the tables.
@@ -104,7 +108,8 @@ final class WorkEstimator {
             lengths.put(use.key(), 0L);
             return before / DELETED_SHARE;
         }
-        long after = Math.max(before + use.added(), use.reached());
+        // A change of a long string touches only some of its pieces.
+        long after = Math.min(Math.max(before + use.added(), use.reached()), valueBytesMax);
         lengths.put(use.key(), after);
         return use.source() == null ? 0 : after;
     }
@@ -117,7 +122,10 @@ final class WorkEstimator {
 
     private long storedLength(Bytes key) {
         if (storage.isSlow() && !storage.isInMemory(key)) return UNKNOWN_VALUE_BYTES;
-        var row = machine.get(key);
-        return row == null ? 0 : row.value().length();
+        var row = machine.stored(0, key);
+        if (row == null) return 0;
+        return LongStrings.length(row) == LongStrings.NONE
+                ? row.value().length()
+                : 2L * StringPieces.PIECE_BYTES;
     }
 }

@@ -69,6 +69,15 @@ public final class ClientMemory {
         return bytesMax;
     }
 
+    LongValueMemory longValues() {
+        return shared.longValues();
+    }
+
+    /// Returns the limit for the long values of all ports. They also count as any other request or reply does.
+    long longValueBytesMax() {
+        return Math.min(bytesMax, shared.bytesMax()) / 2;
+    }
+
     /// Explains which limit is exceeded.
     String excess(String clientsOfPort) {
         return isOver()

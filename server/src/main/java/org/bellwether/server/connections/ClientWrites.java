@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
+import org.jspecify.annotations.Nullable;
 
 /// The writes of one connection. While one of them [is held][#isHeld], the connection starts no later request, so that its
 /// requests keep their order.
@@ -14,6 +15,10 @@ public final class ClientWrites {
     private final WriteQueue queue;
     private final Runnable onReleased;
     private int held;
+    /// The last write, until it is answered.
+    private @Nullable Object last;
+    /// Whether that write takes several steps, so that a later one could overtake it.
+    private boolean isHeldBehindLast;
     private long expectedBytes;
     /// Size of a large request that has arrived in part.
     private long receivedBytes;
@@ -71,6 +76,28 @@ public final class ClientWrites {
 
     void expect(long more) {
         expectedBytes += more;
+    }
+
+    void submitted(Object write) {
+        last = write;
+    }
+
+    /// Holds the connection until this write is answered.
+    ///
+    /// @return false if a later write was submitted
+    boolean holdBehind(Object write) {
+        if (write != last) return false;
+        if (!isHeldBehindLast) hold();
+        isHeldBehindLast = true;
+        return true;
+    }
+
+    void answered(Object write) {
+        if (write != last) return;
+        last = null;
+        if (!isHeldBehindLast) return;
+        isHeldBehindLast = false;
+        release();
     }
 
     void hold() {

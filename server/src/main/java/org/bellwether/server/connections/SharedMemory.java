@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class SharedMemory {
     private final long bytesMax;
     private final List<ClientMemory> ports = new ArrayList<>();
+    private final LongValueMemory longValues = new LongValueMemory();
     private long bytes;
     /// Limit of the values that the running writes return.
     private long expectedBytes;
@@ -35,6 +36,10 @@ public final class SharedMemory {
 
     long bytesMax() {
         return bytesMax;
+    }
+
+    LongValueMemory longValues() {
+        return longValues;
     }
 
     void recount() {

@@ -14,6 +14,9 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.ReadCaller;
+import org.bellwether.api.Upload;
+import org.bellwether.api.WriteCaller;
 
 /// Gives the writes of all clients of one port to the store, but only so many at the same time. The others wait here instead
 /// of being refused, and [ClientWrites] stops their connections. This ends without the clients: the store answers every write,
@@ -44,6 +47,8 @@ public final class WriteQueue {
     private final Lane small;
     private final Lane large;
     private final Lane returning;
+    /// Writes that the store splits into pieces.
+    private final Lane inPieces;
     private final ClientMemory memory;
     private final long receivedBytesMax;
     private long receivedBytes;
@@ -61,6 +66,7 @@ public final class WriteQueue {
         this.small = new Lane(bytesMax);
         this.large = new Lane(bytesMax);
         this.returning = new Lane(bytesMax);
+        this.inPieces = new Lane(0);
     }
 
     void write(ClientWrites client, Command command, Ack ack, Duration timeout,
@@ -73,7 +79,10 @@ public final class WriteQueue {
         long bytes = command.bytes() + OVERHEAD_BYTES;
         long valuesBytes = valuesBytesMax(command);
         var lane = bytes > SMALL_BYTES_MAX ? large : valuesBytes > 0 ? returning : small;
+        if (lane == large && store.limits().hasLongValue(command)) lane = inPieces;
         var write = new Write(lane, client, bytes, valuesBytes, reply);
+        client.submitted(write);
+        if (lane == inPieces) client.holdBehind(write);
         if (lane.waiting.isEmpty() && lane.mayStart(write)) {
             lane.start(write, command, ack, timeout);
             return;
@@ -102,7 +111,7 @@ public final class WriteQueue {
             // Most programs return a number. The leader limits the outputs of one turn together.
             case Command.Program _, Command.Call _ -> 0;
             case Command.InDatabase(var _, var inner) -> valuesBytesMax(inner);
-            case Command.Batch _, Command.Edit _, Command.Rename _, Command.Copy _, Command.Clear _, Command.Change _ ->
+            case Command.Batch _, Command.Edit _, Command.Rename _, Command.Copy _, Command.Clear _, Command.Change _, Upload _ ->
                 0;
         };
     }
@@ -141,6 +150,7 @@ public final class WriteQueue {
             bytes -= write.bytes;
             expect(write, -write.valuesBytes);
             write.reply.accept(outcome);
+            write.client.answered(write);
             if (!waiting.isEmpty()) startWaiting();
             if (this == large) resume(1);
         }
@@ -176,7 +186,19 @@ public final class WriteQueue {
     ///
     /// @param valuesBytes size of the values in the result, at most
     private record Write(Lane lane, ClientWrites client, long bytes, long valuesBytes,
-            Consumer<? super Outcome> reply) implements Consumer<Outcome> {
+            Consumer<? super Outcome> reply) implements WriteCaller {
+        @Override
+        public boolean holdLaterWrites() {
+            return client.holdBehind(this);
+        }
+
+        /// A write that has memory for its own long value must not wait for more. Only one of them runs at a time.
+        @Override
+        public boolean reserve(long valueBytes, Runnable reserved) {
+            return lane.bytesMax == 0 || !(reply instanceof ReadCaller caller)
+                    || caller.reserve(valueBytes, reserved);
+        }
+
         @Override
         public void accept(Outcome outcome) {
             lane.answered(this, outcome);
@@ -216,7 +238,7 @@ public final class WriteQueue {
         checkScheduled = true;
         var _ = loop.schedule(() -> {
             checkScheduled = false;
-            var lanes = List.of(small, large, returning);
+            var lanes = List.of(small, large, returning, inPieces);
             lanes.forEach(Lane::expire);
             // Those that were resumed before may be slow.
             resume(RESUMED_MAX);
@@ -227,6 +249,7 @@ public final class WriteQueue {
 
     private void drop(Write write) {
         write.reply.accept(whyDropped(write));
+        write.client.answered(write);
         write.client.release();
     }
 

@@ -11,7 +11,6 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.server.connections.ClientWrites;
 import org.bellwether.server.security.UserStore;
-import org.jspecify.annotations.Nullable;
 
 /// A complete request, and the receiver of its reply. [#reply] is called once, on the event loop.
 ///
@@ -21,15 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param memoryCheck called before a large reply is built
 record Exchange(Object connection, UserStore store, ClientWrites writes, HttpRequest head,
         Target target, Bytes body,
-        MemoryCheck memoryCheck,
+        ReplyMemory memoryCheck,
         Consumer<Reply> reply) {
-    /// Checks whether a reply fits into memory.
-    interface MemoryCheck {
-        /// Returns the error to send instead of a reply of `bytes` bytes, or null if it fits.
-        @Nullable
-        Reply refusalOf(long bytes);
-    }
-
     HttpMethod method() {
         return head.method();
     }

@@ -49,7 +49,8 @@ final class Framing {
         if (fault != null) return ProblemResponse.badRequest(fault);
         if (headers.contains(HttpHeaderNames.CONTENT_LENGTH)) {
             long announced = HttpUtil.getContentLength(request);
-            if (isTooLarge(announced, limits)) return tooLarge(announced, limits);
+            var tooLarge = refusalOfBody(request, announced, limits);
+            if (tooLarge != null) return tooLarge;
         } else if (needsLength(request)) {
             return ProblemResponse.of(HttpResponseStatus.LENGTH_REQUIRED, "length_required",
                     "a value in HTTP/1.0 needs a Content-Length, even if it is empty");
@@ -91,9 +92,7 @@ final class Framing {
     /// way. An old client of HTTP/1.0 may mean a body that lasts until the connection closes, so a
     /// value would silently become empty.
     private static boolean needsLength(HttpRequest request) {
-        return request.protocolVersion().equals(HttpVersion.HTTP_1_0)
-                && request.method().equals(HttpMethod.PUT)
-                && KeyValueRoutes.isPathOfKeys(request.uri());
+        return request.protocolVersion().equals(HttpVersion.HTTP_1_0) && isPutOfValue(request);
     }
 
     private static boolean isLength(String text) {
@@ -140,13 +139,19 @@ final class Framing {
         return '0' <= c && c <= '9';
     }
 
-    static boolean isTooLarge(long bodyBytes, Limits limits) {
-        return bodyBytes > limits.valueBytesMax();
+    /// Returns an error if the body is too large, else null. Only the value of a key can be long.
+    static @Nullable Reply refusalOfBody(HttpRequest request, long bodyBytes, Limits limits) {
+        if (bodyBytes <= limits.valueBytesMax()) return null;
+        int bytesMax = isPutOfValue(request) ? Limits.STRING_BYTES_MAX : limits.valueBytesMax();
+        return bodyBytes <= bytesMax
+                ? null
+                : ProblemResponse.overLimit(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+                        new Refusal.OverLimit("value", bodyBytes, bytesMax, "bytes"));
     }
 
-    static Reply tooLarge(long bodyBytes, Limits limits) {
-        return ProblemResponse.overLimit(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                new Refusal.OverLimit("value", bodyBytes, limits.valueBytesMax(), "bytes"));
+    private static boolean isPutOfValue(HttpRequest request) {
+        return request.method().equals(HttpMethod.PUT)
+                && KeyValueRoutes.isPathOfKeys(request.uri());
     }
 
     /// The memory for all clients is full.

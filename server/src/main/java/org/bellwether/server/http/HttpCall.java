@@ -5,6 +5,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import org.bellwether.api.Bytes;
+import org.bellwether.server.connections.LongValueQuota.Reservation;
 import org.bellwether.server.connections.RequestStatistics;
 import org.bellwether.server.connections.RequestStatistics.Ending;
 import org.bellwether.server.connections.RequestStatistics.Operation;
@@ -26,6 +27,9 @@ final class HttpCall {
     Reply reply;
     /// Size of the reply's body, until it is written.
     int replyBytes;
+    /// For a long value in the request or in its reply.
+    @Nullable
+    Reservation reservation;
     /// The connection closes after the reply to an earlier request.
     boolean dropped;
 

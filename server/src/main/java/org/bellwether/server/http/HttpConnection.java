@@ -28,6 +28,8 @@ import org.bellwether.server.connections.ClientMemory;
 import org.bellwether.server.connections.ClientQuota;
 import org.bellwether.server.connections.ClientWrites;
 import org.bellwether.server.connections.GracefulClose;
+import org.bellwether.server.connections.LongValueQuota;
+import org.bellwether.server.connections.SlicedWrites;
 import org.bellwether.server.connections.UnreadReplies;
 import org.bellwether.server.http.Reply.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,16 +53,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     private static final HttpRequest NO_HEAD = new DefaultHttpRequest(HttpVersion.HTTP_1_1,
             HttpMethod.GET, "/");
 
-    /// Replies up to this size are sent even if the memory is full, such as health checks and
-    /// errors.
-    private static final int ALWAYS_ALLOWED_BYTES = 4096;
 
     private final HttpServer server;
     private final RequestDecoder decoder;
     private @Nullable ChannelHandlerContext context;
 
     private @Nullable HttpRequest head;
-    private final BodyBuffer body = new BodyBuffer();
+    private final BodyBuffer body;
     private boolean continuePending;
 
     private final ConnectionLogin login;
@@ -68,6 +67,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     private boolean bodyAwaitsLogin;
     private final ClientQuota quota;
     private final ClientWrites writes;
+    private final LongValueQuota longValues;
     /// Size of the requests that are not answered yet.
     private long requestBytes;
     private final Deque<HttpCall> waiting = new ArrayDeque<>();
@@ -97,6 +97,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         this.login = server.newLogin(from);
         this.quota = new ClientQuota(server.port().memory(), server.unsentBytesMax());
         this.writes = new ClientWrites(server.writes(), this::startLater);
+        this.longValues = new LongValueQuota(server.port().memory(), this);
+        this.body = new BodyBuffer(server.limits(), longValues);
         this.unreadReplies = new UnreadReplies(server.port().memory(),
                 () -> resumeReading(channel()));
     }
@@ -120,6 +122,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         waiting.clear();
         quota.close();
         writes.close();
+        longValues.close();
         if (streamedBody != null) streamedBody.close();
         // Closes the backups that wait behind the one that is being sent.
         for (var request : started)
@@ -178,8 +181,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             return;
         }
         long length = (long) body.length() + content.content().readableBytes();
-        if (Framing.isTooLarge(length, server.limits())) {
-            refuse(Framing.tooLarge(length, server.limits()));
+        var tooLarge = Framing.refusalOfBody(request, length, server.limits());
+        if (tooLarge != null) {
+            refuse(tooLarge);
             return;
         }
         int more = content.content().readableBytes();
@@ -189,16 +193,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             return;
         }
         quota.add(more);
-        body.append(content.content(), server.limits().valueBytesMax());
+        body.append(content.content(), request);
         if (content instanceof LastHttpContent) {
             head = null;
             if (!HttpUtil.isKeepAlive(request)) draining = true;
-            enqueue(new HttpCall(request, body.take(), null));
+            enqueue(body.take(request));
         } else if (!bodyAwaitsLogin && login.isStranger()) {
             logInBeforeBody(request);
         }
-        writes.received(body.length());
-        if (writes.stopsReading()) channel().config().setAutoRead(false);
+        writes.received(body.isLong() ? 0 : body.length());
+        if (body.isLong() ? isFull() : writes.stopsReading()) channel().config().setAutoRead(false);
         if (!channel().isWritable()) {
             recount();
             server.port().memory().evictIfOverLimit();
@@ -277,7 +281,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         return writes.stopsReading() || bodyAwaitsLogin || !unreadReplies.letReadOn()
                 && (pendingRequests() >= server.limits().httpPipelineMax()
                         || requestBytes > server.pipelineBytesMax()
-                        || pendingRequests() > 0 && server.port().memory().isScarce());
+                        || pendingRequests() > 0 && server.port().memory().isScarce()
+                        || body.isLong() && body.awaitsMemory(!isBusy(), this::startLater));
     }
 
     private void startLater() {
@@ -329,7 +334,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
                 return;
             }
             route.perform(new Exchange(this, store, writes, request.head, target, request.body,
-                    this::refusalWithoutMemory, reply -> onReply(request, reply)));
+                    memoryFor(request), reply -> onReply(request, reply)));
         } catch (BadRequest bad) {
             onReply(request, ProblemResponse.badRequest(bad.detail()));
         } catch (RuntimeException bug) {
@@ -398,18 +403,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     /// Refuses a read whose reply does not fit into memory. The reply to a write is always sent,
     /// because the write was performed.
     private Reply reserveMemory(HttpCall request, Reply reply) {
-        var noRoom = request.isWrite() ? null : refusalWithoutMemory(reply.body.length);
+        var noRoom = request.isWrite() ? null : memoryFor(request).refusalOf(reply.body.length);
         if (noRoom != null) return noRoom;
         quota.addReply(reply.body.length);
         request.replyBytes = reply.body.length;
         return reply;
     }
 
-    private @Nullable Reply refusalWithoutMemory(long bytes) {
-        var memory = server.port().memory();
-        return bytes <= ALWAYS_ALLOWED_BYTES || memory.hasRoom(bytes)
-                ? null
-                : Framing.memoryFull(memory.bytesMax());
+    private ReplyMemory memoryFor(HttpCall request) {
+        return new ReplyMemory(server.port().memory(), longValues, request);
     }
 
     private void sendReady(ChannelHandlerContext ctx) {
@@ -419,8 +421,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             started.removeFirst();
             requestBytes -= first.bytes;
             quota.replyWritten(first.replyBytes);
+            if (first.reservation != null) longValues.releaseAfterReply(first.reservation);
             send(ctx, first, first.reply);
         }
+        longValues.onRepliesWritten();
         sendPendingContinue();
         recount();
     }
@@ -468,6 +472,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             stream(ctx, request, reply, reply.stream);
             return;
         }
+        if (reply.body.length > SlicedWrites.WHOLE_BYTES_MAX) SlicedWrites.addTo(channel());
         boolean last = draining && !isBusy();
         var response = reply.response(request.wantsHeadersOnly());
         server.addCommonHeaders(response.headers(), request.head);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Member;
+import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,11 @@ final class JsonObject {
                 .with("create_revision", found.created().number()).with("version", found.version())
                 .withPresent("expires",
                         found.expires() == Versioned.NEVER ? null : found.expires());
+    }
+
+    /// Returns the fields of a key whose value is too long for JSON.
+    static JsonObject ofLongValue(Bytes key, Result.Described value) {
+        return of(key, value.history(), false).with("value_bytes", value.bytes());
     }
 
     /// Adds the field as text if the bytes are UTF-8, else as `<name>_b64`.

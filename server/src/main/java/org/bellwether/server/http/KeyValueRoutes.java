@@ -18,9 +18,11 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Token;
+import org.bellwether.api.Versioned;
 import org.jspecify.annotations.Nullable;
 
 /// Serves `/v1/kv/{key}`, and `/v1/kv?key=` for keys that proxies would rewrite in a path. Without a key, `GET /v1/kv`
@@ -87,9 +89,10 @@ final class KeyValueRoutes {
     private void get(Exchange exchange) {
         var options = Options.ofGet(exchange, store.limits());
         var key = key(exchange.target(), options);
-        exchange.store().read(new Read.Get(key), options.consistency(), options.timeout(),
-                new Reader(exchange, key, options.consistency(),
-                        !options.raw() && wantsJson(exchange.headers())));
+        boolean asJson = !options.raw() && wantsJson(exchange.headers());
+        exchange.store().read(asJson ? new Read.Describe(key) : new Read.Get(key),
+                options.consistency(), options.timeout(),
+                new Reader(exchange, key, options.consistency(), asJson));
     }
 
     /// @param asJson whether the reply describes the key, instead of having only its value
@@ -110,13 +113,24 @@ final class KeyValueRoutes {
         }
 
         @Override
+        public boolean reserve(long bytes, Runnable reserved) {
+            return exchange.memoryCheck().reserve(bytes, reserved);
+        }
+
+        @Override
         public Object connection() {
             return exchange.connection();
         }
 
         /// A condition counts only if the request would succeed without it (RFC 9110 §13.2.1).
         private Reply reply(Result result, Revision at) {
-            if (!(result instanceof Result.Found(var found)) || found == null) {
+            var described = result instanceof Result.Described it ? it : null;
+            if (described != null && !described.type().equals("string"))
+                return ProblemResponse.of(new Outcome.Refused(Refusal.WRONG_TYPE));
+            var found = result instanceof Result.Found(var value)
+                    ? value
+                    : described == null ? null : described.history();
+            if (found == null) {
                 return ProblemResponse.of(HttpResponseStatus.NOT_FOUND, "no_such_key",
                         "the key does not exist at revision " + at);
             }
@@ -138,10 +152,17 @@ final class KeyValueRoutes {
             var reply = passed == Preconditions.NOT_MODIFIED
                     ? new Reply(HttpResponseStatus.NOT_MODIFIED)
                     : new Reply(HttpResponseStatus.OK, type, asJson
-                            ? JsonObject.of(key, found, true).bytes()
+                            ? json(found, described).bytes()
                             : found.value().array());
             return reply.with(HttpHeaderNames.ETAG, tag)
                     .with(HttpHeaderNames.VARY, HttpHeaderNames.ACCEPT).ofStoredData();
+        }
+
+        /// @param described null unless the value is long
+        private JsonObject json(Versioned found, Result.@Nullable Described described) {
+            return described == null
+                    ? JsonObject.of(key, found, true)
+                    : JsonObject.ofLongValue(key, described);
         }
     }
 

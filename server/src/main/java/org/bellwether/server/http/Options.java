@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 record Options(Consistency consistency, Ack ack, Duration timeout, @Nullable Bytes key,
         @Nullable Duration ttl, boolean raw) {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration LONG_VALUE_TIMEOUT = Duration.ofSeconds(30);
     private static final Options DEFAULT = new Options(Consistency.LINEARIZABLE, Ack.QUORUM,
             TIMEOUT, null, null, false);
     private static final AsciiString MIN_REVISION = AsciiString.cached("KV-Min-Revision");
@@ -58,7 +59,12 @@ record Options(Consistency consistency, Ack ack, Duration timeout, @Nullable Byt
     }
 
     static Options ofPut(Exchange exchange, Limits limits) {
-        return ofWrite(exchange, limits, Use.PUT);
+        var options = ofWrite(exchange, limits, Use.PUT);
+        return exchange.body().length() <= limits.valueBytesMax()
+                || exchange.target().hasParameter("timeout")
+                        ? options
+                        : new Options(options.consistency, options.ack, LONG_VALUE_TIMEOUT,
+                                options.key, options.ttl, options.raw);
     }
 
     static Options ofDelete(Exchange exchange, Limits limits) {

@@ -11,6 +11,7 @@ import org.bellwether.api.RedisCall;
 import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Step;
+import org.bellwether.api.Upload;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what a client may do, for every protocol. Each part of a compound command is checked.
@@ -101,6 +102,7 @@ public final class Access {
             // The runner checks each step of a program. Scripts are no secret, as in Redis.
             case Command.Program _, Command.SetScripts _ -> null;
             case Command.Change _ -> forbidden("change the cluster");
+            case Upload _ -> forbidden("store pieces of values");
         };
     }
 

@@ -80,7 +80,7 @@ final class ConfigCommand {
         all.put(KeyspaceEvents.PARAMETER, server.keyspaceEvents().flags());
         all.put("port", Integer.toString(server.port()));
         all.put("proto-max-bulk-len",
-                Integer.toString(server.store().limits().valueBytesMax()));
+                Integer.toString(Limits.STRING_BYTES_MAX));
         all.put("replica-priority", "100");
         all.put("replica-read-only", "no");
         all.put("replica-serve-stale-data",

@@ -17,7 +17,12 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
 import org.bellwether.api.Expiry;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisCommand;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.server.resp.connection.AclCategory;
 import org.bellwether.server.resp.connection.CommandContext;
@@ -26,6 +31,7 @@ import org.bellwether.server.resp.connection.CommandPlan;
 import org.bellwether.server.resp.connection.CommandRow.Group;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.CommandError;
+import org.bellwether.server.resp.protocol.OutcomeErrors;
 import org.bellwether.server.resp.protocol.ReplyFormat;
 import org.bellwether.server.resp.protocol.ReplyFormats;
 import org.bellwether.server.resp.protocol.WholeNumber;
@@ -33,8 +39,15 @@ import org.bellwether.server.resp.protocol.WholeNumber;
 /// The commands that read a value, or compute a new value from the old one.
 final class StringCommands {
     private static final Group STRING = new Group("string", AclCategory.STRING);
-    private static final ReplyFormat LENGTH = (result, out) -> out
-            .integer(ReplyFormats.bytes(result).length());
+    private static final ReplyFormat LENGTH = (result, out) -> {
+        if (!(result instanceof Result.Described described)) {
+            out.integer(ReplyFormats.bytes(result).length());
+        } else if (described.type().equals("string")) {
+            out.integer(described.bytes());
+        } else {
+            out.error(OutcomeErrors.of(new Outcome.Refused(Refusal.WRONG_TYPE)));
+        }
+    };
     private static final ReplyFormat DIGITS = (result, out) -> out
             .bulkString(((Result.Text) result).digits());
 
@@ -96,14 +109,21 @@ final class StringCommands {
     }
 
     private static CommandPlan strlen(CommandContext context, Arguments arguments) {
-        return new CommandPlan(new Read.Get(arguments.bytes(1)), LENGTH);
+        return new CommandPlan(new Read.Describe(arguments.bytes(1)), LENGTH);
     }
 
     private static CommandPlan getrange(CommandContext context, Arguments arguments) {
         long start = WholeNumber.parse(arguments.get(2));
         long end = WholeNumber.parse(arguments.get(3));
-        return new CommandPlan(new Read.Get(arguments.bytes(1)), (result, out) -> out
-                .bulkString(part(ReplyFormats.bytes(result), start, end)));
+        var call = new RedisCall(RedisCommand.GETRANGE, arguments.allBytes(), context.isResp3());
+        return new CommandPlan(new Read.Query(call, 0, 0), (result, out) -> {
+            if (result instanceof Result.Output(var reply)) {
+                out.encoded(reply.array());
+            } else {
+                // Under older rules, a transaction reads the whole value.
+                out.bulkString(part(ReplyFormats.bytes(result), start, end));
+            }
+        });
     }
 
     /// @param start first position; a negative one counts from the end
@@ -169,7 +189,7 @@ final class StringCommands {
         if (offset < 0) throw new CommandError("ERR offset is out of range");
         var bytes = arguments.bytes(3);
         long length = offset + bytes.length();
-        int lengthMax = context.limits().valueBytesMax();
+        int lengthMax = Limits.STRING_BYTES_MAX;
         if (!bytes.isEmpty() && (length < 0 || length > lengthMax)) {
             throw new CommandError("ERR string exceeds maximum allowed size (" + lengthMax
                     + " bytes)");

@@ -10,6 +10,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.OutcomeErrors;
 import org.bellwether.server.resp.protocol.Parsed;
+import org.bellwether.server.resp.protocol.RequestParser;
 import org.jspecify.annotations.Nullable;
 
 /// Finds commands by name, and checks the number of arguments.
@@ -83,6 +84,9 @@ public final class CommandTable {
             if (command.keys().isEmpty() || command.is(CommandFlag.MOVABLEKEYS))
                 return new Refusal.OverLimit("argument", length, limits.respArgumentBytesMax(),
                         "bytes");
+            if (RequestParser.canBeLongValue(request.names().get(0), request.longArgument())
+                    && length > Limits.STRING_BYTES_MAX)
+                return new Refusal.OverLimit("value", length, Limits.STRING_BYTES_MAX, "bytes");
             return command.keyPositions(request.count()).contains(request.longArgument())
                     ? new Refusal.OverLimit("key", length, limits.keyBytesMax(), "bytes")
                     : new Refusal.OverLimit("value", length, limits.valueBytesMax(), "bytes");

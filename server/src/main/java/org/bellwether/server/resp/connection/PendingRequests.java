@@ -145,6 +145,7 @@ final class PendingRequests {
     /// Stops counting a request that is answered or dropped.
     void remove(RespRequest request) {
         bytes -= request.bytes();
+        request.releaseLongValue();
     }
 
     void onReplied(RespRequest request) {

@@ -8,10 +8,12 @@ import java.util.Deque;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
+import org.bellwether.server.connections.LongValueQuota.Reservation;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.Parsed;
 import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.protocol.RequestParser;
+import org.jspecify.annotations.Nullable;
 
 /// Parses the requests of one connection, a few at a time, so that the store can look up all their keys together before
 /// the first request starts.
@@ -30,6 +32,9 @@ final class RequestReader {
     private final RequestParser parser;
     /// Received bytes that are not parsed yet. They stay here only behind a password that is being checked.
     private final Deque<ByteBuf> unparsed = new ArrayDeque<>(1);
+
+    /// For the long value of the request that has arrived in part.
+    private @Nullable Reservation reservation;
 
     RequestReader(ServerState server, RespConnection connection) {
         this.server = server;
@@ -52,6 +57,20 @@ final class RequestReader {
         for (var each : unparsed)
             bytes += each.capacity();
         return bytes;
+    }
+
+    boolean isReceivingLongValue() {
+        return parser.longValueBytes() > 0;
+    }
+
+    /// Whether a long value must wait for memory, which this asks for.
+    ///
+    /// @param isNext whether all earlier requests are answered. They may need such memory themselves
+    boolean awaitsMemory(boolean isNext) {
+        if (!isReceivingLongValue()) return false;
+        if (reservation == null && isNext) reservation = connection.longValues().newReservation();
+        return reservation == null
+                || !reservation.reserve(parser.longValueBytes(), connection::activate);
     }
 
     /// Whether received bytes wait until a password is checked.
@@ -102,6 +121,10 @@ final class RequestReader {
                     ? add(arguments, together)
                     : parsed instanceof Parsed.TooLarge request && refuse(request, together);
         } while (continues && bytes.hasRemaining());
+        if (reservation != null && !together.isEmpty()) {
+            together.getFirst().setReservation(reservation);
+            reservation = null;
+        }
         prefetch(together);
         for (int i = 0; i < together.size() && !connection.isEnding(); i++)
             connection.onRequest(together.get(i));

@@ -1,6 +1,7 @@
 package org.bellwether.server.resp.connection;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -16,6 +17,8 @@ import org.bellwether.server.connections.ClientMemory;
 import org.bellwether.server.connections.ClientQuota;
 import org.bellwether.server.connections.ClientWrites;
 import org.bellwether.server.connections.GracefulClose;
+import org.bellwether.server.connections.LongValueQuota;
+import org.bellwether.server.connections.SlicedWrites;
 import org.bellwether.server.connections.UnreadReplies;
 import org.bellwether.server.resp.protocol.Parsed;
 import org.bellwether.server.resp.protocol.RequestLimits;
@@ -48,6 +51,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private final ClientQuota quota;
     private final ClientWrites writes;
     private final ConnectionWait blocking = new ConnectionWait(this);
+    private final LongValueQuota longValues;
     private @Nullable ChannelHandlerContext context;
     private @Nullable RespWriter writer;
     private @Nullable MessageOrder order;
@@ -79,6 +83,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         this.pending = new PendingRequests(server.bounds(), server.memory());
         this.quota = new ClientQuota(server.memory(), server.bounds().unsentBytesMax());
         this.writes = new ClientWrites(server.writes(), this::activate);
+        this.longValues = new LongValueQuota(server.memory(), this);
         this.unreadReplies = new UnreadReplies(server.memory(), this::activate);
     }
 
@@ -111,6 +116,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         reader.close();
         quota.close();
         writes.close();
+        longValues.close();
         server.onClosed(this);
         activate();
     }
@@ -125,7 +131,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         server.turnLimit().begin(lastReadNanos);
         if (pending.isEmpty()) foundNoLeader = false;
         reader.read(bytes);
-        writes.received(reader.heldBytes());
+        writes.received(reader.isReceivingLongValue() ? 0 : reader.heldBytes());
         activate();
         if (!ending && isFull()) ctx.channel().config().setAutoRead(false);
         server.onRead();
@@ -186,6 +192,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     ClientWrites writes() {
         return writes;
+    }
+
+    LongValueQuota longValues() {
+        return longValues;
     }
 
     @Override
@@ -350,6 +360,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         }
         var replies = out().take();
         if (replies != null) server.counters().sentBytes += replies.readableBytes();
+        if (replies instanceof CompositeByteBuf) SlicedWrites.addTo(channel());
         if (lastReplyWritten) {
             if (replies != null) replies.release();
         } else if (last) {
@@ -361,6 +372,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         } else if (replies != null) {
             ctx.writeAndFlush(replies, ctx.voidPromise());
         }
+        longValues.onRepliesWritten();
         // An ending connection discards what it reads, so that a client that still sends can read the replies.
         if ((ending || !isFull()) && !ctx.channel().config().isAutoRead()
                 && ctx.channel().isActive()) {
@@ -376,6 +388,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         boolean authenticated = session().isAuthenticated();
         // Only a connection that reads notices that its client is gone.
         if (authenticated && (unreadReplies.letReadOn() || blocking.isBlocked())) return false;
+        if (reader.awaitsMemory(pending.isEmpty())) return true;
         int bytesMax = authenticated
                 ? bounds.pipelineBytes()
                 : RequestLimits.beforeAuth().requestBytesMax();

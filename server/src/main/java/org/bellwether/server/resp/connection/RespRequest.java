@@ -15,6 +15,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.server.connections.LongValueQuota.Reservation;
 import org.bellwether.server.connections.RequestStatistics.Ending;
 import org.bellwether.server.connections.RequestStatistics.Operation;
 import org.bellwether.server.resp.protocol.Arguments;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class RespRequest implements ReadCaller {
     /// The default timeout of HTTP requests, too.
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration LONG_VALUE_TIMEOUT = Duration.ofSeconds(30);
     private static final Outcome NO_LEADER = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
             "there is no leader, and an earlier request of this connection has waited for one");
     /// Memory of a waiting request without its arguments: this object, the list of arguments, the place in a queue. A
@@ -76,6 +78,8 @@ public final class RespRequest implements ReadCaller {
     private long arrivedNanos;
     /// Memory of the result, from its arrival until the reply is written.
     private long replyBytes;
+    /// For a long value in the request or in its reply.
+    private @Nullable Reservation reservation;
 
     /// Writes a reply that is not the result of a single command of the store.
     @FunctionalInterface
@@ -174,7 +178,7 @@ public final class RespRequest implements ReadCaller {
     }
 
     public void write(Command command, ReplyFormat format) {
-        write(command, TIMEOUT, format);
+        write(command, reservation == null ? TIMEOUT : LONG_VALUE_TIMEOUT, format);
     }
 
     public void write(Command command, Duration timeout, ReplyFormat format) {
@@ -349,6 +353,21 @@ public final class RespRequest implements ReadCaller {
                     Limits.RESP_REPLY_BYTES_MAX, "bytes"));
         }
         return connection.quota().hasRoom(valueBytes) ? null : outOfMemory();
+    }
+
+    @Override
+    public boolean reserve(long valueBytes, Runnable reserved) {
+        if (reservation == null) reservation = connection.longValues().newReservation();
+        return reservation.reserve(valueBytes, reserved);
+    }
+
+    void setReservation(Reservation forValue) {
+        reservation = forValue;
+    }
+
+    /// Called when the request is answered or dropped.
+    void releaseLongValue() {
+        if (reservation != null) connection.longValues().releaseAfterReply(reservation);
     }
 
     @Override

@@ -8,13 +8,22 @@ import org.bellwether.api.Limits;
 /// @param argumentBytesMax size of one argument
 /// @param requestBytesMax  size of all arguments together
 /// @param inlineBytesMax   size of an inline command
+/// @param shortValueBytesMax a longer value of `SET` is exempt from the other limits, up to [Limits#STRING_BYTES_MAX]
 /// @param unauthenticated  whether the client is not authenticated yet
 public record RequestLimits(int argumentsMax, int argumentBytesMax, int requestBytesMax,
-        int inlineBytesMax, boolean unauthenticated) {
+        int inlineBytesMax, int shortValueBytesMax, boolean unauthenticated) {
+    /// Creates limits without an exception for long values.
+    public RequestLimits(int argumentsMax, int argumentBytesMax, int requestBytesMax,
+            int inlineBytesMax, boolean unauthenticated) {
+        this(argumentsMax, argumentBytesMax, requestBytesMax, inlineBytesMax, Integer.MAX_VALUE,
+                unauthenticated);
+    }
+
 
     public static RequestLimits of(Limits limits) {
         return new RequestLimits(Limits.RESP_ARGUMENTS_MAX, limits.respArgumentBytesMax(),
-                limits.respRequestBytesMax(), Limits.RESP_INLINE_BYTES_MAX, false);
+                limits.respRequestBytesMax(), Limits.RESP_INLINE_BYTES_MAX, limits.valueBytesMax(),
+                false);
     }
 
     /// Before authentication: large enough for `AUTH`, too small to fill the memory (CVE-2021-32675).

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Locale;
+import org.bellwether.api.Limits;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the requests of one connection from its bytes as they arrive: arrays of bulk strings, and inline commands (Redis
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A complete argument is copied once, into the array that is written to the log. The array for a partial argument grows
 /// with the received bytes. So a connection holds at most about twice the memory of what has arrived, whatever size the
-/// client has announced.
+/// client has announced. Only a [long value][#longValueBytes] gets its whole array earlier.
 ///
 /// A request that exceeds a limit is read to its end, without keeping its bytes, so that the connection can go on after the
 /// error.
@@ -56,6 +58,7 @@ public final class RequestParser {
     private int argumentsAnnounced;
     private int argumentsComplete;
     private long bytesAnnounced;
+    private int longValueBytes;
     /// Whether the rest of the current request is skipped, because it exceeds a limit.
     private boolean skips;
     /// The position of the first argument that is too long, and its length; -1 if there is none.
@@ -113,6 +116,22 @@ public final class RequestParser {
         return held;
     }
 
+    /// Returns the length of the long value in a request that has arrived in part; 0 if it has none. The connection reserves
+    /// memory for it before it reads on.
+    public int longValueBytes() {
+        return argumentsAnnounced > 0 && !skips ? longValueBytes : 0;
+    }
+
+    /// Whether this argument is the value of `SET` or of one of its variants.
+    public static boolean canBeLongValue(byte[] command, int position) {
+        if (command.length > "psetex".length()) return false;
+        return switch (new String(command, ISO_8859_1).toLowerCase(Locale.ROOT)) {
+            case "set", "setnx", "getset" -> position == 2;
+            case "setex", "psetex" -> position == 3;
+            default -> false;
+        };
+    }
+
     private @Nullable Parsed start(byte[] bytes) {
         if (headerBytes == 0 && (lineBytes > 0 || bytes[at] != '*')) return inline(bytes);
         long count = header(bytes);
@@ -124,6 +143,7 @@ public final class RequestParser {
         if (count <= 0) return null;
         argumentsAnnounced = (int) count;
         bytesAnnounced = 0;
+        longValueBytes = 0;
         return arguments(bytes, new byte[Math.min(argumentsAnnounced, INITIAL_ARGUMENTS)][], EMPTY);
     }
 
@@ -177,7 +197,7 @@ public final class RequestParser {
     private @Nullable Parsed arguments(byte[] bytes, byte[][] all, byte[] part) {
         while (at < end) {
             if (length < 0) {
-                var error = beginArgument(bytes);
+                var error = beginArgument(bytes, all);
                 if (error != null) return error;
                 if (skips) return skip(bytes, all);
                 if (length < 0) break;
@@ -206,12 +226,16 @@ public final class RequestParser {
         return null;
     }
 
-    private @Nullable Parsed beginArgument(byte[] bytes) {
+    private @Nullable Parsed beginArgument(byte[] bytes, byte[][] all) {
         if (headerBytes == 0 && bytes[at] != '$')
             return fail("expected '$', got '" + (char) (bytes[at] & 0xff) + "'");
         long announced = header(bytes);
         if (announced == INCOMPLETE) return null;
-        boolean tooLong = announced > limits.argumentBytesMax();
+        boolean isLongValue = announced > limits.shortValueBytesMax() && !skips
+                && announced <= Limits.STRING_BYTES_MAX && argumentsComplete > 0
+                && canBeLongValue(all[0], argumentsComplete);
+        if (isLongValue) longValueBytes = (int) announced;
+        boolean tooLong = announced > limits.argumentBytesMax() && !isLongValue;
         if (announced < 0 || announced > SKIPPED_BYTES_MAX || tooLong && limits.unauthenticated()) {
             return fail(announced > 0 && limits.unauthenticated()
                     ? "unauthenticated bulk length"
@@ -224,7 +248,7 @@ public final class RequestParser {
             longArgument = argumentsComplete;
             longArgumentBytes = length;
         }
-        skips |= tooLong || bytesAnnounced > limits.requestBytesMax()
+        skips |= tooLong || bytesAnnounced - longValueBytes > limits.requestBytesMax()
                 || argumentsComplete >= limits.argumentsMax();
         return null;
     }
@@ -239,7 +263,7 @@ public final class RequestParser {
     private @Nullable Parsed skip(byte[] bytes) {
         while (at < end) {
             if (length < 0) {
-                var error = beginArgument(bytes);
+                var error = beginArgument(bytes, NO_ARGUMENTS);
                 if (error != null || length < 0) return error;
             }
             int more = Math.min(Math.max(0, length - arrived), end - at);
@@ -280,6 +304,8 @@ public final class RequestParser {
         byte[] larger = part;
         if (arrived > part.length) {
             int capacity = Math.max(Math.max(arrived, 2 * before), INITIAL_BYTES);
+            // Copying many megabytes would take too long.
+            if (length == longValueBytes && before >= limits.shortValueBytesMax()) capacity = length;
             larger = Arrays.copyOf(part, Math.min(length, capacity));
         }
         System.arraycopy(bytes, from, larger, before, more);

@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 /// one byte, so an error can quote any argument.
 public final class RespWriter {
     private static final int INITIAL_BYTES = 256;
+    private static final int COPIED_BYTES_MAX = 1024 * 1024;
     private static final int KEPT_BYTES_MAX = 64 * 1024;
 
     private final ByteBufAllocator allocator;
     private @Nullable ByteBuf buffer;
+    private boolean isOnHeap;
     private boolean resp3;
     private long errorCount;
 
@@ -29,6 +31,7 @@ public final class RespWriter {
     public static RespWriter onHeap() {
         var writer = new RespWriter(UnpooledByteBufAllocator.DEFAULT);
         writer.buffer = Unpooled.buffer(INITIAL_BYTES);
+        writer.isOnHeap = true;
         return writer;
     }
 
@@ -96,7 +99,8 @@ public final class RespWriter {
     }
 
     public void bulkString(byte[] bytes) {
-        header('$', bytes.length).writeBytes(bytes);
+        header('$', bytes.length);
+        append(bytes);
         lineEnd(out());
     }
 
@@ -201,8 +205,20 @@ public final class RespWriter {
 
     /// Writes a complete reply that another writer has made for the same protocol.
     public void encoded(byte[] reply) {
-        out().writeBytes(reply);
+        append(reply);
         if (reply[0] == '-') errorCount++;
+    }
+
+    /// Does not copy a long array. The buffer is then a composite one, which the connection sends in slices.
+    private void append(byte[] bytes) {
+        if (bytes.length <= COPIED_BYTES_MAX || isOnHeap) {
+            out().writeBytes(bytes);
+            return;
+        }
+        buffer = Unpooled.compositeBuffer(Integer.MAX_VALUE)
+                .addFlattenedComponents(true, out())
+                .addComponent(true, Unpooled.wrappedBuffer(bytes))
+                .addComponent(false, Unpooled.wrappedBuffer(new byte[INITIAL_BYTES]));
     }
 
     private ByteBuf header(char type, long number) {

@@ -1,0 +1,41 @@
+package org.bellwether.machine.keyspace;
+
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Versioned;
+import org.bellwether.machine.tree.Work;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the rows of keys whose string is a tree of [StringPieces].
+public final class LongStrings {
+    /// The result of [#length] for other rows.
+    public static final int NONE = -1;
+
+    /// The subject of the refusal for a value that is too long to return on the event loop.
+    public static final String RETURNED = "returned value";
+
+    /// Blocks are kept for one slice at a time, so that the value is not in memory twice.
+    private static final int SLICE_BYTES = 16 * StringPieces.PIECE_BYTES;
+
+    private LongStrings() {}
+
+    /// Returns the length of the long string in a stored row, or [#NONE].
+    public static int length(@Nullable Versioned row) {
+        if (row == null || !CollectionRow.isIn(row)) return NONE;
+        var collection = CollectionRow.decode(row.value());
+        return collection.type() == ValueType.STRING
+                ? (int) collection.numbers()[StringPieces.LENGTH]
+                : NONE;
+    }
+
+    /// Returns the whole string of a stored row. The caller limits its length.
+    public static Bytes read(Keyspace keyspace, Versioned row) {
+        var root = CollectionRow.decode(row.value()).root();
+        var bytes = new byte[length(row)];
+        for (int at = 0; at < bytes.length; at += SLICE_BYTES) {
+            var tree = new StagedBlocks(keyspace, new Work(Long.MAX_VALUE)).tree(root);
+            var slice = StringPieces.read(tree, at, Math.min(SLICE_BYTES, bytes.length - at));
+            System.arraycopy(slice, 0, bytes, at, slice.length);
+        }
+        return Bytes.wrap(bytes);
+    }
+}

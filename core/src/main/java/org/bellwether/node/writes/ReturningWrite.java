@@ -1,0 +1,147 @@
+package org.bellwether.node.writes;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Condition;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.Read;
+import org.bellwether.api.ReadCaller;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Versioned;
+import org.bellwether.api.Watch;
+import org.bellwether.api.WriteCaller;
+import org.bellwether.machine.Machine;
+import org.bellwether.node.parts.Loop;
+import org.jspecify.annotations.Nullable;
+
+/// A write that returns the key's value, such as `GETDEL`. The state machine refuses it if that value is long, because every
+/// node would have to assemble it on its loop. This node then reads the value, and writes on the condition that the key is
+/// unchanged; otherwise it reads again.
+public final class ReturningWrite implements Consumer<Outcome> {
+    private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.FULL,
+            "the long value could not be read and changed in time");
+
+    private final KeyValueStore store;
+    private final Loop loop;
+    private final Request request;
+    private final int database;
+    private final Command command;
+    private long deadlineNanos;
+
+    /// The arguments of [KeyValueStore#write].
+    public record Request(Command command, Ack ack, long deadlineNanos,
+            Consumer<? super Outcome> reply) {}
+
+    /// Creates the receiver of the write's first outcome.
+    public ReturningWrite(KeyValueStore store, Loop loop, Request request) {
+        this.store = store;
+        this.loop = loop;
+        this.request = request;
+        this.database = request.command instanceof Command.InDatabase it ? it.database() : 0;
+        this.command = request.command instanceof Command.InDatabase it
+                ? it.command()
+                : request.command;
+        this.deadlineNanos = request.deadlineNanos;
+    }
+
+    public static boolean returnsValue(Command command) {
+        if (command instanceof Command.Single single) return single.givesBack();
+        return command instanceof Command.Expire expire && expire.givesBack()
+                || command instanceof Command.InDatabase it && returnsValue(it.command());
+    }
+
+    @Override
+    public void accept(Outcome outcome) {
+        if (Machine.longValueBytes(outcome) > 0
+                && (!(request.reply instanceof WriteCaller caller) || caller.holdLaterWrites())) {
+            read();
+        } else {
+            request.reply.accept(outcome);
+        }
+    }
+
+    private Duration timeLeft() {
+        return Duration.ofNanos(deadlineNanos - loop.nanoTime());
+    }
+
+    private Bytes key() {
+        return command.keys().getFirst();
+    }
+
+    private void read() {
+        if (timeLeft().isPositive()) {
+            store.read(new Read.InDatabase(database, new Read.Get(key())), Consistency.LINEARIZABLE,
+                    timeLeft(), new Reader());
+        } else {
+            request.reply.accept(TIMEOUT);
+        }
+    }
+
+    private final class Reader implements ReadCaller {
+        @Override
+        public @Nullable Outcome refusal() {
+            return null;
+        }
+
+        @Override
+        public boolean reserve(long bytes, Runnable reserved) {
+            long askedNanos = loop.nanoTime();
+            return !(request.reply instanceof WriteCaller caller) || caller.reserve(bytes, () -> {
+                deadlineNanos += loop.nanoTime() - askedNanos;
+                reserved.run();
+            });
+        }
+
+        @Override
+        public void accept(Outcome outcome) {
+            if (outcome instanceof Outcome.Applied(var result, var at)) {
+                write(result instanceof Result.Found(var found) ? found : null, at);
+            } else {
+                request.reply.accept(outcome);
+            }
+        }
+    }
+
+    /// @param at the revision that the read saw
+    private void write(@Nullable Versioned current, Revision at) {
+        if (command instanceof Command.Single single && !single.condition().holdsFor(current)) {
+            request.reply.accept(new Outcome.Refused(new Refusal.ConditionFailed(current, at)));
+            return;
+        }
+        store.write(ifUnchanged(current), request.ack, timeLeft(), outcome -> {
+            if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
+                read();
+            } else if (outcome instanceof Outcome.Applied(var result, var writtenAt)) {
+                var before = new Result.Before(current);
+                request.reply.accept(new Outcome.Applied(result instanceof Result.Replicated it
+                        ? new Result.Replicated(before, it.everywhere())
+                        : before, writtenAt));
+            } else {
+                request.reply.accept(outcome);
+            }
+        });
+    }
+
+    private Command ifUnchanged(@Nullable Versioned current) {
+        if (command instanceof Command.Expire expire) {
+            var watch = new Watch(key(), current == null ? Revision.NONE : current.modified());
+            return new Command.Transaction(List.of(), List.of(
+                    new Read.InDatabase(database, new Read.Unchanged(watch)),
+                    new Command.InDatabase(database,
+                            new Command.Expire(key(), expire.expiry(), expire.when()))));
+        }
+        var unchanged = current == null ? Condition.ABSENT : new Condition.At(current.modified());
+        return new Command.InDatabase(database, command instanceof Command.Put put
+                ? new Command.Put(key(), put.value(), unchanged, put.expiry(), false)
+                : new Command.Delete(key(), unchanged));
+    }
+}

@@ -1,0 +1,60 @@
+package org.bellwether.server.connections;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import org.bellwether.api.Limits;
+import org.bellwether.server.connections.LongValueQuota.Reservation;
+
+/// Lets the clients of all ports take turns with values above [Limits#valueBytesMax]. A request reserves the whole size before
+/// its value is received or assembled, so requests that have begun can always finish. The others wait in order.
+final class LongValueMemory {
+    /// After this time, a client that keeps others waiting is disconnected.
+    private static final Duration HELD_MAX = Duration.ofSeconds(60);
+
+    private final SequencedSet<Reservation> waiting = new LinkedHashSet<>();
+    private final SequencedSet<Reservation> granted = new LinkedHashSet<>();
+    private long bytes;
+
+    /// @return whether the reservation is granted at once
+    boolean request(Reservation reservation) {
+        if (!waiting.isEmpty() || !fits(reservation)) {
+            waiting.add(reservation);
+            return false;
+        }
+        grant(reservation);
+        return true;
+    }
+
+    /// One reservation always fits.
+    private boolean fits(Reservation reservation) {
+        return granted.isEmpty() || bytes + reservation.bytes <= reservation.totalBytesMax();
+    }
+
+    private void grant(Reservation reservation) {
+        granted.add(reservation);
+        bytes += reservation.bytes;
+        reservation.grantedNanos = System.nanoTime();
+    }
+
+    boolean isGranted(Reservation reservation) {
+        return granted.contains(reservation);
+    }
+
+    void release(Reservation reservation) {
+        if (granted.remove(reservation)) bytes -= reservation.bytes;
+        waiting.remove(reservation);
+        while (!waiting.isEmpty() && fits(waiting.getFirst())) {
+            var next = waiting.removeFirst();
+            grant(next);
+            next.resume();
+        }
+    }
+
+    /// Called from time to time while a reservation waits.
+    void evictOverdue(long nowNanos) {
+        for (var each : List.copyOf(granted))
+            if (nowNanos - each.grantedNanos > HELD_MAX.toNanos()) each.evict();
+    }
+}
