@@ -31,6 +31,12 @@ public interface Listing extends AutoCloseable {
         /// @return whether to continue
         boolean accept(Bytes key, Versioned value);
 
+        /// Like [#accept], for a key whose value exceeds [Limits#valueBytesMax]. A [Read.Get] returns that value. Readers that
+        /// do not override this method skip such keys.
+        default boolean acceptLong(Bytes key, Result.Described value) {
+            return true;
+        }
+
         /// Called on the event loop after the last key of the page.
         ///
         /// @param next where the next page starts; null if there are no more keys

@@ -101,10 +101,10 @@ class ShellTest {
     @Test
     void tooLargeValueIsRefusedBeforeItIsSent() {
         var said = expect(Exit.USAGE, typed("\"$@\" < /dev/zero", "put", "endless", "-"));
-        assertTrue(said.contains("more than 1048576 bytes"), said);
-        expect(Exit.USAGE, typed("head -c 1048577 /dev/zero | \"$@\"", "put", "endless", "-"));
+        assertTrue(said.contains("more than 33554432 bytes"), said);
+        expect(Exit.USAGE, typed("head -c 33554433 /dev/zero | \"$@\"", "put", "endless", "-"));
         Typed.run(Exit.NO, "get", "endless", "--node", http);
-        expect(Exit.OK, typed("head -c 1048576 /dev/zero | \"$@\"", "put", "largest", "-"));
+        expect(Exit.OK, typed("head -c 33554432 /dev/zero | \"$@\"", "put", "largest", "-"));
     }
 
     @Test

@@ -30,6 +30,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Step;
+import org.bellwether.api.Upload;
 import org.bellwether.api.Watch;
 import org.bellwether.storage.Stamp;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,9 @@ class CommandCodecTest {
                 List.of(new Watch(KEY, Revision.NONE), new Watch(VALUE, new Revision(7))), steps));
         samples.add(new Command.Transaction(List.of(), List.of()));
         samples.add(new Command.Batch(List.of()));
+        samples.add(new Upload.Piece(new UUID(1, 2), 3, VALUE));
+        samples.add(new Upload.Finish(new UUID(1, 2), 3, 4,
+                new Command.Put(KEY, Bytes.EMPTY, Condition.ABSENT, Expiry.KEEP, true)));
         return samples;
     }
 

@@ -323,8 +323,8 @@ class ExpiryAndEditTest {
 
     @Test
     void editCannotExceedTheValueLimit() {
-        int max = Limits.DEFAULT.valueBytesMax();
-        put(K, "x".repeat(max));
+        int max = Limits.STRING_BYTES_MAX;
+        assertEquals(new Result.Amount(max), result(new Edit(K, new Overwrite(max - 1, L))));
         assertEquals(new Refusal.OverLimit("value", max + 1, max, "bytes"),
                 refusal(new Edit(K, new Append(L))));
         assertEquals(new Refusal.OverLimit("value", max + 1, max, "bytes"),

@@ -12,8 +12,10 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
 import org.bellwether.api.Revision;
+import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.KeyView;
+import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.node.parts.BackgroundThread;
 import org.bellwether.node.parts.Loop;
 import org.jspecify.annotations.Nullable;
@@ -155,10 +157,17 @@ final class Listings {
             long[] bytes = {0};
             return view.scan(0, prefix, from, (key, value) -> {
                 bytes[0] += ROW_BYTES + key.length() + value.value().length();
-                boolean isHidden = now.isPast(value.expires()) || CollectionRow.isIn(value);
-                return (isHidden || reader.accept(key, now.shown(value)))
+                return (now.isPast(value.expires()) || pass(key, now.shown(value), reader))
                         && bytes[0] < PAGE_READ_BYTES_MAX;
             });
+        }
+
+        /// Leaves collections out.
+        private static boolean pass(Bytes key, Versioned row, Reader reader) {
+            if (!CollectionRow.isIn(row)) return reader.accept(key, row);
+            if (LongStrings.length(row) == LongStrings.NONE) return true;
+            return reader.acceptLong(key, CollectionRow.decode(row.value()).describe(new Versioned(
+                    Bytes.EMPTY, row.created(), row.modified(), -row.version(), row.expires())));
         }
 
         @Override

@@ -3,8 +3,10 @@ package org.bellwether.server.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
+import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +32,22 @@ final class ListingPage {
     ///
     /// @return false if it does not belong to this page
     boolean add(Bytes key, Versioned value) {
+        return add(key, () -> JsonObject.of(key, value, !request.keysOnly));
+    }
+
+    /// Like [#add], for a value that is too long for JSON.
+    boolean addLong(Bytes key, Result.Described value) {
+        return request.keysOnly
+                ? add(key, value.history())
+                : add(key, () -> JsonObject.ofLongValue(key, value));
+    }
+
+    private boolean add(Bytes key, Supplier<JsonObject> fields) {
         if (keys == request.limit) {
             next = key;
             return false;
         }
-        byte[] item = JsonObject.of(key, value, !request.keysOnly).bytes();
+        byte[] item = fields.get().bytes();
         if (keys > 0 && json.size() + item.length > Limits.LISTING_PAGE_BYTES_MAX) {
             next = key;
             return false;

@@ -14,6 +14,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
 import org.jspecify.annotations.Nullable;
 
@@ -149,6 +150,11 @@ final class ListingRoute {
         @Override
         public boolean accept(Bytes key, Versioned value) {
             return page.add(key, value);
+        }
+
+        @Override
+        public boolean acceptLong(Bytes key, Result.Described value) {
+            return page.addLong(key, value);
         }
 
         @Override

@@ -124,11 +124,23 @@ class BadInputTest {
         assertEquals(201, node.send("PUT", "/v1/kv/most", most).statusCode());
         assertEquals(most.length, node.get("most").body().length);
         var announced = node
-                .raw("PUT /v1/kv/more HTTP/1.1\r\nHost: x\r\nContent-Length: 1048577\r\n\r\n");
+                .raw("PUT /v1/kv/more HTTP/1.1\r\nHost: x\r\nContent-Length: 33554433\r\n\r\n");
         assertTrue(announced.startsWith("HTTP/1.1 413"), announced);
-        assertTrue(announced.contains("value of 1048577 bytes is over the limit of 1048576"),
+        assertTrue(announced.contains("value of 33554433 bytes is over the limit of 33554432"),
                 announced);
         assertEquals(404, node.get("more").statusCode());
+    }
+
+    @Test
+    void aLongValueIsServedAsItIs_andJsonHasOnlyItsLength() throws Exception {
+        var value = "0123456".repeat(310_000);
+        assertEquals(201, node.put("long", value).statusCode());
+        assertEquals(value, HttpNode.text(node.get("long")));
+        for (var json : List.of(node.get("long", "Accept", "application/json"),
+                node.send("GET", "/v1/kv?prefix=long", null))) {
+            var text = HttpNode.text(json);
+            assertTrue(text.contains("\"value_bytes\":2170000") && text.length() < 200, text);
+        }
     }
 
     @Test
@@ -139,7 +151,7 @@ class BadInputTest {
             out.write("PUT /v1/kv/chunked HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
                     .getBytes(ISO_8859_1));
             byte[] chunk = ("10000\r\n" + "v".repeat(0x10000) + "\r\n").getBytes(ISO_8859_1);
-            for (int i = 0; i < 16; i++)
+            for (int i = 0; i < 512; i++)
                 out.write(chunk);
             out.write("1\r\nv\r\n".getBytes(ISO_8859_1));
             out.flush();

@@ -91,18 +91,18 @@ class FramingTest {
     /// reason.
     @Test
     void overlongValue_announced() throws Exception {
-        client.put("/v1/kv/k", "v".repeat(16 * VALUE_MAX)).read()
-                .assertProblem(413, "value of 16777216 bytes is over the limit of 1048576");
+        client.put("/v1/kv/k", "v".repeat(Limits.STRING_BYTES_MAX + 1)).read()
+                .assertProblem(413, "value of 33554433 bytes is over the limit of 33554432");
         client.assertEnded();
     }
 
     @Test
     void overlongValue_inChunks() throws Exception {
         client.send("PUT /v1/kv/k HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n");
-        for (int i = 0; i < 20; i++)
+        for (int i = 0; i < 516; i++)
             client.send("10000\r\n" + "v".repeat(0x10000) + "\r\n");
         client.send("0\r\n\r\n");
-        client.read().assertProblem(413, "\"limit\":1048576");
+        client.read().assertProblem(413, "\"limit\":33554432");
         client.assertEnded();
     }
 
@@ -116,6 +116,7 @@ class FramingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Content-Length: 1048576\r\n\r\nv",
+            "Content-Length: 33554432\r\n\r\nv",
             "Transfer-Encoding: chunked\r\n\r\n7fffffff\r\nv"})
     void declaredLengthAllocatesNothing(String lengthAndFirstByte) throws Exception {
         int requests = 20;

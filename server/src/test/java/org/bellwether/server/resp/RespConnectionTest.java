@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.Limits;
 import org.bellwether.server.loop.EventLoops;
 import org.bellwether.server.loop.EventLoops.Kind;
 import org.bellwether.server.resp.connection.RespBounds;
@@ -292,12 +293,14 @@ class RespConnectionTest {
             for (int mebibytes : new int[]{3, 24}) {
                 int length = mebibytes << 20;
                 assertEquals("-ERR value of " + length + " bytes is over the limit of 1048576",
-                        client.send("SET", "k", "v".repeat(length)).read());
+                        client.send("APPEND", "k", "v".repeat(length)).read());
                 assertEquals("-ERR key of " + length + " bytes is over the limit of 8192",
                         client.send("GET", "k".repeat(length)).read());
                 assertEquals("-ERR argument of " + length + " bytes is over the limit of 2097152",
                         client.send("PING", "v".repeat(length)).read());
             }
+            assertEquals("-ERR value of 33554433 bytes is over the limit of 33554432",
+                    client.send("SET", "k", "v".repeat(Limits.STRING_BYTES_MAX + 1)).read());
             var many = new String[41];
             Arrays.fill(many, "v".repeat(900_000));
             for (int i = 1; i < 41; i += 2)

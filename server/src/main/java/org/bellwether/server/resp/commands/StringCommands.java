@@ -34,6 +34,7 @@ import org.bellwether.server.resp.protocol.CommandError;
 import org.bellwether.server.resp.protocol.OutcomeErrors;
 import org.bellwether.server.resp.protocol.ReplyFormat;
 import org.bellwether.server.resp.protocol.ReplyFormats;
+import org.bellwether.server.resp.protocol.RespWriter;
 import org.bellwether.server.resp.protocol.WholeNumber;
 
 /// The commands that read a value, or compute a new value from the old one.
@@ -50,6 +51,22 @@ final class StringCommands {
     };
     private static final ReplyFormat DIGITS = (result, out) -> out
             .bulkString(((Result.Text) result).digits());
+
+    /// The store has a lower limit under older rules, and for the argument itself.
+    private static final ReplyFormat NEW_LENGTH = new ReplyFormat() {
+        @Override
+        public void applied(Result result, RespWriter out) {
+            ReplyFormats.NUMBER.applied(result, out);
+        }
+
+        @Override
+        public String error(Outcome outcome) {
+            return outcome instanceof Outcome.Refused(Refusal.OverLimit over)
+                    && over.what().equals("value")
+                            ? tooLong(over.limit())
+                            : OutcomeErrors.of(outcome);
+        }
+    };
 
     private StringCommands() {}
 
@@ -190,12 +207,14 @@ final class StringCommands {
         var bytes = arguments.bytes(3);
         long length = offset + bytes.length();
         int lengthMax = Limits.STRING_BYTES_MAX;
-        if (!bytes.isEmpty() && (length < 0 || length > lengthMax)) {
-            throw new CommandError("ERR string exceeds maximum allowed size (" + lengthMax
-                    + " bytes)");
-        }
+        if (!bytes.isEmpty() && (length < 0 || length > lengthMax))
+            throw new CommandError(tooLong(lengthMax));
         return edit(arguments, new Amendment.Overwrite((int) Math.min(offset, lengthMax), bytes),
-                ReplyFormats.NUMBER);
+                NEW_LENGTH);
+    }
+
+    private static String tooLong(long lengthMax) {
+        return "ERR string exceeds maximum allowed size (" + lengthMax + " bytes)";
     }
 
     private static CommandPlan edit(Arguments arguments, Amendment edit, ReplyFormat format) {

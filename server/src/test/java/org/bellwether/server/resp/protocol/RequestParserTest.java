@@ -103,12 +103,12 @@ class RequestParserTest {
     @Test
     void argumentSizeIsLimited() {
         int length = Limits.DEFAULT.respArgumentBytesMax() + 1;
-        var request = "*4\r\n$3\r\nSET\r\n$1\r\nk\r\n$" + length + "\r\n"
+        var request = "*4\r\n$3\r\nDEL\r\n$1\r\nk\r\n$" + length + "\r\n"
                 + "\r\n$".repeat(length / 3)
                 + "\r\n$2\r\nNX\r\n";
         assertEquals(0, length % 3);
         var expected = List.of(
-                "SET|k: argument 2 of " + length + " bytes; 4, " + (length + 6) + " bytes", "PING");
+                "DEL|k: argument 2 of " + length + " bytes; 4, " + (length + 6) + " bytes", "PING");
         assertEquals(expected, Conversation.of(request + PING));
         var conversation = new Conversation();
         for (int at = 0; at < request.length(); at += 1_000)

@@ -1,0 +1,205 @@
+package org.bellwether.node;
+
+import static org.bellwether.node.LocalCluster.TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.bellwether.api.Amendment;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Condition;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Expiry;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.ReadCaller;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Versioned;
+import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.parts.ClusterConfig;
+import org.bellwether.node.parts.MaintenanceConfig;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Values above 1 MiB, written and read through a replica.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class LongValuesTest {
+    private static final Bytes KEY = Bytes.utf8("long");
+    private static final Bytes SHORT = Bytes.utf8("short");
+    private static final int SHORT_BYTES_MAX = Limits.DEFAULT.valueBytesMax();
+    private static final Bytes VALUE = random(SHORT_BYTES_MAX + 1);
+
+    private LocalCluster cluster;
+    private RunningNode node;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        cluster = new LocalCluster(folder, 2);
+        cluster.awaitReady();
+        node = cluster.replica();
+    }
+
+    @BeforeEach
+    void clear() {
+        write(new Command.Clear());
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        cluster.close();
+    }
+
+    private static Bytes random(int length) {
+        var bytes = new byte[length];
+        new SplittableRandom(length).nextBytes(bytes);
+        return Bytes.wrap(bytes);
+    }
+
+    private Result write(Command command) {
+        return node.store.write(command, TIMEOUT).join().orThrow().result();
+    }
+
+    private static Optional<Bytes> get(RunningNode at) {
+        return at.store.get(KEY).join().map(Versioned::value);
+    }
+
+    private static @Nullable Bytes before(Result result) {
+        var before = assertInstanceOf(Result.Before.class, result).value();
+        return before == null ? null : before.value();
+    }
+
+    @Test
+    void aLongValueTakesSeveralEntriesAndOneRevision() {
+        long index = cluster.leader().lastIndex();
+        var revision = node.store.put(SHORT, SHORT).join();
+        assertEquals(revision.next(), node.store.put(KEY, VALUE).join());
+        assertTrue(cluster.leader().lastIndex() >= index + 5);
+        assertEquals(Optional.of(VALUE), get(node));
+        node.store.update(KEY, current -> SHORT).join();
+        assertEquals(Optional.of(SHORT), get(node));
+        LocalCluster.await("two keys and the catalog", () -> node.metadata().keys() == 3);
+    }
+
+    @Test
+    void aFailedConditionLeavesNoPieces() {
+        write(new Command.Put(KEY, SHORT));
+        var outcome = node.store.write(new Command.Put(KEY, VALUE, Condition.ABSENT), TIMEOUT)
+                .join();
+        assertInstanceOf(Refusal.ConditionFailed.class, ((Outcome.Refused) outcome).why());
+        assertEquals(Optional.of(SHORT), get(node));
+        LocalCluster.await("one key and the catalog", () -> node.metadata().keys() == 2);
+    }
+
+    @Test
+    void aValueAboveTheLimitIsRefused() {
+        int max = Limits.STRING_BYTES_MAX;
+        assertEquals(new Outcome.Refused(new Refusal.OverLimit("value", max + 1, max, "bytes")),
+                node.store.write(new Command.Put(KEY, Bytes.wrap(new byte[max + 1])), TIMEOUT)
+                        .join());
+    }
+
+    @Test
+    void writesReturnLongValues() {
+        var put = new Command.Put(KEY, VALUE, Condition.ALWAYS, Expiry.NEVER, true);
+        assertEquals(null, before(write(put)));
+        assertEquals(VALUE, before(write(
+                new Command.Expire(KEY, new Expiry.In(100_000), Command.Expire.When.ALWAYS, true))));
+        assertTrue(node.store.get(KEY).join().orElseThrow().expires() != Versioned.NEVER);
+        assertEquals(VALUE, before(write(new Command.Delete(KEY, Condition.ALWAYS, true))));
+        assertEquals(Optional.empty(), get(node));
+    }
+
+    @Test
+    void aReadWaitsForMemory_andLaterReadsOfItsConnectionWaitBehindIt() {
+        write(new Command.Edit(KEY, new Amendment.Overwrite(SHORT_BYTES_MAX, SHORT)));
+        var reserved = new CompletableFuture<Runnable>();
+        var first = new Caller(reserved, new CompletableFuture<>());
+        var second = new Caller(reserved, new CompletableFuture<>());
+        node.loop.execute(() -> {
+            node.node.read(new Read.Get(KEY), Consistency.LINEARIZABLE, TIMEOUT, first);
+            node.node.read(new Read.Get(SHORT), Consistency.LINEARIZABLE, TIMEOUT, second);
+        });
+        var resume = reserved.join();
+        assertEquals(Optional.empty(), node.store.get(SHORT).join());
+        assertFalse(first.outcome.isDone() || second.outcome.isDone());
+        node.loop.execute(resume);
+        assertEquals(SHORT_BYTES_MAX + SHORT.length(), first.outcome.join().valueBytes());
+        assertEquals(Result.Absent.ABSENT, second.outcome.join().orThrow().result());
+    }
+
+    /// Has no memory when it is asked for the first time.
+    private record Caller(CompletableFuture<Runnable> reserved,
+            CompletableFuture<Outcome> outcome) implements ReadCaller {
+        @Override
+        public @Nullable Outcome refusal() {
+            return null;
+        }
+
+        @Override
+        public boolean reserve(long bytes, Runnable resume) {
+            return !reserved.complete(resume);
+        }
+
+        @Override
+        public Object connection() {
+            return reserved;
+        }
+
+        @Override
+        public void accept(Outcome answer) {
+            outcome.complete(answer);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void readersSeeTheOldValueOrTheWholeNewOne_whileTheLeaderStops(@TempDir Path folder)
+            throws Exception {
+        try (var three = new LocalCluster(folder, 3)) {
+            three.awaitReady();
+            var leader = three.leader();
+            var replica = three.replica();
+            var longest = random(Limits.STRING_BYTES_MAX);
+            replica.store.put(KEY, VALUE).join();
+            long index = leader.lastIndex();
+            var written = replica.store.write(new Command.Put(KEY, longest), TIMEOUT);
+            LocalCluster.await("some pieces", () -> leader.lastIndex() > index + 5);
+            leader.stop();
+            while (!written.isDone())
+                assertTrue(List.of(VALUE, longest).contains(get(replica).orElseThrow()));
+            written.join().orThrow();
+            for (var each : three.nodes())
+                assertEquals(Optional.of(longest), get(each));
+        }
+    }
+
+    @Test
+    void olderRulesKeepTheLimit(@TempDir Path folder) throws Exception {
+        try (var older = new LocalCluster(folder, 1, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT, 3)) {
+            older.awaitReady();
+            var store = older.leader().store;
+            store.put(KEY, SHORT).join();
+            var refused = new Outcome.Refused(
+                    new Refusal.OverLimit("value", VALUE.length(), SHORT_BYTES_MAX, "bytes"));
+            assertEquals(refused, store.write(new Command.Put(KEY, VALUE), TIMEOUT).join());
+            assertEquals(refused, store.write(new Command.Edit(KEY,
+                    new Amendment.Overwrite(SHORT_BYTES_MAX, Bytes.utf8("x"))), TIMEOUT).join());
+        }
+    }
+}
