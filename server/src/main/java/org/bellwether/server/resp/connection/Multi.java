@@ -8,12 +8,14 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Watch;
+import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.CommandError;
 import org.bellwether.server.resp.protocol.RespWriter;
 
 /// The commands that a connection has queued since `MULTI`, and the keys that it watches. Watching needs no state in the
 /// store: the revision of each key is remembered here, and compared when the transaction is applied.
 public final class Multi {
+    private final Limits limits;
     private final int commandsMax;
     private final int bytesMax;
     private final int watchedBytesMax;
@@ -29,6 +31,7 @@ public final class Multi {
     private record DatabaseKey(int database, Bytes key) {}
 
     Multi(Limits limits) {
+        this.limits = limits;
         commandsMax = limits.batchCommandsMax();
         bytesMax = limits.respRequestBytesMax();
         watchedBytesMax = limits.batchBytesMax();
@@ -75,6 +78,7 @@ public final class Multi {
     void queue(RespRequest request, RespWriter out) {
         try {
             request.requireQueueable();
+            if (request.bytes() > limits.respArgumentBytesMax()) requireShort(request.arguments());
             if (queued.size() >= commandsMax || bytes + request.bytes() > bytesMax) {
                 throw new CommandError("ERR a transaction is over the limit of " + commandsMax
                         + " commands, or of " + bytesMax + " bytes");
@@ -86,6 +90,14 @@ public final class Multi {
         queued.add(request);
         bytes += request.bytes();
         out.simpleString("QUEUED");
+    }
+
+    /// The parser lets the long value of a `SET` pass, which a transaction cannot contain.
+    private void requireShort(Arguments arguments) {
+        for (var argument : arguments.allBytes()) {
+            if (argument.length() > limits.respArgumentBytesMax())
+                throw new CommandError("ERR " + limits.checkValue(argument.length()));
+        }
     }
 
     /// Ends the transaction and stops watching.

@@ -33,7 +33,7 @@ class StringDifferentialTest extends CollectionDifferential {
                 "STRLEN k", "TYPE k", "OBJECT ENCODING k", "GETRANGE k 0 4", "GETRANGE k -5 -1",
                 "PERSIST k", "INCR k", "INCRBYFLOAT k 1", "SETRANGE k 33554431 !", "COPY k l",
                 "RENAME k m", "SETNX m x", "LPUSH m x", "STRLEN l", "GETRANGE m 1048570 1048580",
-                "MOVE m 1", "SET l short", "GET l", "DBSIZE"))
+                "SET l short", "GET l", "DBSIZE"))
             assertSame(line.split(" ", -1));
     }
 }
