@@ -17,6 +17,7 @@ final class WaitRegistry {
     private static final int RETRY_PART = 4;
 
     private final WaitParts parts;
+    private final WaitTurn turn;
     private final long originNanos;
     private final TreeSet<PendingWait> byDueTime = new TreeSet<>(
             Comparator.<PendingWait>comparingLong(wait -> wait.dueNanos)
@@ -24,8 +25,9 @@ final class WaitRegistry {
     private long heldBytes;
     private long lastId;
 
-    WaitRegistry(WaitParts parts) {
+    WaitRegistry(WaitParts parts, WaitTurn turn) {
         this.parts = parts;
+        this.turn = turn;
         this.originNanos = parts.loop().nanoTime();
     }
 
@@ -60,13 +62,14 @@ final class WaitRegistry {
     void remove(PendingWait wait) {
         byDueTime.remove(wait);
         heldBytes -= wait.heldBytes;
+        turn.countReply();
     }
 
     boolean hasOverdue() {
         return !byDueTime.isEmpty() && byDueTime.first().dueNanos <= nowNanos();
     }
 
-    void expire(WaitTurn turn) {
+    void expire() {
         while (hasOverdue() && turn.hasTime()) {
             var wait = byDueTime.first();
             long now = nowNanos();

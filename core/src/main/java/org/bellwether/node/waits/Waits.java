@@ -30,7 +30,7 @@ public final class Waits {
     public Waits(WaitParts parts) {
         this.parts = parts;
         this.turn = new WaitTurn(parts.loop(), this::work);
-        this.registry = new WaitRegistry(parts);
+        this.registry = new WaitRegistry(parts, turn);
         this.pops = new WaitingPops(parts, registry, turn, this::send);
         this.reads = new WaitingReads(parts, registry, turn);
         this.outbox = new ReplyOutbox(turn, this::send, parts.limits());
@@ -116,7 +116,7 @@ public final class Waits {
         pops.work();
         if (leading != null) leading.work();
         outbox.flush();
-        registry.expire(turn);
+        registry.expire();
         reads.work();
     }
 
