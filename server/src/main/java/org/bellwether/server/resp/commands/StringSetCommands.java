@@ -29,49 +29,49 @@ import org.bellwether.server.resp.protocol.ReplyFormats;
 import org.jspecify.annotations.Nullable;
 
 /// `SET`, its variants, and the conditional deletes.
-final class SetCommands {
+final class StringSetCommands {
     private static final Group STRING = new Group("string", AclCategory.STRING);
 
-    private SetCommands() {}
+    private StringSetCommands() {}
 
     static List<CommandInfo> rows() {
         return List.of(
                 STRING.command("delex", -2, WRITE, FAST).key(RW, DELETE)
-                        .writes(SetCommands::delex)
+                        .writes(StringSetCommands::delex)
                         .since("8.4.0", "Deletes a key if its value meets a condition."),
                 STRING.command("delifeq", 3, WRITE).key(RM, ACCESS, DELETE)
-                        .writes(SetCommands::delifeq)
+                        .writes(StringSetCommands::delifeq)
                         .since("9.0.0", "Deletes a key if it has a certain value (Valkey)."),
                 STRING.command("getdel", 2, WRITE, FAST).key(RW, ACCESS, DELETE)
-                        .writes(SetCommands::getdel)
+                        .writes(StringSetCommands::getdel)
                         .since("6.2.0", "Returns the value of a key and deletes the key."),
                 STRING.command("getset", 3, WRITE, DENYOOM, FAST).key(RW, ACCESS, UPDATE)
                         .deprecated("6.2.0", "`SET` with the `!GET` argument")
-                        .writes(SetCommands::getset)
+                        .writes(StringSetCommands::getset)
                         .since("1.0.0", "Sets a value and returns the old one."),
                 STRING.command("mset", -3, WRITE, DENYOOM).keysEvery(2, OW, UPDATE)
                         .tips("request_policy:multi_shard", "response_policy:all_succeeded")
                         .cost("O(N) where N is the number of keys.")
-                        .writes(SetCommands::mset)
+                        .writes(StringSetCommands::mset)
                         .since("1.0.1", "Sets several keys atomically."),
                 STRING.command("msetnx", -3, WRITE, DENYOOM).keysEvery(2, OW, INSERT)
                         .tips("request_policy:multi_shard", "response_policy:agg_min")
                         .cost("O(N) where N is the number of keys.")
-                        .writes(SetCommands::msetnx)
+                        .writes(StringSetCommands::msetnx)
                         .since("1.0.1", "Sets several keys atomically if none of them exists."),
                 STRING.command("psetex", 4, WRITE, DENYOOM).key(OW, UPDATE)
-                        .writes(SetCommands::psetex)
+                        .writes(StringSetCommands::psetex)
                         .since("2.6.0", "Sets a value that expires after some milliseconds."),
                 STRING.command("set", -3, WRITE, DENYOOM)
                         .key(RW, ACCESS, UPDATE, VARIABLE_FLAGS)
                         .note("RW and ACCESS due to the optional `GET` argument")
-                        .writes(SetCommands::set)
+                        .writes(StringSetCommands::set)
                         .since("1.0.0", "Sets a value, optionally with an expiry or a condition."),
                 STRING.command("setex", 4, WRITE, DENYOOM).key(OW, UPDATE)
-                        .writes(SetCommands::setex)
+                        .writes(StringSetCommands::setex)
                         .since("2.0.0", "Sets a value that expires after some seconds."),
                 STRING.command("setnx", 3, WRITE, DENYOOM, FAST).key(OW, INSERT)
-                        .writes(SetCommands::setnx)
+                        .writes(StringSetCommands::setnx)
                         .since("1.0.0", "Sets a value if the key does not exist."));
     }
 
