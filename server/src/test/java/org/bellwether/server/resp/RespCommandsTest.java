@@ -193,7 +193,7 @@ class RespCommandsTest extends FakeNodeFixture {
         expect("+OK", "CONFIG RESETSTAT");
         assertEquals(2, ((List<?>) client.say("TIME")).size());
         expect("-ERR This instance has cluster support disabled", "CLUSTER SLOTS");
-        expect("-ERR unknown command 'LPUSH', with args beginning with: 'a' 'b' ", "LPUSH a b");
+        expect("-ERR unknown command 'NOPE', with args beginning with: 'a' 'b' ", "NOPE a b");
         expect("-ERR unknown subcommand 'nope'. Try CLIENT HELP.", "CLIENT nope");
     }
 

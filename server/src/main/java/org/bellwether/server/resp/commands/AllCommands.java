@@ -29,7 +29,7 @@ public final class AllCommands {
                 InfoCommand.rows(scripts), LeadershipCommands.rows(), WaitCommands.rows(),
                 ClusterCommands.rows(), SentinelCommands.rows(), AclCommands.rows(),
                 ScriptCommands.rows(scripts), FunctionCommands.rows(scripts), HashCommands.rows(),
-                ListCommands.rows(), UnorderedSetCommands.rows(), SortedSetCommands.rows(),
+                ListCommands.rows(), SetCommands.rows(), SortedSetCommands.rows(),
                 StreamCommands.rows(), GeoCommands.rows(), BitmapCommands.rows(),
                 HyperLogLogCommands.rows(), AnyTypeCommands.rows(), DatabaseCommands.rows())
                 .flatMap(List::stream).toList());

@@ -17,11 +17,11 @@ import org.bellwether.server.resp.connection.CommandInfo;
 import org.bellwether.server.resp.connection.CommandRow.Group;
 
 /// The commands on sets. The state machine performs them.
-final class UnorderedSetCommands {
+final class SetCommands {
     private static final Group GROUP = new Group("set", AclCategory.SET);
     private static final String INTERSECTION = "O(N*M) for M sets, the smallest with N members.";
 
-    private UnorderedSetCommands() {}
+    private SetCommands() {}
 
     static List<CommandInfo> rows() {
         return List.of(
