@@ -292,7 +292,7 @@ class RespCommandsTest extends FakeNodeFixture {
         expect("-ERR CONFIG SET failed (possibly related to argument 'TIMEOUT') - duplicate"
                 + " parameter", "CONFIG SET timeout x TIMEOUT 5");
         expect("-ERR CONFIG SET failed (possibly related to argument 'databases') - duplicate"
-                + " parameter", "CONFIG SET databases 1 databases 1");
+                + " parameter", "CONFIG SET databases 16 databases 16");
         expect("-ERR CONFIG SET failed (possibly related to argument 'timeout') - argument must be"
                 + " between 0 and 2147483647 inclusive", "CONFIG SET timeout -1");
         expect("+OK", "CONFIG RESETSTAT");
