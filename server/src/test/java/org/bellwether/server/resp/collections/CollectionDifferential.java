@@ -125,6 +125,11 @@ abstract class CollectionDifferential {
             client.say("HELLO " + protocol);
             client.say("FLUSHALL");
         }
+        skipEvents();
+    }
+
+    /// Forgets the events and the requests so far.
+    void skipEvents() throws IOException {
         events(theirs, theirEvents);
         events(ours, ourEvents);
         said.clear();
