@@ -64,6 +64,11 @@ public final class StoredCollection {
         isChanged = true;
     }
 
+    /// Makes the command count as a change, also if it has set the values that were there.
+    public void markChanged() {
+        isChanged = true;
+    }
+
     /// Sets when the type's timer runs. It must then set a later deadline or none, unless it has more work to do.
     ///
     /// @param deadline see [org.bellwether.storage.Stamp]; [Versioned#NEVER] for none

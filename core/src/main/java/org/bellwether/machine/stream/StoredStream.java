@@ -67,6 +67,8 @@ final class StoredStream {
 
     void setLastId(StreamId id) {
         setId(LAST_ID, id);
+        // Redis announces `XSETID` also if the ID stays the same.
+        collection.markChanged();
     }
 
     /// Returns the greatest ID that `XDEL` has deleted.

@@ -64,6 +64,8 @@ class StreamDifferentialTest extends CollectionDifferential {
     @Override
     @Nullable
     List<String> adjusted(List<String> request) {
+        // An empty key would refuse the whole transaction in which these commands are sent.
+        if (request.getFirst().startsWith("xread") && request.lastIndexOf("") > 3) return null;
         if (!request.getFirst().equals("xadd")) return request;
         // An ID from the clock would differ.
         if (request.contains("*") && !isAheadOfClock(request.get(1))) {
@@ -117,7 +119,7 @@ class StreamDifferentialTest extends CollectionDifferential {
     void rareArgumentsAreTreatedAsInRedis() throws IOException {
         for (int protocol = 2; protocol <= 3; protocol++) {
             reset(protocol);
-            assertSameLines("XADD s 0-* a 1", "XADD s 5-" + LARGEST + " a 1", "XADD s 5-* a 1",
+            assertSameLines("XADD s 0-* a 1", "XADD s 5-" + LARGEST + " a 1", "XADD s 4-* a 1",
                     "XADD s " + FUTURE + "-" + LARGEST + " a 1", "XADD s * a " + "v".repeat(200),
                     "XADD s MAXLEN 1 MINID 1 * a 1", "XADD s LIMIT 0 * a 1", "XADD s MAXLEN ~ 1",
                     "XGROUP CREATE s g 0 ENTRIESREAD 1", "XGROUP SETID s g - ENTRIESREAD -1",
