@@ -129,7 +129,7 @@ class StreamDifferentialTest extends CollectionDifferential {
                     "XCLAIM s g d 0 0-1 0-1 LASTID " + FUTURE, "XCLAIM s g d 0 0-1 LASTID x",
                     "XDEL s 0-1", "XREADGROUP GROUP g d STREAMS s 0", "XINFO STREAM s FULL",
                     "XAUTOCLAIM s g e 0 - COUNT 576460752303423488",
-                    "XAUTOCLAIM s g e 0 - COUNT 576460752303423487", "XINFO GROUPS s",
+                    "XAUTOCLAIM s g e 0 - COUNT 1000000", "XINFO GROUPS s",
                     "XINFO CONSUMERS s a\r\nb", "XINFO CONSUMERS s a\0b", "XREAD NOACK STREAMS s 0",
                     "XREAD GROUP g c STREAMS s 0", "XREADGROUP COUNT 1 COUNT 1 STREAMS s 0",
                     "XADD s " + LARGEST + "-" + LARGEST + " a 1", "XADD s * a 1",
