@@ -160,6 +160,18 @@ class ListDifferentialTest extends CollectionDifferential {
 
     @Test
     @Tag("long")
+    void sortHasRoomForTheDocumentedSizes() throws IOException {
+        reset(2);
+        for (var options : List.of("BY w*", "ALPHA")) {
+            var request = new StringBuilder("RPUSH l");
+            for (int i = 0; i < 10_000; i++)
+                request.append(String.format(" %020d", random.nextInt(1 << 30)));
+            same(request.toString(), "SORT l " + options + " STORE sorted", "LRANGE sorted 0 -1");
+        }
+    }
+
+    @Test
+    @Tag("long")
     void sortThatStoresTooMuchChangesNothing() throws IOException {
         reset(2);
         same("RPUSH l" + " 1".repeat(1_000), "SET w1 " + "x".repeat(1 << 20), "SET target old");
