@@ -92,7 +92,8 @@ public final class RdbReader {
 
     private long number(int first) {
         if (first < LENGTH_14) return first;
-        if (first < LENGTH_32) return ((first - LENGTH_14) << Byte.SIZE) | in.unsignedByte();
+        if (first < LENGTH_32)
+            return (((long) first - LENGTH_14) << Byte.SIZE) | in.unsignedByte();
         require(first <= LENGTH_64);
         return in.bigEndian(first == LENGTH_32 ? Integer.BYTES : Long.BYTES);
     }
