@@ -71,7 +71,7 @@ class DatabasesInClusterTest {
                 try (var backup = Objects.requireNonNull(second.node.backup())) {
                     return backup.keys();
                 }
-            }, second.loop::execute).join());
+            }, second.loop).join());
         }
     }
 }

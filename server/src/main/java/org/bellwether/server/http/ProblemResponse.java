@@ -107,9 +107,6 @@ final class ProblemResponse {
                     ? of(HttpResponseStatus.CONFLICT, "wrong_type",
                             "the key holds a collection, which only Redis clients can use")
                     : badRequest(malformed.what());
-            case Refusal.Rejected rejected when rejected.equals(Refusal.WRONG_TYPE) -> of(
-                    HttpResponseStatus.CONFLICT, "wrong_type",
-                    "the key holds a collection, which only Redis clients can read");
             case Refusal.Rejected(var error) -> badRequest(error);
             case Refusal.Conflict(var what) -> of(HttpResponseStatus.CONFLICT, "conflict", what);
             case Refusal.Lost(var write) -> of(HttpResponseStatus.CONFLICT, "write_lost",

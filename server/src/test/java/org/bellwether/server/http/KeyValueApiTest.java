@@ -71,6 +71,7 @@ class KeyValueApiTest {
         var refused = server.get("/v1/kv/a");
         assertEquals(409, refused.statusCode());
         assertTrue(refused.body().contains("wrong_type"), refused.body());
+        assertEquals(409, server.get("/v1/kv/a", "Accept", "application/json").statusCode());
         assertEquals(404, server.get("/v1/kv/c").statusCode());
         assertFalse(server.get("/v1/kv").body().contains("\"key"));
         assertEquals(200, server.put("/v1/kv/a", "v").statusCode());

@@ -39,8 +39,9 @@ class DatabasesTest extends FakeNodeFixture {
         client.call("FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() "
                 + script + " end)");
         assertEquals(2L, client.say("FCALL f 0"));
-        assertEquals("# Keyspace\r\ndb2:keys=1,expires=0,avg_ttl=0\r\n"
-                + "db3:keys=1,expires=0,avg_ttl=0\r\n", client.say("INFO keyspace"));
+        assertEquals(List.of("# Keyspace", "db2:keys=1,expires=0,avg_ttl=0",
+                "db3:keys=1,expires=0,avg_ttl=0"),
+                client.say("INFO keyspace").toString().lines().toList());
     }
 
     @Test
