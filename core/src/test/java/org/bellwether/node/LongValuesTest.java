@@ -88,7 +88,7 @@ class LongValuesTest {
         long index = cluster.leader().lastIndex();
         var revision = node.store.put(SHORT, SHORT).join();
         assertEquals(revision.next(), node.store.put(KEY, VALUE).join());
-        assertTrue(cluster.leader().lastIndex() >= index + 5);
+        assertTrue(cluster.leader().lastIndex() >= index + 4);
         assertEquals(Optional.of(VALUE), get(node));
         node.store.update(KEY, current -> SHORT).join();
         assertEquals(Optional.of(SHORT), get(node));

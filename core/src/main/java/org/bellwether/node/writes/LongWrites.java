@@ -22,13 +22,15 @@ import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.parts.PendingCall;
 import org.jspecify.annotations.Nullable;
 
-/// Writes values above [Limits#valueBytesMax] as an [Upload]: one piece after the other, each a write of usual size, and then
+/// Writes values above [Limits#valueBytesMax] as an [Upload]: a few pieces at a time, each a write of usual size, and then
 /// the command that gives them to the key. Other writes go on in between.
 ///
 /// Pieces change no key, so they are repeated after any failure, and a value survives a change of the leader. Only the last
 /// command can have an unknown outcome.
 public final class LongWrites {
-    private static final int PIECE_BYTES_MAX = 512 * 1024;
+    private static final int PIECE_BYTES_MAX = 256 * 1024;
+    /// Pieces of one value that are on their way.
+    private static final int UNANSWERED_MAX = 4;
     private static final int RUNNING_MAX = 2;
     private static final int WAITING_MAX = 1_024;
     private static final Duration RETRY = Duration.ofMillis(50);
@@ -107,6 +109,10 @@ public final class LongWrites {
         PendingCall.answerAll(all, outcome);
     }
 
+    private static boolean isIncomplete(Outcome outcome) {
+        return outcome instanceof Outcome.Refused(var why) && why.equals(Upload.INCOMPLETE);
+    }
+
     private long randomBits() {
         return (long) parts.random().nextInt(Integer.MAX_VALUE) << Integer.SIZE
                 | parts.random().nextInt(Integer.MAX_VALUE);
@@ -118,6 +124,10 @@ public final class LongWrites {
         private final Ack ack;
         /// Bytes that the cluster has stored.
         private int stored;
+        private int sent;
+        private int unanswered;
+        /// Whether the pieces behind [#stored] must be sent again, once all are answered.
+        private boolean hasFailed;
         private Outcome whyLate = TIMEOUT;
 
         LongWrite(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
@@ -128,39 +138,66 @@ public final class LongWrites {
         }
 
         void sendNext() {
-            if (isAnswered()) return;
-            var timeLeft = Duration.ofNanos(deadlineNanos - parts.loop().nanoTime());
-            if (!timeLeft.isPositive()) {
-                answer(whyLate);
-            } else if (stored == value.length()) {
-                store.write(finish, ack, timeLeft, this::finished);
+            while (!isAnswered() && !hasFailed && sent < value.length()
+                    && unanswered < UNANSWERED_MAX && timeLeft().isPositive())
+                sendPiece();
+            if (isAnswered() || unanswered > 0 || hasFailed) return;
+            if (timeLeft().isPositive()) {
+                unanswered++;
+                store.write(finish, ack, timeLeft(), this::finished);
             } else {
-                int end = Math.min(value.length(),
-                        stored + Math.min(PIECE_BYTES_MAX, limits.valueBytesMax()));
-                var content = Bytes.wrap(Arrays.copyOfRange(value.array(), stored, end));
-                store.write(new Upload.Piece(finish.id(), stored, content), timeLeft,
-                        outcome -> pieceAnswered(end, outcome));
+                answer(whyLate);
             }
         }
 
-        private void pieceAnswered(int end, Outcome outcome) {
+        private Duration timeLeft() {
+            return Duration.ofNanos(deadlineNanos - parts.loop().nanoTime());
+        }
+
+        private void sendPiece() {
+            int start = sent;
+            int end = Math.min(value.length(),
+                    start + Math.min(PIECE_BYTES_MAX, limits.valueBytesMax()));
+            var content = Bytes.wrap(Arrays.copyOfRange(value.array(), start, end));
+            sent = end;
+            unanswered++;
+            store.write(new Upload.Piece(finish.id(), start, content), timeLeft(),
+                    outcome -> pieceAnswered(start, end, outcome));
+        }
+
+        private void pieceAnswered(int start, int end, Outcome outcome) {
+            unanswered--;
             whyLate = outcome.isSafeToRetry() ? outcome : TIMEOUT;
             if (outcome instanceof Outcome.Applied) {
-                stored = end;
-                sendNext();
-            } else if (outcome instanceof Outcome.Refused) {
-                finished(outcome);
-            } else if (outcome instanceof Outcome.Overloaded it && it.cause() == Busy.NOT_READY) {
+                stored = Math.max(stored, end);
+            } else if (isIncomplete(outcome)) {
+                // Otherwise a piece before this one has failed.
+                if (start <= stored) stored = 0;
+                hasFailed = true;
+            } else if (outcome instanceof Outcome.Refused
+                    || outcome instanceof Outcome.Overloaded it && it.cause() == Busy.NOT_READY) {
                 answer(outcome);
             } else {
-                parts.loop().schedule(RETRY, this::sendNext);
+                hasFailed = true;
             }
+            if (!hasFailed) {
+                sendNext();
+            } else if (unanswered == 0) {
+                parts.loop().schedule(RETRY, this::sendAgain);
+            }
+        }
+
+        private void sendAgain() {
+            hasFailed = false;
+            sent = stored;
+            sendNext();
         }
 
         private void finished(Outcome outcome) {
-            if (outcome instanceof Outcome.Refused(var why) && why.equals(Upload.INCOMPLETE)) {
+            unanswered--;
+            if (isIncomplete(outcome)) {
                 stored = 0;
-                sendNext();
+                sendAgain();
             } else {
                 answer(outcome);
             }
