@@ -48,8 +48,6 @@ import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.GracefulShutdown;
 import org.bellwether.node.writes.LongWrites;
-import org.bellwether.node.writes.ReturningWrite;
-import org.bellwether.node.writes.ReturningWrite.Request;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
@@ -110,7 +108,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         this.time = new ClusterTime(parts, context, maintenance);
         this.cluster = new ClusterMonitor(parts, context, events, logWriter, maintenance);
         this.writes = new Writes(parts, context, events, cluster);
-        this.longWrites = new LongWrites(parts, this);
+        this.longWrites = new LongWrites(parts, this, writes);
         this.reads = new Reads(parts, context, maintenance::scan, maintenance::readLong);
         this.terms = new TermChanges(parts, context, events, time, cluster, writes);
         this.applier = new EntryApplier(parts, context, events, time, cluster, maintenance,
@@ -261,8 +259,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public void write(Command command, Ack ack, Duration timeout,
             Consumer<? super Outcome> reply) {
-        boolean isLong = longWrites.accepts(command);
-        var refusal = isLong ? longWrites.refusal(command, ack) : writes.refusal(command, ack);
+        var refusal = longWrites.refusal(command, ack);
         if (refusal != null) {
             reply.accept(new Outcome.Refused(refusal));
         } else if (state == State.RUNNING && shutdown.isRequestedBy(command)) {
@@ -270,14 +267,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         } else if (state != State.RUNNING || shutdown.isLeaving()) {
             reply.accept(notReady());
         } else {
-            long deadline = parts.deadlineNanos(timeout);
-            Consumer<? super Outcome> caller = ReturningWrite.returnsValue(command)
-                    ? new ReturningWrite(this, loop, new Request(command, ack, deadline, reply))
-                    : reply;
-            if (isLong)
-                longWrites.add(command, ack, deadline, caller);
-            else
-                writes.add(command, ack, deadline, caller);
+            longWrites.add(command, ack, parts.deadlineNanos(timeout), reply);
         }
     }
 

@@ -42,24 +42,28 @@ public final class LongWrites {
     private final NodeParts parts;
     private final Limits limits;
     private final KeyValueStore store;
+    private final Writes writes;
     private final Deque<LongWrite> waiting = new ArrayDeque<>();
     private final List<LongWrite> running = new ArrayList<>(RUNNING_MAX);
 
-    /// @param store performs the commands of an upload
-    public LongWrites(NodeParts parts, KeyValueStore store) {
+    /// @param store  performs the commands of an upload
+    /// @param writes gets all writes without a long value
+    public LongWrites(NodeParts parts, KeyValueStore store, Writes writes) {
         this.parts = parts;
         this.limits = parts.limits();
         this.store = store;
+        this.writes = writes;
     }
 
     /// Whether the command has a long value, and the rules in effect can store one.
-    public boolean accepts(Command command) {
+    private boolean isLong(Command command) {
         return limits.hasLongValue(command)
                 && (parts.machine().version() >= Catalog.VERSION || parts.machine().isNew());
     }
 
-    /// Returns null if an [accepted][#accepts] command is valid.
+    /// Returns null if the command is valid.
     public @Nullable Refusal refusal(Command command, Ack ack) {
+        if (!isLong(command)) return writes.refusal(command, ack);
         var refusal = limits.check(finish(NO_ID, command));
         return refusal == null ? ack.check(command) : refusal;
     }
@@ -75,7 +79,21 @@ public final class LongWrites {
                         put.key(), Bytes.EMPTY, put.condition(), put.expiry(), put.givesBack()));
     }
 
+    /// Adds a valid write of a client of this node.
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
+        Consumer<? super Outcome> caller = ReturningWrite.returnsValue(command)
+                ? new ReturningWrite(store, parts.loop(),
+                        new ReturningWrite.Request(command, ack, deadlineNanos, reply))
+                : reply;
+        if (isLong(command)) {
+            addLong(command, ack, deadlineNanos, caller);
+        } else {
+            writes.add(command, ack, deadlineNanos, caller);
+        }
+    }
+
+    private void addLong(Command command, Ack ack, long deadlineNanos,
+            Consumer<? super Outcome> reply) {
         if (waiting.size() == WAITING_MAX) {
             reply.accept(new Outcome.Overloaded(Busy.FULL, WAITING_MAX + " long values are waiting"));
             return;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// A write that returns the key's value, such as `GETDEL`. The state machine refuses it if that value is long, because every
 /// node would have to assemble it on its loop. This node then reads the value, and writes on the condition that the key is
 /// unchanged; otherwise it reads again.
-public final class ReturningWrite implements Consumer<Outcome> {
+final class ReturningWrite implements Consumer<Outcome> {
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.FULL,
             "the long value could not be read and changed in time");
 
@@ -38,11 +38,11 @@ public final class ReturningWrite implements Consumer<Outcome> {
     private long deadlineNanos;
 
     /// The arguments of [KeyValueStore#write].
-    public record Request(Command command, Ack ack, long deadlineNanos,
+    record Request(Command command, Ack ack, long deadlineNanos,
             Consumer<? super Outcome> reply) {}
 
     /// Creates the receiver of the write's first outcome.
-    public ReturningWrite(KeyValueStore store, Loop loop, Request request) {
+    ReturningWrite(KeyValueStore store, Loop loop, Request request) {
         this.store = store;
         this.loop = loop;
         this.request = request;
@@ -53,7 +53,7 @@ public final class ReturningWrite implements Consumer<Outcome> {
         this.deadlineNanos = request.deadlineNanos;
     }
 
-    public static boolean returnsValue(Command command) {
+    static boolean returnsValue(Command command) {
         if (command instanceof Command.Single single) return single.givesBack();
         return command instanceof Command.Expire expire && expire.givesBack()
                 || command instanceof Command.InDatabase it && returnsValue(it.command());

@@ -75,6 +75,18 @@ class RespTlsTest {
     }
 
     @Test
+    void aReplyThatIsSentInSlicesKeepsItsPlace() throws Exception {
+        try (var client = logIn(socket())) {
+            client.say("SETRANGE k 2200000 x");
+            client.raw("PING\r\nGETRANGE k 0 -1\r\nQUIT\r\n");
+            assertEquals("+PONG", client.read());
+            assertEquals("\0".repeat(2_200_000) + "x", client.read());
+            assertEquals("+OK", client.read());
+            client.assertEnded();
+        }
+    }
+
+    @Test
     void plainConnectionsEndWhenTlsBecomesRequired() throws Exception {
         node.close();
         node = newNode(REQUIRED.withRequired(false), FakeNode.HANG);
