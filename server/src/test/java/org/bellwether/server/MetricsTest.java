@@ -59,6 +59,10 @@ class MetricsTest {
         for (var server : servers)
             while (get(server, "/readyz").statusCode() != 200)
                 LockSupport.parkNanos(1_000_000);
+        // These series begin when the leader has heard its peer.
+        for (var series : List.of("bellwether_peer_lag_bytes", "bellwether_peer_lag_seconds"))
+            while (!get(leader(), "/metrics").body().contains(series))
+                LockSupport.parkNanos(1_000_000);
     }
 
     @AfterAll
