@@ -3,6 +3,7 @@ package org.bellwether.machine;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
@@ -20,6 +21,7 @@ import org.bellwether.machine.hash.Hashes;
 import org.bellwether.machine.hyperloglog.HyperLogLogs;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.list.Lists;
 import org.bellwether.machine.set.Sets;
@@ -35,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// Performs the commands of Redis for which a package of this module has a [Handler], each within its limit of work.
 final class CallRunner {
     private static final Map<RedisCommand, Handler> HANDLERS = handlers();
+    /// The work of all timers of one entry.
+    private static final long TIMER_STEPS = 200_000;
 
     private final Limits limits;
     private final long stepsMax;
@@ -91,18 +95,6 @@ final class CallRunner {
         return write(keyspace, database, call, handlerOf(call));
     }
 
-    /// Runs a command for at most so many steps, and drops its changes and its reply.
-    void tryOut(Keyspace keyspace, int database, RedisCall call, long tryStepsMax) {
-        run(handlerOf(call), new Invocation(call, keyspace, new Setting(database,
-                keyspace.now().clockMillis(), 0, new Work(tryStepsMax), replyBytesMax, limits)));
-    }
-
-    /// Lets a collection do the work that it has set its timer for.
-    void onTimer(ChangedKeyspace keyspace, Location key) {
-        write(keyspace, key.database(),
-                new RedisCall(RedisCommand.HLEN, List.of(key.key()), false), Hashes::onTimer);
-    }
-
     Outcome write(ChangedKeyspace keyspace, int database, RedisCall call, Handler handler) {
         var now = keyspace.now();
         long seed = keyspace.revision().number() << Integer.SIZE ^ now.elapsedMillis();
@@ -111,6 +103,50 @@ final class CallRunner {
         var refusal = run(handler, invocation);
         if (refusal == null) invocation.commit(keyspace);
         return outcome(refusal, invocation, keyspace);
+    }
+
+    /// Runs a command for at most so many steps, and drops its changes and its reply.
+    void tryOut(Keyspace keyspace, int database, RedisCall call, long tryStepsMax) {
+        run(handlerOf(call), new Invocation(call, keyspace, new Setting(database,
+                keyspace.now().clockMillis(), 0, new Work(tryStepsMax), replyBytesMax, limits)));
+    }
+
+    /// Lets collections do the work that they have set their timers for. They share [#TIMER_STEPS], and what one leaves goes
+    /// to those after it. Timers that find no steps left stay due.
+    void runTimers(ChangedKeyspace keyspace, List<Location> keys) {
+        long stepsEnd = steps + TIMER_STEPS;
+        for (int i = 0; i < keys.size() && steps < stepsEnd; i++)
+            runTimer(keyspace, keys.get(i), (stepsEnd - steps) / (keys.size() - i));
+    }
+
+    private void runTimer(ChangedKeyspace keyspace, Location key, long share) {
+        var row = keyspace.stored(key.database(), key.key());
+        if (row == null || !CollectionRow.isIn(row)) return;
+        switch (CollectionRow.decode(row.value()).type()) {
+            case HASH -> {
+                var removal = timerCall(keyspace, key, RedisCommand.HDEL);
+                if (run(call -> Hashes.onTimer(call, share), removal) == null)
+                    removal.commit(keyspace);
+            }
+            case ZSET -> {
+                var sweep = timerCall(keyspace, key, RedisCommand.ZREM);
+                if (run(call -> SortedSets.onTimer(call, share), sweep) == null)
+                    sweep.commitSameContents(keyspace);
+            }
+            case STRING, LIST, SET, STREAM -> {
+                // These types set no timer.
+            }
+        }
+    }
+
+    /// A timer stops by itself, after at least one element. It has no limit of work, because a timer that was refused once
+    /// would be refused for ever.
+    ///
+    /// @param similar the command whose work the timer does
+    private Invocation timerCall(ChangedKeyspace keyspace, Location key, RedisCommand similar) {
+        var call = new RedisCall(similar, List.of(key.key(), Bytes.EMPTY), false);
+        return new Invocation(call, keyspace, new Setting(key.database(),
+                keyspace.now().clockMillis(), 0, new Work(Long.MAX_VALUE), replyBytesMax, limits));
     }
 
     private static Handler handlerOf(RedisCall call) {

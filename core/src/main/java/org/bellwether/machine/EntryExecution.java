@@ -70,8 +70,7 @@ final class EntryExecution {
 
     /// Deletes the rows that the leader has named, and runs the timers among them.
     void removeDue(List<Bytes> rowKeys) {
-        for (var key : keyspace.removeDue(rowKeys))
-            calls.onTimer(keyspace, key);
+        calls.runTimers(keyspace, keyspace.removeDue(rowKeys));
     }
 
     Outcome answer(Read.Plain read) {

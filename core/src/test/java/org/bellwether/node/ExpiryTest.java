@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.bellwether.node.LocalCluster.RunningNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,10 +18,15 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.machine.hash.CallingMachine;
+import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.parts.ClusterConfig;
 import org.bellwether.node.parts.MaintenanceConfig;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +116,42 @@ class ExpiryTest {
             cluster.moveWallClock(Duration.ofDays(-30));
             put(cluster.leader(), KEY, Duration.ofMillis(300));
             await("expiry of the key", () -> !exists(cluster.leader()));
+        }
+    }
+
+    private static String call(RunningNode at, RedisCommand command, String arguments) {
+        var call = RedisCall.of(command, arguments.split(" ", -1));
+        var outcome = command.writes()
+                ? write(at, new Command.Call(call))
+                : at.store.read(new Read.Query(call, 0, 0), Consistency.LINEARIZABLE, TIMEOUT)
+                        .join();
+        return assertInstanceOf(Result.Output.class, result(outcome)).bytes().toUtf8().strip();
+    }
+
+    @Test
+    @Tag("long")
+    void fieldsExpireWithoutAnyWriteAndAfterARestart() throws Exception {
+        try (var cluster = cluster(1)) {
+            var first = cluster.leader();
+            await("a version with hashes", () -> first.metadata().version() >= 4);
+            call(first, RedisCommand.HSETEX, "short PX 50 FIELDS 1 a 1");
+            await("only the catalog", () -> first.metadata().keys() == 1);
+
+            call(first, RedisCommand.HSETEX, "h EX 90000 FIELDS 1 later 1");
+            for (int i = 0; i < 100_000; i += 1000) {
+                call(first, RedisCommand.HSETEX, "h EX 3600 FIELDS 1000 "
+                        + CallingMachine.numbered("f# v", i, i + 1000));
+                if (i == 50_000) first.flush();
+            }
+            assertEquals(":100001", call(first, RedisCommand.HLEN, "h"));
+            first.stop();
+            cluster.moveWallClock(Duration.ofDays(1));
+            var second = cluster.start(first.self);
+            cluster.awaitReady();
+            await("removal of the expired fields", () -> second.metadata().keys() < 10);
+            assertEquals(":1", call(second, RedisCommand.HLEN, "h"));
+            cluster.moveWallClock(Duration.ofDays(1));
+            await("removal of the key", () -> second.metadata().keys() == 1);
         }
     }
 

@@ -2,6 +2,7 @@ package org.bellwether.machine.call;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.bellwether.glob.Glob;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Element;
@@ -101,6 +102,11 @@ public final class ElementScan {
     ///
     /// @param prefix of the keys that are in [HashOrder]
     public List<Element> page(byte prefix) {
+        return page(prefix, _ -> true);
+    }
+
+    /// Like [#page(byte)], but only with the elements that pass a test, whose work counts for the page.
+    public List<Element> page(byte prefix, Predicate<Element> test) {
         var page = new ArrayList<Element>();
         if (cursor < 0 || cursor > CURSOR_MAX) return page;
         var tree = collection.tree();
@@ -125,7 +131,8 @@ public final class ElementScan {
             if (!matches(name)) continue;
             var value = at.value();
             bytes += name.length + value.length;
-            page.add(new Element(name, value));
+            var element = new Element(name, value);
+            if (test.test(element)) page.add(element);
         }
         return page;
     }

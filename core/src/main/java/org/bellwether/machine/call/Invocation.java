@@ -49,6 +49,12 @@ public final class Invocation {
         staged.commit(keyspace);
     }
 
+    /// Like [#commit], for a handler that has changed only how collections are stored. It takes no revision, so a client
+    /// that watches the keys sees no change.
+    public void commitSameContents(ChangedKeyspace keyspace) {
+        staged.commitSameContents(keyspace);
+    }
+
     // Arguments.
 
     public RedisCommand command() {

@@ -99,6 +99,16 @@ final class StagedKeys {
         to.advance();
     }
 
+    /// See [Invocation#commitSameContents].
+    void commitSameContents(ChangedKeyspace to) {
+        blocks.commit(to);
+        slots.forEach((at, slot) -> {
+            var collection = slot.collection;
+            if (collection != null && collection.isChanged())
+                to.rewrite(at, collection.toRow(collection.tree().root()));
+        });
+    }
+
     private static boolean commit(Location at, Slot slot, ChangedKeyspace to) {
         var collection = slot.collection;
         if (!slot.isChanged && (collection == null || !collection.isChanged())) return false;

@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The commands on hashes. [FieldExpiry] has those with a list of `FIELDS`.
 public final class Hashes {
-    /// The work of one timer. An entry runs up to 256 timers.
-    private static final long TIMER_STEPS = 3_000;
-
     // The work of parsing and adding a long double, which depends on its digits and its exponent.
     private static final int FRACTION_STEPS = 200;
     private static final int DIGIT_STEPS = 40;
@@ -55,9 +52,9 @@ public final class Hashes {
         FieldExpiry.register(handlers);
     }
 
-    /// Removes fields that have expired. The key is argument 1.
-    public static void onTimer(Invocation call) {
-        hash(call).removeExpired(TIMER_STEPS);
+    /// Removes fields that have expired, for about this many steps. The key is argument 1.
+    public static void onTimer(Invocation call, long steps) {
+        hash(call).removeExpired(steps);
     }
 
     private static StoredHash hash(Invocation call) {

@@ -2,6 +2,7 @@ package org.bellwether.machine.keyspace;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.KeyChange.Kind;
@@ -149,6 +150,14 @@ public final class ChangedKeyspace implements Keyspace {
         put(rowKey, new Versioned(value.bytes, current == null ? at : current.created(), at,
                 value.isCollection ? -version : version, deadline));
         return true;
+    }
+
+    /// Replaces the row of an existing collection with one of the same contents. The key keeps its revision and version.
+    public void rewrite(Location key, CollectionRow collection) {
+        var rowKey = catalog().rowKey(key.database(), key.key());
+        var row = Objects.requireNonNull(rows.get(rowKey));
+        put(rowKey, new Versioned(collection.encode(), row.created(), row.modified(), row.version(),
+                row.expires()));
     }
 
     /// Deletes a key, but keeps the blocks of its collection.

@@ -86,6 +86,12 @@ public final class SortedSets {
         call.reply().integer(elements.size());
     }
 
+    /// Sweeps the stale entries of a set for about this many steps. The key is argument 1.
+    public static void onTimer(Invocation call, long steps) {
+        var set = StoredSortedSet.find(call, call.key(1));
+        if (set != null) set.sweep(steps);
+    }
+
     private static void zrem(Invocation call) {
         var set = StoredSortedSet.find(call, call.key(1));
         long removed = 0;
@@ -162,11 +168,9 @@ public final class SortedSets {
     private static void zscan(Invocation call) {
         var scan = ElementScan.begin(call, ValueType.ZSET);
         if (scan == null) return;
-        var set = new StoredSortedSet(scan.collection(), call.work());
+        var set = new StoredSortedSet(call, scan.collection());
         var page = set.isLarge()
-                ? scan.page(StoredSortedSet.BY_MEMBER).stream().map(
-                        each -> new ScoredMember(each.key(), StoredSortedSet.scoreIn(each.value())))
-                        .toList()
+                ? set.page(scan)
                 : set.list().stream().filter(each -> scan.matches(each.member())).toList();
         scan.beginReply(2L * page.size());
         for (var element : page) {

@@ -6,6 +6,8 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Versioned;
+import org.bellwether.machine.call.ElementScan;
 import org.bellwether.machine.call.HashOrder;
 import org.bellwether.machine.call.Invocation;
 import org.bellwether.machine.call.StoredCollection;
@@ -20,8 +22,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each member is in the tree twice. The first half finds the score of a member. The second half is in the order of the
 /// scores, so a rank is a position in it, and a set whose scores are times grows at the end of the tree.
+///
+/// A range of ranks leaves the second half in logarithmic time, but its members are spread over the whole first half. Those
+/// of a large range stay there as *stale* entries, until the timer has swept them. So the second half says which members
+/// exist: an entry of the first half is stale if the second half lacks its score and member.
 public final class StoredSortedSet {
-    static final byte BY_MEMBER = 0;
+    private static final byte BY_MEMBER = 0;
     private static final byte BY_SCORE = 1;
     private static final int MEMBER_AT = 1 + Long.BYTES;
     /// The value in the second half for a score of -0, whose key is that of 0.
@@ -32,17 +38,28 @@ public final class StoredSortedSet {
     private static final int COMPACT_MEMBER_BYTES_MAX = 64;
     /// The keys and objects of one member in a new tree.
     private static final int LOAD_STEPS = 4;
-    /// To remove one member takes about as long as to load this many.
-    private static final int LOADS_PER_REMOVAL = 4;
+    /// A command removes the entries of a range of up to this many members itself, until it has used this many steps.
+    private static final int REMOVED_MEMBERS_MAX = 2_000;
+    private static final int REMOVING_STEPS_MAX = 300_000;
 
+    // The numbers of the collection.
+    private static final int STALE_COUNT = 0;
+    /// The bits of two scores that enclose those of all stale entries. An entry outside of them needs no second lookup.
+    private static final int STALE_SCORE_MIN = 1;
+    private static final int STALE_SCORE_MAX = 2;
+    /// Where the sweep goes on. Changes shift the entries, so it begins again at the start until none is stale.
+    private static final int SWEEP_POSITION = 3;
+
+    private final Invocation call;
     private final StoredCollection collection;
     private final Tree tree;
     private final Work work;
 
-    StoredSortedSet(StoredCollection collection, Work work) {
+    StoredSortedSet(Invocation call, StoredCollection collection) {
+        this.call = call;
         this.collection = collection;
         this.tree = collection.tree();
-        this.work = work;
+        this.work = call.work();
     }
 
     /// Returns the set; null if the key is absent.
@@ -50,11 +67,11 @@ public final class StoredSortedSet {
     /// @throws org.bellwether.machine.call.CallError if the key holds another type
     public static @Nullable StoredSortedSet find(Invocation call, Bytes key) {
         var found = call.keys().find(key, ValueType.ZSET);
-        return found == null ? null : new StoredSortedSet(found, call.work());
+        return found == null ? null : new StoredSortedSet(call, found);
     }
 
     static StoredSortedSet findOrCreate(Invocation call, Bytes key) {
-        return new StoredSortedSet(call.keys().findOrCreate(key, ValueType.ZSET), call.work());
+        return new StoredSortedSet(call, call.keys().findOrCreate(key, ValueType.ZSET));
     }
 
     /// Replaces whatever the key holds. The caller announces the change.
@@ -65,13 +82,22 @@ public final class StoredSortedSet {
         var collection = call.keys().replace(key, ValueType.ZSET);
         collection.setLarge(elements.size() > COMPACT_MEMBERS_MAX || elements.stream()
                 .anyMatch(each -> each.member().length > COMPACT_MEMBER_BYTES_MAX));
-        return new StoredSortedSet(collection, call.work()).load(elements);
+        return new StoredSortedSet(call, collection).load(elements);
     }
 
     // Reading.
 
     public long size() {
-        return tree.size() / 2;
+        return (tree.size() - staleCount()) / 2;
+    }
+
+    private long staleCount() {
+        return collection.number(STALE_COUNT);
+    }
+
+    /// Returns the position in the tree of rank 0.
+    private long firstByScore() {
+        return tree.size() - size();
     }
 
     /// Whether Redis would store the set as a `skiplist`.
@@ -82,19 +108,34 @@ public final class StoredSortedSet {
     /// Returns the score, or NaN if there is no such member.
     public double score(byte[] member) {
         var value = tree.get(memberKey(member));
-        return value == null ? Double.NaN : scoreIn(value);
+        return value == null || isStale(member, scoreIn(value)) ? Double.NaN : scoreIn(value);
+    }
+
+    /// Whether the member of an entry in the first half was removed.
+    private boolean isStale(byte[] member, double score) {
+        return mayBeStale(score) && tree.get(scoreKey(sortable(score), member)) == null;
+    }
+
+    private boolean mayBeStale(double score) {
+        return staleCount() > 0 && score >= staleScore(STALE_SCORE_MIN)
+                && score <= staleScore(STALE_SCORE_MAX);
+    }
+
+    private double staleScore(int index) {
+        return Double.longBitsToDouble(collection.number(index));
     }
 
     /// Returns the number of members that come before this element.
     long countBelow(ScoredMember element) {
-        return tree.rank(scoreKey(sortable(element.score()), element.member())) - size();
+        return tree.rank(scoreKey(sortable(element.score()), element.member())) - firstByScore();
     }
 
     /// Returns the number of members with a lower score.
     ///
     /// @param orEqual whether those with this score count too
     public long countBelow(double score, boolean orEqual) {
-        return tree.rank(scoreKey(sortable(score) + (orEqual ? 1 : 0), Element.NONE)) - size();
+        return tree.rank(scoreKey(sortable(score) + (orEqual ? 1 : 0), Element.NONE))
+                - firstByScore();
     }
 
     public RankRange all() {
@@ -102,7 +143,7 @@ public final class StoredSortedSet {
     }
 
     ScoredMember at(long rank) {
-        return elementAt(tree.at(size() + rank));
+        return elementAt(tree.at(firstByScore() + rank));
     }
 
     /// Returns all elements, the lowest score first.
@@ -116,9 +157,15 @@ public final class StoredSortedSet {
         return elements;
     }
 
+    /// Returns the next page of a scan of a large set.
+    List<ScoredMember> page(ElementScan scan) {
+        return scan.page(BY_MEMBER, each -> !isStale(each.key(), scoreIn(each.value()))).stream()
+                .map(each -> new ScoredMember(each.key(), scoreIn(each.value()))).toList();
+    }
+
     /// Returns an iterator, which must not be used after a change of the set.
     public Iterator<ScoredMember> iterator(RankRange range, boolean isReverse) {
-        var cursor = tree.at(size() + (isReverse ? range.to() - 1 : range.from()));
+        var cursor = tree.at(firstByScore() + (isReverse ? range.to() - 1 : range.from()));
         return new Iterator<>() {
             private long left = range.count();
 
@@ -157,7 +204,7 @@ public final class StoredSortedSet {
     void add(ScoredMember element) {
         if (size() >= COMPACT_MEMBERS_MAX || element.member().length > COMPACT_MEMBER_BYTES_MAX)
             collection.setLarge(true);
-        put(element.member(), element.score());
+        if (put(element.member(), element.score())) setStaleCount(staleCount() - 1);
     }
 
     /// @param before as it is in the set
@@ -166,32 +213,94 @@ public final class StoredSortedSet {
         put(before.member(), score);
     }
 
-    private void put(byte[] member, double score) {
-        tree.put(memberKey(member), memberValue(score));
+    /// @return whether the first half had an entry for the member
+    private boolean put(byte[] member, double score) {
+        var previous = tree.put(memberKey(member), memberValue(score));
         tree.put(scoreKey(sortable(score), member), scoreValue(score));
+        return previous != null;
     }
 
     /// @return whether the member was in the set
     boolean remove(byte[] member) {
-        var value = tree.remove(memberKey(member));
-        if (value != null) removeKey(scoreKey(sortable(scoreIn(value)), member));
-        return value != null;
+        var key = memberKey(member);
+        var value = tree.get(key);
+        if (value == null || isStale(member, scoreIn(value))) return false;
+        if (size() == 1) {
+            clear();
+        } else {
+            removeKey(key);
+            removeKey(scoreKey(sortable(scoreIn(value)), member));
+        }
+        return true;
     }
 
     void remove(RankRange range) {
-        long size = size();
-        if (range.count() == 0) return;
-        if (size - range.count() < LOADS_PER_REMOVAL * (range.count() - 1)) {
-            var kept = list(RankRange.of(0, range.from()));
-            kept.addAll(list(RankRange.of(range.to(), size)));
-            tree.removeRange(0, tree.size());
-            load(kept);
+        long count = range.count();
+        if (count == size()) {
+            clear();
             return;
         }
-        var removed = list(range);
-        tree.removeRange(size + range.from(), size + range.to());
-        for (var element : removed)
-            removeKey(memberKey(element.member()));
+        long first = firstByScore() + range.from();
+        long stepsEnd = work.steps() + REMOVING_STEPS_MAX;
+        long removed = 0;
+        // Each removal from the first half moves the next member of the range to `first`.
+        for (; removed < count && count <= REMOVED_MEMBERS_MAX
+                && work.steps() < stepsEnd; removed++)
+            removeKey(memberKey(elementAt(tree.at(first)).member()));
+        if (removed < count) addStale(first, count - removed);
+        tree.removeRange(first - removed, first - removed + count);
+    }
+
+    /// Stale entries must not keep the key alive.
+    private void clear() {
+        tree.removeRange(0, tree.size());
+        setStaleCount(0);
+    }
+
+    /// Counts the members at these positions of the second half as stale. The caller then removes the positions.
+    private void addStale(long position, long count) {
+        double min = elementAt(tree.at(position)).score();
+        double max = elementAt(tree.at(position + count - 1)).score();
+        if (staleCount() > 0) {
+            min = Math.min(min, staleScore(STALE_SCORE_MIN));
+            max = Math.max(max, staleScore(STALE_SCORE_MAX));
+        } else {
+            collection.setTimer(call.clocks().deadlineIn(0));
+        }
+        collection.setNumber(STALE_SCORE_MIN, Double.doubleToRawLongBits(min));
+        collection.setNumber(STALE_SCORE_MAX, Double.doubleToRawLongBits(max));
+        setStaleCount(staleCount() + count);
+    }
+
+    private void setStaleCount(long count) {
+        collection.setNumber(STALE_COUNT, count);
+        if (count > 0) return;
+        collection.setNumber(SWEEP_POSITION, 0);
+        collection.setTimer(Versioned.NEVER);
+    }
+
+    /// Removes stale entries. It examines at least one entry, and more until it has used this many steps.
+    void sweep(long steps) {
+        // A new deadline puts this timer behind the others that are due.
+        collection.setTimer(call.clocks().deadlineIn(0));
+        long stepsEnd = work.steps() + steps;
+        long position = collection.number(SWEEP_POSITION);
+        do {
+            long end = firstByScore();
+            var at = tree.at(position < end ? position : 0);
+            long staleRun = 0;
+            do {
+                double score = scoreIn(at.value());
+                boolean isStale = mayBeStale(score) && isStale(HashOrder.name(at.key()), score);
+                if (!isStale && staleRun > 0) break;
+                if (isStale) staleRun++;
+                at.next();
+            } while (at.position() < end && work.steps() < stepsEnd);
+            position = at.position() - staleRun;
+            tree.removeRange(position, position + staleRun);
+            collection.setNumber(SWEEP_POSITION, position);
+            setStaleCount(staleCount() - staleRun);
+        } while (staleCount() > 0 && work.steps() < stepsEnd);
     }
 
     private void removeKey(byte[] key) {
@@ -234,7 +343,7 @@ public final class StoredSortedSet {
     }
 
     /// Decodes a value of the first half.
-    static double scoreIn(byte[] value) {
+    private static double scoreIn(byte[] value) {
         return ByteBuffer.wrap(value).getDouble();
     }
 

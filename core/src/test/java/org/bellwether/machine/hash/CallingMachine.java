@@ -26,22 +26,22 @@ import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 
 /// A state machine that takes commands of Redis as lines, with a date that the test sets.
-final class CallingMachine implements ChangeFeed.Follower {
-    static final long START_MILLIS = 1_700_000_000_000L;
+public final class CallingMachine implements ChangeFeed.Follower {
+    public static final long START_MILLIS = 1_700_000_000_000L;
 
-    final MemoryStorage storage = new MemoryStorage();
-    final Machine machine = new Machine(storage);
+    public final MemoryStorage storage = new MemoryStorage();
+    public final Machine machine = new Machine(storage);
     private final List<String> events = new ArrayList<>();
     private Stamp now = new Stamp(START_MILLIS, START_MILLIS);
     private long seed;
 
-    CallingMachine() {
+    public CallingMachine() {
         machine.apply(1, Payload.upgrade(Machine.VERSION, now));
         machine.follow(this);
     }
 
     /// Returns the strings and numbers of the reply, separated by spaces; or the error.
-    String say(String line) {
+    public String say(String line) {
         var words = line.split(" ", -1);
         var call = RedisCall.of(RedisCommand.valueOf(words[0]),
                 Arrays.copyOfRange(words, 1, words.length));
@@ -57,22 +57,22 @@ final class CallingMachine implements ChangeFeed.Follower {
                 .collect(Collectors.joining(" "));
     }
 
-    List<String> words(String line) {
+    public List<String> words(String line) {
         var reply = say(line);
         return reply.isEmpty() ? List.of() : List.of(reply.split(" ", -1));
     }
 
-    Outcome apply(Command command) {
+    public Outcome apply(Command command) {
         return machine.apply(storage.appliedIndex() + 1,
                 Payload.of(now, List.of(CommandCodec.encode(command)))).getFirst();
     }
 
-    long dateMillis() {
+    public long dateMillis() {
         return storage.metadata().stamp().dateMillis();
     }
 
     /// Changes the date with an entry that runs no timer.
-    void pass(long millis) {
+    public void pass(long millis) {
         now = new Stamp(now.elapsedMillis(), now.dateMillis() + millis);
         machine.apply(storage.appliedIndex() + 1, Payload.expiredKeys(now, List.of()));
     }
@@ -80,7 +80,7 @@ final class CallingMachine implements ChangeFeed.Follower {
     /// Applies the entry that a leader appends at a tick.
     ///
     /// @return whether there was anything to do
-    boolean tick() {
+    public boolean tick() {
         var due = storage.expiredKeys(storage.metadata().stamp(), Limits.DUE_KEYS_MAX);
         boolean hasWork = !due.isEmpty() || machine.catalog().hasGarbage();
         machine.apply(storage.appliedIndex() + 1, Payload.expiredKeys(now, due));
@@ -88,7 +88,7 @@ final class CallingMachine implements ChangeFeed.Follower {
     }
 
     /// Returns the number of ticks until nothing is due.
-    int tickUntilIdle() {
+    public int tickUntilIdle() {
         int ticks = 0;
         while (tick())
             assertTrue(++ticks < 1000, "the timer does not end");
@@ -96,14 +96,14 @@ final class CallingMachine implements ChangeFeed.Follower {
     }
 
     /// Returns the names of the events since the last call.
-    String events() {
+    public String events() {
         var names = String.join(" ", events);
         events.clear();
         return names;
     }
 
     /// Repeats a text for each number, which replaces `#`.
-    static String numbered(String format, int from, int to) {
+    public static String numbered(String format, int from, int to) {
         return IntStream.range(from, to).mapToObj(i -> format.replace("#", Integer.toString(i)))
                 .collect(Collectors.joining(" "));
     }

@@ -141,7 +141,7 @@ class FieldExpiryTest {
 
     @Test
     void timerRemovesSlicesAndTheDateWaitsForIt() {
-        node.say("HSETEX h PX 10 FIELDS 600 " + numbered("f# v", 0, 600));
+        node.say("HSETEX h PX 10 FIELDS 3000 " + numbered("f# v", 0, 3000));
         node.say("HSETEX h PX 20 FIELDS 600 " + numbered("g# v", 0, 600));
         node.pass(10);
         node.pass(-10);
@@ -158,6 +158,45 @@ class FieldExpiryTest {
         assertEquals("hexpired del", node.events());
         node.tickUntilIdle();
         assertEquals(1, node.storage.metadata().keys(), "only the catalog");
+    }
+
+    @Test
+    @Tag("long")
+    void oneHashGetsTheWorkOfAllTimers() {
+        node.say("HSET h stays 1");
+        for (int i = 0; i < 100_000; i += 1000)
+            node.say("HSETEX h PX 10 FIELDS 1000 " + numbered("f# v", i, i + 1000));
+        node.pass(10);
+        int ticks = node.tickUntilIdle();
+        assertTrue(ticks > 20 && ticks < 150, ticks + " ticks");
+        expect("stays 1", "HGETALL h");
+    }
+
+    @Test
+    @Tag("long")
+    void timersOfOneEntryShareTheirWork() {
+        for (int i = 0; i < 300; i++) {
+            node.say("HSETEX h" + i + " PX 10 FIELDS 100 " + numbered("f# v", 0, 100));
+            node.say("HSET h" + i + " stays 1");
+        }
+        node.pass(10);
+        node.events();
+        node.tick();
+        assertTrue(node.events().split(" ", -1).length > 200, "most timers have run");
+        assertTrue(node.tickUntilIdle() > 5, "each has done only a part");
+        assertEquals(301, node.storage.metadata().keys(), "the keys and the catalog");
+    }
+
+    @Test
+    @Tag("long")
+    void timerRemovesFieldsThatCostMoreThanItsShare() {
+        var name = "n".repeat(900_000);
+        node.say("HSET h stays 1");
+        for (int i = 0; i < 6; i++)
+            expect("1", "HSETEX h PX 10 FIELDS 1 " + i + name + " v");
+        node.pass(10);
+        node.tickUntilIdle();
+        assertEquals(2, node.storage.metadata().keys(), "the key and the catalog");
     }
 
     @Test
