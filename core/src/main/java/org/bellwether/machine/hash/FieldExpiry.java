@@ -1,12 +1,10 @@
 package org.bellwether.machine.hash;
 
-import java.util.Locale;
 import java.util.Map;
 import org.bellwether.api.RedisCommand;
 import org.bellwether.machine.call.CallError;
 import org.bellwether.machine.call.Handler;
 import org.bellwether.machine.call.Invocation;
-import org.jspecify.annotations.Nullable;
 
 /// The commands of Redis 7.4 and 8.0 that take a list of `FIELDS`. Most of them set or read when fields expire.
 final class FieldExpiry {
@@ -21,11 +19,8 @@ final class FieldExpiry {
     private static final int CHANGED = 1;
     private static final int DELETED = 2;
 
-    private static final String COUNT_NOT_POSITIVE = "ERR Number of fields must be a positive integer";
-    private static final String COUNT_INVALID = "ERR invalid number of fields";
-
     /// The ways to give a time. The names are the options of `HGETEX` and `HSETEX`.
-    private enum TimeForm {
+    enum TimeForm {
         EX(SECOND_MILLIS, true), PX(1, true), EXAT(SECOND_MILLIS, false), PXAT(1, false);
 
         final int unitMillis;
@@ -55,7 +50,7 @@ final class FieldExpiry {
         }
     }
 
-    private enum DateCondition {
+    enum DateCondition {
         NX, XX, GT, LT;
 
         boolean allows(HashField field, long dateMillis) {
@@ -88,11 +83,11 @@ final class FieldExpiry {
     private static void expire(Invocation call, TimeForm form) {
         var hash = StoredHash.of(call, call.key(1));
         long date = form.parse(call, 2);
-        var condition = option(call, 3, DateCondition.values());
-        int first = beginFields(call, condition == null ? 3 : 4,
-                "ERR Parameter `numFields` should be greater than 0");
+        var options = new FieldOptions(call).ofExpire();
+        var condition = options.condition;
+        call.reply().array(options.end - options.first);
         boolean isChanged = false;
-        for (int i = first; i < call.count(); i++) {
+        for (int i = options.first; i < options.end; i++) {
             var field = hash.get(call.argument(i));
             if (field == null) {
                 call.reply().integer(NO_FIELD);
@@ -109,7 +104,7 @@ final class FieldExpiry {
 
     private static void readTimes(Invocation call, TimeForm form) {
         var hash = StoredHash.of(call, call.key(1));
-        for (int i = beginFields(call, 2, COUNT_NOT_POSITIVE); i < call.count(); i++) {
+        for (int i = beginFields(call); i < call.count(); i++) {
             var field = hash.get(call.argument(i));
             if (field == null) {
                 call.reply().integer(NO_FIELD);
@@ -123,7 +118,7 @@ final class FieldExpiry {
     private static void persist(Invocation call) {
         var hash = StoredHash.of(call, call.key(1));
         boolean isChanged = false;
-        for (int i = beginFields(call, 2, COUNT_NOT_POSITIVE); i < call.count(); i++) {
+        for (int i = beginFields(call); i < call.count(); i++) {
             var field = hash.get(call.argument(i));
             if (field == null || !field.expires()) {
                 call.reply().integer(field == null ? NO_FIELD : NO_DATE);
@@ -139,7 +134,7 @@ final class FieldExpiry {
     private static void getAndDelete(Invocation call) {
         var hash = StoredHash.of(call, call.key(1));
         boolean isChanged = false;
-        for (int i = beginFields(call, 2, COUNT_NOT_POSITIVE); i < call.count(); i++) {
+        for (int i = beginFields(call); i < call.count(); i++) {
             var field = hash.remove(call.argument(i));
             call.reply().string(field == null ? null : field.value());
             isChanged |= field != null;
@@ -149,15 +144,15 @@ final class FieldExpiry {
 
     private static void getAndExpire(Invocation call) {
         var hash = StoredHash.of(call, call.key(1));
-        var form = option(call, 2, TimeForm.values());
-        boolean persists = call.is(2, "persist");
-        long date = form == null ? HashField.NEVER : form.parse(call, 3);
-        int first = beginFields(call, form != null ? 4 : persists ? 3 : 2, COUNT_INVALID);
+        var options = new FieldOptions(call).ofGet();
+        long date = options.dateMillis;
+        call.reply().array(options.end - options.first);
         boolean isChanged = false;
-        for (int i = first; i < call.count(); i++) {
+        for (int i = options.first; i < options.end; i++) {
             var field = hash.get(call.argument(i));
             call.reply().string(field == null ? null : field.value());
-            if (field != null && (form != null || (persists && field.expires()))) {
+            if (field != null
+                    && (date != HashField.NEVER || (options.persists && field.expires()))) {
                 setDate(hash, field, date);
                 isChanged = true;
             }
@@ -165,59 +160,17 @@ final class FieldExpiry {
         if (isChanged) hash.finish(eventOf(hash, date));
     }
 
-    /// The options of `HSETEX`.
-    ///
-    /// @param mustExist whether all fields must exist, or none; null for no condition
-    /// @param first     the index of the first field
-    private record SetOptions(@Nullable Boolean mustExist, boolean keepsDates, long dateMillis,
-            int first) {
-        static SetOptions parse(Invocation call) {
-            Boolean mustExist = null;
-            boolean keepsDates = false;
-            long date = HashField.NEVER;
-            int at = 2;
-            for (; at + 1 < call.count() && !call.is(at, "fields"); at++) {
-                var form = option(call, at, TimeForm.values());
-                if (form != null || call.is(at, "keepttl")) {
-                    if (keepsDates || date != HashField.NEVER)
-                        throw onlyOneOf("EX, PX, EXAT, PXAT or KEEPTTL");
-                    keepsDates = form == null;
-                    if (form != null) date = form.parse(call, ++at);
-                } else if (call.is(at, "fnx") || call.is(at, "fxx")) {
-                    if (mustExist != null) throw onlyOneOf("FXX or FNX");
-                    mustExist = call.is(at, "fxx");
-                } else {
-                    throw unknownArgument(call.text(at));
-                }
-            }
-            long count = fieldCount(call, at, COUNT_INVALID);
-            int rest = call.count() - at - 2;
-            if (rest % 2 != 0 || count != rest / 2) throw CallError.wrongNumber(call.command());
-            return new SetOptions(mustExist, keepsDates, date, at + 2);
-        }
-
-        private static CallError onlyOneOf(String options) {
-            return new CallError("ERR Only one of " + options + " arguments can be specified");
-        }
-
-        private static CallError unknownArgument(String text) {
-            var shown = text.substring(0, Math.min(text.length(), 128));
-            return new CallError(
-                    "ERR unknown argument: " + shown.replace('\r', ' ').replace('\n', ' '));
-        }
-    }
-
     private static void setAndExpire(Invocation call) {
-        var options = SetOptions.parse(call);
+        var options = new FieldOptions(call).ofSet();
         var hash = StoredHash.of(call, call.key(1));
         var mustExist = options.mustExist;
-        for (int i = options.first; mustExist != null && i < call.count(); i += 2) {
+        for (int i = options.first; mustExist != null && i < options.end; i += 2) {
             if (mustExist == (hash.get(call.argument(i)) == null)) {
                 call.reply().flag(false);
                 return;
             }
         }
-        for (int i = options.first; i < call.count(); i += 2) {
+        for (int i = options.first; i < options.end; i += 2) {
             var kept = options.keepsDates ? hash.get(call.argument(i)) : null;
             setDate(hash, HashField.of(call.argument(i), call.argument(i + 1)),
                     kept == null ? options.dateMillis : kept.expiresMillis());
@@ -242,32 +195,19 @@ final class FieldExpiry {
         return hash.isPast(dateMillis) ? "hdel" : "hexpire";
     }
 
-    // Arguments.
-
-    private static <E extends Enum<E>> @Nullable E option(Invocation call, int index, E[] options) {
-        for (var option : options) {
-            if (call.is(index, option.name().toLowerCase(Locale.ROOT))) return option;
-        }
-        return null;
-    }
-
-    /// Checks the list that begins with `FIELDS` at this index, and begins a reply with one element for each field.
+    /// Checks the list of a command without options, and begins a reply with one element for each field.
     ///
     /// @return the index of the first field
-    private static int beginFields(Invocation call, int index, String countError) {
-        long count = fieldCount(call, index, countError);
-        if (count != call.count() - index - 2) {
-            throw new CallError("ERR The `numfields` parameter must match the number of arguments");
-        }
-        call.reply().array(count);
-        return index + 2;
-    }
-
-    private static long fieldCount(Invocation call, int index, String countError) {
-        if (index + 1 >= call.count() || !call.is(index, "fields")) {
+    private static int beginFields(Invocation call) {
+        if (!call.is(2, "fields")) {
             throw new CallError(
                     "ERR Mandatory argument FIELDS is missing or not at the right position");
         }
-        return call.integer(index + 1, 1, Long.MAX_VALUE, countError);
+        long count = call.integer(3, 1, Long.MAX_VALUE,
+                "ERR Number of fields must be a positive integer");
+        if (count != call.count() - 4)
+            throw new CallError("ERR The `numfields` parameter must match the number of arguments");
+        call.reply().array(count);
+        return 4;
     }
 }

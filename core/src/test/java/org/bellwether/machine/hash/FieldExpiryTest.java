@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Redis 7.0 has no expiring fields, so the expected replies follow the documentation of Redis 8.
+/// Redis 7.0 has no expiring fields, so the expected replies are those of Redis 8.8.
 class FieldExpiryTest {
     private static final Bytes KEY = Bytes.utf8("h");
 
@@ -68,6 +68,14 @@ class FieldExpiryTest {
     }
 
     @Test
+    void optionsMayFollowTheFields() {
+        expect("1", "HSETEX h FIELDS 2 a 1 EX 2 EX 5 FNX");
+        expect("0", "HEXPIRE h 9 FIELDS 1 a NX");
+        expect("2", "HGETEX h FIELDS 1 EX PERSIST");
+        expect("5 -1", "HTTL h FIELDS 2 a EX");
+    }
+
+    @Test
     void valuesAreReadBeforeTheChange() {
         node.say("HSET h a 1 b 2 c 3");
         expect("1 null", "", "HGETEX h FIELDS 2 a x");
@@ -86,15 +94,16 @@ class FieldExpiryTest {
             "HEXPIRE h -1 FIELDS 1 a | must be >= 0",
             "HEXPIRE h 9223372036854775807 FIELDS 1 a | invalid expire time in 'hexpire'",
             "HPEXPIREAT h 70368744177664 FIELDS 1 a | invalid expire time in 'hpexpireat'",
-            "HEXPIRE h 1 NX XX FIELDS 1 a | FIELDS is missing",
-            "HEXPIRE h 1 FIELDS 0 a | greater than 0", "HEXPIRE h 1 NX FIELDS 1 | must match",
+            "HEXPIRE h 1 NX XX FIELDS 1 a | Multiple condition",
+            "HEXPIRE h 1 FIELDS 0 a | greater than 0", "HEXPIRE h 1 NX FIELDS 1 | at least numfields",
             "HTTL h FIELDS 2 a | must match", "HPERSIST h FIELDS -1 a | positive integer",
-            "HGETDEL h a 1 a | FIELDS is missing", "HGETEX h EX 1 FIELDS | FIELDS is missing",
-            "HGETEX h EX 1 PERSIST FIELDS 1 a | FIELDS is missing",
+            "HGETDEL h a 1 a | FIELDS is missing", "HGETEX h EX 1 FIELDS | wrong number",
+            "HGETEX h EX 1 PERSIST FIELDS 1 a | Only one of EX",
             "HSETEX h EX 1 KEEPTTL FIELDS 1 a 1 | Only one of EX",
             "HSETEX h FNX FXX FIELDS 1 a 1 | Only one of FXX",
-            "HSETEX h FNX EX 1 PX | FIELDS is missing", "HSETEX h NX FIELDS 1 a 1 | unknown argument",
-            "HSETEX h FIELDS 0 a 1 | invalid number", "HSETEX h FIELDS 1 a 1 b | wrong number"})
+            "HSETEX h FNX EX 1 PX | Only one of EX", "HSETEX h NX FIELDS 1 a 1 | unknown argument",
+            "HSETEX h FIELDS 0 a 1 | invalid number", "HSETEX h FIELDS 1 a 1 b | unknown argument",
+            "HGETEX h FIELDS 1 a EX | missing expire time", "HSETEX h FIELDS 2 a 1 | wrong number"})
     void wrongArgumentsChangeNothing(String line, String error) {
         node.say("HSET h a 0");
         var before = node.machine.revision();
