@@ -35,7 +35,7 @@ public final class HashOrder {
     }
 
     /// Returns the hash in a key, without sign.
-    static long hashIn(byte[] key) {
+    public static long hashIn(byte[] key) {
         return Integer.toUnsignedLong(ByteBuffer.wrap(key).getInt(1));
     }
 

@@ -12,22 +12,18 @@ public record ScoredMember(byte[] member, double score) {
     private static final Comparator<ScoredMember> ORDER = (one, other) -> one.score == other.score
             ? Arrays.compareUnsigned(one.member, other.member)
             : Double.compare(one.score, other.score);
+    private static final PrefixSort<ScoredMember> SORT = new PrefixSort<>(
+            each -> StoredSortedSet.sortable(each.score), ORDER, each -> each.member.length);
 
     /// Puts the elements into the order of a sorted set.
     static void sort(List<ScoredMember> elements, Work work) {
-        long bytes = 0;
-        boolean isSorted = true;
-        for (int i = 0; i < elements.size(); i++) {
-            bytes += elements.get(i).member.length;
+        for (int i = 1; i < elements.size(); i++) {
             work.addBytes(elements.get(i).member.length);
-            isSorted = isSorted
-                    && (i == 0 || ORDER.compare(elements.get(i - 1), elements.get(i)) <= 0);
+            if (ORDER.compare(elements.get(i - 1), elements.get(i)) > 0) {
+                SORT.sort(elements, work);
+                return;
+            }
         }
-        if (isSorted) return;
-        long comparisons = comparisonsToSort(elements.size());
-        work.add(comparisons);
-        work.addBytes(comparisons * (bytes / elements.size()));
-        elements.sort(ORDER);
     }
 
     /// Returns an upper bound. The real number depends on the Java release, so it must not count as work.

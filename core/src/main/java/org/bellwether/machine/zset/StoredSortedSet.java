@@ -33,6 +33,10 @@ public final class StoredSortedSet {
     /// The value in the second half for a score of -0, whose key is that of 0.
     private static final byte[] NEGATIVE_ZERO = {1};
 
+    private static final PrefixSort<Element> BY_HASH = new PrefixSort<>(
+            each -> HashOrder.hashIn(each.key()) << Integer.SIZE, Element.BY_KEY,
+            each -> each.key().length);
+
     /// Redis's default limits for the encoding `listpack`.
     private static final int COMPACT_MEMBERS_MAX = 128;
     private static final int COMPACT_MEMBER_BYTES_MAX = 64;
@@ -318,9 +322,7 @@ public final class StoredSortedSet {
         ScoredMember.sort(ordered, work);
         for (var each : ordered)
             rows.add(new Element(memberKey(each.member()), memberValue(each.score())));
-        // The hashes decide nearly all comparisons.
-        work.add(ScoredMember.comparisonsToSort(rows.size()));
-        rows.sort(Element.BY_KEY);
+        BY_HASH.sort(rows, work);
         for (int i = 1; i < rows.size(); i++) {
             if (Arrays.equals(rows.get(i - 1).key(), rows.get(i).key())) return false;
         }
@@ -362,7 +364,7 @@ public final class StoredSortedSet {
     }
 
     /// Returns bits whose order without sign is that of the scores.
-    private static long sortable(double score) {
+    static long sortable(double score) {
         long bits = score == 0 ? 0 : Double.doubleToRawLongBits(score);
         return bits < 0 ? ~bits : bits ^ Long.MIN_VALUE;
     }

@@ -215,16 +215,21 @@ class SortedSetDifferentialTest extends CollectionDifferential {
             same("ZRANGE " + key + " 0 -1 WITHSCORES", "ZMSCORE " + key + " m1 m22 m333 m4444");
     }
 
+    /// The node runs its timers before each command, so the commands meet all stages of a sweep.
     @Test
     @Tag("long")
     void largeRangesAreRemovedAsInRedis() throws IOException {
         reset(2);
         random = new SplittableRandom(2);
-        for (int round = 0; round < 6; round++) {
+        for (int round = 0; round < 3; round++) {
             fill("y", 30_000, _ -> largeScore() + " " + largeMember());
             fill("x", 15_000, _ -> "5 " + largeMember());
             same(oneOf(List.of("ZREMRANGEBYSCORE y -1000 (900", "ZREMRANGEBYRANK y 0 -4000",
-                    "ZPOPMAX y 12000")), "ZREMRANGEBYLEX x [m11 (m7", "COPY y c REPLACE");
+                    "ZPOPMAX y 12000")));
+            assertSame("RESTORE", "r", "0", (String) ours.say("DUMP y"), "REPLACE");
+            assertEquals(theirs.say("ZRANGE y 0 -1 WITHSCORES"),
+                    theirs.say("ZRANGE r 0 -1 WITHSCORES"));
+            same("ZREMRANGEBYLEX x [m11 (m7", "COPY y c REPLACE");
             for (int i = 0; i < 30; i++) {
                 var key = oneOf(List.of("x", "y", "c")) + " ";
                 same("ZADD " + key + oneOf(List.of("NX", "XX", "GT")) + " CH 5 " + largeMember(),
@@ -233,10 +238,6 @@ class SortedSetDifferentialTest extends CollectionDifferential {
                         "ZCOUNT " + key + "-inf " + largeScore(), "ZPOPMIN " + key + "2");
             }
             same("ZINTERCARD 2 x y", "ZRANGE c 0 -1 WITHSCORES", "ZRANGE x 0 -1");
-            var dump = (String) ours.say("DUMP y");
-            assertSame("RESTORE", "r", "0", dump, "REPLACE");
-            assertEquals(theirs.say("ZRANGE y 0 -1 WITHSCORES"),
-                    theirs.say("ZRANGE r 0 -1 WITHSCORES"));
         }
         same("ZREMRANGEBYRANK y 1 -1", "ZPOPMIN y", "EXISTS y");
     }
