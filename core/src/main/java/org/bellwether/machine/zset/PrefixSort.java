@@ -16,7 +16,6 @@ import org.bellwether.machine.tree.Work;
 record PrefixSort<T>(ToLongFunction<T> prefix, Comparator<T> order, ToIntFunction<T> length) {
     private static final int ELEMENT_STEPS = 2;
     private static final int NUMBER_COMPARISONS_PER_STEP = 4;
-    private static final int OBJECT_COMPARISON_STEPS = 2;
 
     void sort(List<T> elements, Work work) {
         int count = elements.size();
@@ -43,7 +42,7 @@ record PrefixSort<T>(ToLongFunction<T> prefix, Comparator<T> order, ToIntFunctio
         for (var each : ties)
             bytes += length.applyAsInt(each);
         long comparisons = ScoredMember.comparisonsToSort(ties.size());
-        work.add(OBJECT_COMPARISON_STEPS * comparisons);
+        work.add(comparisons);
         work.addBytes(comparisons * (bytes / ties.size()));
         ties.sort(order);
     }

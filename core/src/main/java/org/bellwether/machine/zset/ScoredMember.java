@@ -14,12 +14,15 @@ public record ScoredMember(byte[] member, double score) {
             : Double.compare(one.score, other.score);
     private static final PrefixSort<ScoredMember> SORT = new PrefixSort<>(
             each -> StoredSortedSet.sortable(each.score), ORDER, each -> each.member.length);
+    /// Sorted elements are not in the order of the heap, so each later use of one misses the processor's cache.
+    private static final int MOVED_STEPS = 5;
 
     /// Puts the elements into the order of a sorted set.
     static void sort(List<ScoredMember> elements, Work work) {
         for (int i = 1; i < elements.size(); i++) {
             work.addBytes(elements.get(i).member.length);
             if (ORDER.compare(elements.get(i - 1), elements.get(i)) > 0) {
+                work.add((long) MOVED_STEPS * elements.size());
                 SORT.sort(elements, work);
                 return;
             }
