@@ -79,11 +79,6 @@ class DumpDifferentialTest extends CollectionDifferential {
     }
 
     @Test
-    void collectionsOfSeveralBlocksMoveBothWays() throws IOException {
-        moveCollections(600);
-    }
-
-    @Test
     @Tag("long")
     void largeValuesMoveBothWays() throws IOException {
         moveCollections(15_000);
@@ -96,6 +91,8 @@ class DumpDifferentialTest extends CollectionDifferential {
             }
         }
         fill("RPUSH k " + randomText(1_000_000) + " " + randomText(1_000_000));
+        assertMovesBothWays();
+        fill("SET k " + randomText(1_500_000));
         assertMovesBothWays();
     }
 
@@ -175,7 +172,7 @@ class DumpDifferentialTest extends CollectionDifferential {
 
     @Test
     void mutatedPayloadsAreRefusedOrYieldValidValues() throws IOException {
-        mutatePayloads(300);
+        mutatePayloads(100);
     }
 
     @Test

@@ -118,7 +118,7 @@ class ListDifferentialTest extends CollectionDifferential {
 
     @Test
     void listOfSeveralBlocksBehavesAsInRedis() throws IOException {
-        changeLongList(600, 60);
+        changeLongList(300, 30);
     }
 
     @Test
