@@ -252,7 +252,7 @@ class DumpDifferentialTest extends CollectionDifferential {
 
     private static Object content(RespClient client) throws IOException {
         return switch (String.valueOf(client.say("TYPE k"))) {
-            case "+string" -> client.say("GET k");
+            case "+string" -> client.say("GETRANGE k 0 -1");
             case "+list" -> client.say("LRANGE k 0 -1");
             case "+set" -> sorted(client.say("SMEMBERS k"), 1);
             case "+hash" -> sorted(client.say("HGETALL k"), 2);
