@@ -59,28 +59,43 @@ class ArchitectureTest {
             module("storage").uses("disk", "fields", "api").outside(JDK),
             module("storage.rocksdb").uses("storage", "disk", "fields", "api")
                     .outside(JDK, "org.rocksdb.."),
-            module("machine").uses("fields", "rdb", "storage", "api").outside(JDK),
+            module("machine.tree").uses("api").outside(JDK),
+            module("machine.keyspace").uses("machine.tree", "fields", "storage", "api").outside(JDK),
+            module("machine.call").uses("machine.keyspace", "machine.tree", "glob", "storage", "api")
+                    .outside(JDK),
+            valueType("machine.string"),
+            valueType("machine.hash"),
+            valueType("machine.list"),
+            valueType("machine.set"),
+            valueType("machine.zset").uses("machine.set"),
+            valueType("machine.geo").uses("machine.zset"),
+            valueType("machine.stream"),
+            valueType("machine.bits").uses("machine.string"),
+            valueType("machine.hyperloglog").uses("machine.string"),
+            valueType("machine.sort").uses("machine.string", "machine.hash", "machine.list", "machine.set", "machine.zset"),
+            valueType("machine.dump").uses("machine.string", "machine.hash", "machine.list", "machine.set", "machine.zset", "machine.stream", "rdb"),
+            module("machine").uses("machine.string", "machine.hash", "machine.list", "machine.set", "machine.zset", "machine.geo", "machine.stream", "machine.bits", "machine.hyperloglog", "machine.sort", "machine.dump", "machine.call", "machine.keyspace", "machine.tree", "fields", "storage", "api").outside(JDK),
             module("transport").uses("fields", "raft", "storage", "api").outside(JDK, SLF4J),
             module("node.parts").uses("transport", "machine", "storage", "log", "disk", "raft",
                     "api")
                     .outside(JDK, SLF4J),
             module("node.state")
-                    .uses("node.parts", "transport", "machine", "storage", "log", "raft",
+                    .uses("node.parts", "transport", "machine", "machine.keyspace", "storage", "log", "raft",
                             "api")
                     .outside(JDK, SLF4J),
             module("node.membership")
                     .uses("node.parts", "node.state", "transport", "storage", "log",
                             "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.reads").uses("node.parts", "machine", "storage", "raft", "api")
+            module("node.reads").uses("node.parts", "machine", "machine.keyspace", "storage", "raft", "api")
                     .outside(JDK, SLF4J),
             module("node.writes")
-                    .uses("node.parts", "node.membership", "transport", "machine", "storage",
+                    .uses("node.parts", "node.membership", "transport", "machine", "machine.keyspace", "machine.tree", "storage",
                             "log", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.waits").uses("node.parts", "transport", "machine", "api").outside(JDK),
+            module("node.waits").uses("node.parts", "transport", "machine", "machine.stream", "machine.call", "machine.keyspace", "machine.tree", "api").outside(JDK),
             module("node").uses("node.parts", "node.state", "node.membership", "node.reads",
-                    "node.writes", "node.waits", "transport", "machine", "storage", "log", "raft", "api")
+                    "node.writes", "node.waits", "transport", "machine", "machine.keyspace", "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
             // A front end uses only the api.
             module("server.connections").uses("api").outside(JDK, "com.sun.management", "jdk.net",
@@ -134,7 +149,7 @@ class ArchitectureTest {
                             "server.metrics", "server.loop",
                             "server.transport", "node",
                             "node.parts", "node.state",
-                            "transport", "machine",
+                            "transport", "machine", "machine.keyspace",
                             "storage", "storage.rocksdb", "log", "disk", "raft", "api")
                     .outside(JDK, "com.sun.management..", SLF4J, NETTY,
                             "com.fasterxml.uuid.."),
@@ -170,6 +185,11 @@ class ArchitectureTest {
         public String toString() {
             return name;
         }
+    }
+
+    private static Module valueType(String name) {
+        return module(name).uses("machine.call", "machine.keyspace", "machine.tree", "storage", "api")
+                .outside(JDK);
     }
 
     private static Module module(String name) {
@@ -263,7 +283,7 @@ class ArchitectureTest {
     /// The simulation wraps the storage to observe its changes.
     @Test
     void onlyTheMachineChangesState() {
-        noClasses().that(resideOutsideOfPackages(ROOT + ".machine", ROOT + ".storage",
+        noClasses().that(resideOutsideOfPackages(ROOT + ".machine", ROOT + ".machine.keyspace", ROOT + ".storage",
                 ROOT + ".simulation"))
                 .should().callMethodWhere(Predicates.target(describe("RowStorage.commit",
                         target -> target.getName().equals("commit")
