@@ -36,8 +36,10 @@ final class FieldOptions {
     FieldOptions ofExpire() {
         boolean hasConflict = false;
         for (at = 3; at < call.count();) {
-            if (first == 0 && call.is(at, "fields") && at + 2 >= call.count())
-                throw new CallError("ERR FIELDS requires at least numfields and one field argument");
+            if (first == 0 && call.is(at, "fields") && at + 2 >= call.count()) {
+                throw new CallError(
+                        "ERR FIELDS requires at least numfields and one field argument");
+            }
             if (acceptFields(1, "ERR Parameter `numFields` should be greater than 0")) continue;
             var next = accept(DateCondition.values());
             if (next == null) throw unknownArgument();

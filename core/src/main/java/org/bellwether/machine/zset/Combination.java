@@ -13,7 +13,7 @@ import org.bellwether.machine.call.Invocation;
 /// One run of `ZUNION`, `ZINTER`, `ZDIFF`, their `STORE` forms, or `ZINTERCARD`.
 final class Combination {
     /// An entry of the map of a union.
-    private static final int ENTRY_STEPS = 10;
+    private static final int ENTRY_STEPS = 13;
     /// Bytes of a member that one step hashes and compares.
     private static final int HASH_STEP_BYTES = 16;
 

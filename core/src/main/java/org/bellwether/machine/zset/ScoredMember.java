@@ -15,7 +15,7 @@ public record ScoredMember(byte[] member, double score) {
     private static final PrefixSort<ScoredMember> SORT = new PrefixSort<>(
             each -> StoredSortedSet.sortable(each.score), ORDER, each -> each.member.length);
     /// Sorted elements are not in the order of the heap, so each later use of one misses the processor's cache.
-    private static final int MOVED_STEPS = 5;
+    private static final int MOVED_STEPS = 13;
 
     /// Puts the elements into the order of a sorted set.
     static void sort(List<ScoredMember> elements, Work work) {

@@ -41,7 +41,7 @@ public final class StoredSortedSet {
     private static final int COMPACT_MEMBERS_MAX = 128;
     private static final int COMPACT_MEMBER_BYTES_MAX = 64;
     /// The keys and objects of one member in a new tree.
-    private static final int LOAD_STEPS = 4;
+    private static final int LOAD_STEPS = 10;
     /// A command removes the entries of a range of up to this many members itself, until it has used this many steps.
     private static final int REMOVED_MEMBERS_MAX = 2_000;
     private static final int REMOVING_STEPS_MAX = 300_000;
