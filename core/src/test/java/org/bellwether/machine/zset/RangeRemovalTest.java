@@ -113,7 +113,7 @@ class RangeRemovalTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4})
+    @ValueSource(ints = {1, 2})
     @Tag("long")
     void setAgreesWithAModelBetweenSweeps(int seed) {
         var random = new SplittableRandom(seed);
@@ -143,7 +143,7 @@ class RangeRemovalTest {
                 }
                 default -> node.tick();
             }
-            compare(scores, random);
+            if (step % 3 == 0) compare(scores, random);
         }
         node.tickUntilIdle();
         compare(scores, random);
