@@ -60,7 +60,7 @@ final class SampleStore implements KeyValueStore {
     @Override
     public void read(Read read, Consistency consistency, Duration timeout,
             Consumer<? super Outcome> reply) {
-        var value = read instanceof Read.Get(var key) ? key : Bytes.EMPTY;
+        var value = read.keys().isEmpty() ? Bytes.EMPTY : read.keys().getFirst();
         reply.accept(new Outcome.Applied(new Result.Found(new Versioned(value, ONE, ONE, 1, 1)),
                 ONE));
     }

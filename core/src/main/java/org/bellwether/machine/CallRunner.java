@@ -3,6 +3,7 @@ package org.bellwether.machine;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
@@ -70,6 +71,8 @@ final class CallRunner {
         Dumps.register(handlers);
         Strings.register(handlers);
         DatabaseCalls.register(handlers);
+        if (handlers.size() != RedisCommand.values().length)
+            throw new IllegalStateException("a command of Redis has no handler");
         return handlers;
     }
 
@@ -150,9 +153,7 @@ final class CallRunner {
     }
 
     private static Handler handlerOf(RedisCall call) {
-        return HANDLERS.getOrDefault(call.command(), _ -> {
-            throw new CallError("ERR not implemented");
-        });
+        return Objects.requireNonNull(HANDLERS.get(call.command()));
     }
 
     private Work workFor(RedisCall call) {

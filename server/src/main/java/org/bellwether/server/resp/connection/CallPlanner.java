@@ -1,6 +1,7 @@
 package org.bellwether.server.resp.connection;
 
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 import org.bellwether.api.Command;
 import org.bellwether.api.Read;
 import org.bellwether.api.RedisCall;
@@ -20,6 +21,12 @@ public record CallPlanner(RedisCommand command) implements CommandPlan.Planner, 
                 : new Read.Query(call, context.clusterMillis(),
                         ThreadLocalRandom.current().nextLong()),
                 this);
+    }
+
+    /// Whether this is a `SORT` that can run as a read.
+    boolean sortsWithoutStoring(Arguments arguments) {
+        return command == RedisCommand.SORT
+                && IntStream.range(2, arguments.count()).noneMatch(i -> arguments.is(i, "store"));
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Refusal;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.CommandError;
@@ -49,6 +50,9 @@ public record CommandInfo(String name, int arity, Set<CommandFlag> flags,
         if (action instanceof Action.Writes(var _, var withoutOptions) && withoutOptions != null
                 && arguments.count() == -arity)
             return withoutOptions;
+        if (action instanceof Action.Writes(CallPlanner planner, var _)
+                && planner.sortsWithoutStoring(arguments))
+            return new Action.Reads(new CallPlanner(RedisCommand.SORT_RO));
         return action;
     }
 
