@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -111,7 +112,9 @@ class WaitsTest {
     }
 
     private LocalCluster start() throws Exception {
-        var cluster = new LocalCluster(folder, 3);
+        // Markers would be entries that no call has caused.
+        var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ZERO));
         push(cluster.leader(), 1);
         for (var node : cluster.nodes())
             await("the rules", () -> node.metadata().version() == Machine.VERSION);
@@ -238,6 +241,7 @@ class WaitsTest {
             push(leader, 1);
             assertEquals("0", waiters.remove(1).element());
             replica.transport.isolated = false;
+            assertLength(0, replica);
             waiters.addAll(block(List.of(replica), 1));
             push(leader, 3);
             assertServedInOrder(waiters);

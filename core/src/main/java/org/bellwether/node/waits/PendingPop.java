@@ -43,7 +43,7 @@ final class PendingPop extends PendingWait {
 
     @Override
     public boolean isBlocked() {
-        return !isAnswered() && (place != null && isChecked || !hasClaim && !owner.hasSession());
+        return !isAnswered() && (place != null && isChecked || !hasClaim && !owner.hasLeader());
     }
 
     @Override

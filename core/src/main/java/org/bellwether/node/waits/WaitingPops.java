@@ -47,8 +47,8 @@ final class WaitingPops {
         this.checks = new PopChecks(parts, turn);
     }
 
-    boolean hasSession() {
-        return session != null;
+    boolean hasLeader() {
+        return parts.host().leader() != null;
     }
 
     boolean hasClaims() {

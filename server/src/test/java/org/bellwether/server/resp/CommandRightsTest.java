@@ -61,6 +61,7 @@ class CommandRightsTest extends FakeNodeFixture {
             Set.of(Right.ADMIN), """
                     acl deluser x, acl dryrun admin ping, acl getuser admin, acl list, acl load,
                     acl log, acl save, acl setuser admin, acl users, client kill id 999999,
+                    client unblock 999999,
                     client list, client no-evict on, config get timeout, config resetstat,
                     config set timeout 0, failover abort, latency history x, latency latest,
                     latency reset, publish +switch-master m, replicaof x 1, sentinel failover m,
