@@ -12,11 +12,11 @@ public sealed interface Condition {
     /// See [Exists].
     Condition EXISTS = new Exists();
 
-    /// Whether a key meets this condition.
+    /// Whether a key meets a condition. A default method could deadlock the initialization of the constants above.
     ///
     /// @param current null if the key is absent
-    default boolean holdsFor(@Nullable Versioned current) {
-        return switch (this) {
+    static boolean holds(Condition condition, @Nullable Versioned current) {
+        return switch (condition) {
             case Always _ -> true;
             case Absent _ -> current == null;
             case Exists _ -> current != null;

@@ -133,7 +133,7 @@ final class EntryExecution {
             if (condition instanceof Condition.ValueIsNot(var value))
                 return refusalByValue(current, value, false);
         }
-        return condition.holdsFor(current) ? null : reader.failed(current);
+        return Condition.holds(condition, current) ? null : reader.failed(current);
     }
 
     /// Reads a long string only if it has the length of the command's own value.

@@ -131,6 +131,6 @@ final class StagedKeys {
             to.notifier().addChange(after == null ? Kind.DELETED : Kind.SET, at,
                     to.revision().next(), after);
         }
-        return isChanged;
+        return true;
     }
 }

@@ -113,7 +113,8 @@ final class ReturningWrite implements Consumer<Outcome> {
 
     /// @param at the revision that the read saw
     private void write(@Nullable Versioned current, Revision at) {
-        if (command instanceof Command.Single single && !single.condition().holdsFor(current)) {
+        if (command instanceof Command.Single single
+                && !Condition.holds(single.condition(), current)) {
             request.reply.accept(new Outcome.Refused(new Refusal.ConditionFailed(current, at)));
             return;
         }

@@ -85,6 +85,7 @@ public final class ClientWrites {
     /// Holds the connection until this write is answered.
     ///
     /// @return false if a later write was submitted
+    @SuppressWarnings("ReferenceEquality")
     boolean holdBehind(Object write) {
         if (write != last) return false;
         if (!isHeldBehindLast) hold();
@@ -92,6 +93,7 @@ public final class ClientWrites {
         return true;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     void answered(Object write) {
         if (write != last) return;
         last = null;

@@ -1,7 +1,5 @@
 package org.bellwether.server.resp.collections;
 
-import static org.junit.jupiter.api.Assertions.assertSame;
-
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
