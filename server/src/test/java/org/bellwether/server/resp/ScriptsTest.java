@@ -1,5 +1,6 @@
 package org.bellwether.server.resp;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.bellwether.server.resp.UsersTest.ADMIN;
 import static org.bellwether.server.resp.UsersTest.ANNE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,8 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Bytes;
@@ -34,6 +38,19 @@ class ScriptsTest extends FakeNodeFixture {
 
     private static void assertStartsWith(String start, Object reply) {
         assertTrue(reply.toString().startsWith(start), reply::toString);
+    }
+
+    /// BullMQ adds the jobs of a flow this way.
+    @Test
+    void transactionCarriesTheTextOfARepeatedScriptOnce() throws Exception {
+        var script = "return 1 --" + "x".repeat(100_000);
+        var sha = HexFormat.of()
+                .formatHex(MessageDigest.getInstance("SHA-1").digest(script.getBytes(UTF_8)));
+        var reply = client.call("EVAL", script, "0");
+        client.say("MULTI");
+        for (int i = 0; i < 50; i++)
+            client.call("EVALSHA", sha, "0");
+        assertEquals(Collections.nCopies(50, reply), client.say("EXEC"));
     }
 
     /// Runs one command inside a script.

@@ -2,8 +2,10 @@ package org.bellwether.server.resp.scripts;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Result;
@@ -27,6 +29,8 @@ public final class ClientProgram {
     private final List<ProgramCode.Call> calls = new ArrayList<>(1);
     /// The texts of `SCRIPT LOAD` earlier in the transaction, by their SHA-1.
     private Map<Bytes, Bytes> loadedTexts = Map.of();
+    /// The SHA-1 of each script whose text is in one of the calls.
+    private final Set<Bytes> sentTexts = new HashSet<>();
     private List<ProgramOutput.CallReply> replies = List.of();
     private int repliesWritten;
 
@@ -67,8 +71,10 @@ public final class ClientProgram {
         if (command.source() != EvalCommand.Source.SHA || scripts.loaded(store).script(sha) != null)
             return new ProgramCode.Call(session.database(), arguments, sha, null);
         var local = scripts.find(store, sha);
-        return new ProgramCode.Call(session.database(), arguments, sha,
-                local == null ? loadedTexts.get(sha) : local.text());
+        var text = local == null ? loadedTexts.get(sha) : local.text();
+        // A transaction may call one long script a thousand times.
+        boolean isRepeated = text != null && !sentTexts.add(sha);
+        return new ProgramCode.Call(session.database(), arguments, sha, isRepeated ? null : text);
     }
 
     public Bytes encode(List<WatchedKey> watches) {

@@ -35,7 +35,7 @@ record ProgramCode(Options options, String user, List<WatchedKey> watches, List<
     /// One command, as the client has sent it.
     ///
     /// @param sha  of its script; empty for other commands
-    /// @param text of the script that `EVALSHA` names; null if all nodes have it, or the asked node does not
+    /// @param text of the script that `EVALSHA` names; null if all nodes have it, an earlier call has it, or the asked node does not
     record Call(int database, Arguments arguments, Bytes sha, @Nullable Bytes text) {}
 
     Bytes encode() {

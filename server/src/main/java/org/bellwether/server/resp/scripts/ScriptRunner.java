@@ -1,6 +1,7 @@
 package org.bellwether.server.resp.scripts;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Draft;
 import org.bellwether.api.Limits;
@@ -9,6 +10,7 @@ import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.CommandError;
 import org.bellwether.server.resp.protocol.RespWriter;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the programs that [ClientProgram] makes.
 public final class ScriptRunner implements ProgramRunner {
@@ -47,11 +49,13 @@ public final class ScriptRunner implements ProgramRunner {
         for (var watch : program.watches())
             if (!run.isUnchanged(watch)) return new ProgramOutput.WatchFailed();
         var replies = new ArrayList<ProgramOutput.CallReply>(program.calls().size());
+        var texts = new HashMap<Bytes, Bytes>();
         for (var call : program.calls()) {
+            if (call.text() != null) texts.put(call.sha(), call.text());
             run.charge((long) ARGUMENT_STEPS * call.arguments().count());
             boolean hasCompiled = false;
             try {
-                hasCompiled = runCall(call, run);
+                hasCompiled = runCall(call, texts.get(call.sha()), run);
             } catch (CommandError refused) {
                 out.error(refused.reply());
             }
@@ -64,8 +68,9 @@ public final class ScriptRunner implements ProgramRunner {
 
     /// Writes the reply to one command.
     ///
+    /// @param sentText of the call's script, from this call or an earlier one
     /// @return whether it has a script without syntax errors
-    private boolean runCall(ProgramCode.Call call, ProgramRun run) {
+    private boolean runCall(ProgramCode.Call call, @Nullable Bytes sentText, ProgramRun run) {
         run.select(call.database());
         var arguments = call.arguments();
         var command = host.commands().find(arguments);
@@ -82,7 +87,8 @@ public final class ScriptRunner implements ProgramRunner {
             return false;
         }
         int keyCount = eval.keyCount(arguments);
-        var script = script(eval, call, run);
+        var script = script(call.sha(),
+                eval.source() == EvalCommand.Source.TEXT ? arguments.bytes(1) : sentText, run);
         var chunk = scripts.engine().compile(script, run);
         scripts.keep(host.store(), script);
         run.beginScript(script.flags(), eval.isReadOnly());
@@ -91,11 +97,8 @@ public final class ScriptRunner implements ProgramRunner {
         return true;
     }
 
-    private Script script(EvalCommand eval, ProgramCode.Call call, ProgramRun run) {
-        var known = scripts.find(host.store(), call.sha());
-        var text = eval.source() == EvalCommand.Source.TEXT
-                ? call.arguments().bytes(1)
-                : call.text();
+    private Script script(Bytes sha, @Nullable Bytes text, ProgramRun run) {
+        var known = scripts.find(host.store(), sha);
         if (known != null) return known;
         if (text == null) throw new CommandError(EvalCommand.NO_SCRIPT);
         run.charge(text.length() / HASHED_BYTES_PER_STEP);
