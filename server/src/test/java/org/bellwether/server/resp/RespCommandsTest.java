@@ -72,6 +72,21 @@ class RespCommandsTest extends FakeNodeFixture {
         expectOutcome("-ERR no sense", new Outcome.Refused(new Refusal.Malformed("no sense")));
     }
 
+    /// A worker of Celery exits at an error reply, but connects again after a closed connection.
+    @ParameterizedTest
+    @CsvSource({"_kombu.binding.celery, true", "app:unacked_index, true",
+            "celery-task-meta-1, false"})
+    void connectionOfCeleryEndsInPlaceOfTheErrorOfAFailover(String key, boolean isUnknown)
+            throws Exception {
+        expect("+OK", "SET " + key + " 1");
+        node.store(it -> it.outcome = isUnknown
+                ? new Outcome.Unknown("leadership was lost")
+                : new Outcome.Overloaded(Busy.NO_LEADER, "no leader"));
+        client.send("PING").send("SET", "a", "1").send("ECHO", "later");
+        assertEquals("+PONG", client.read());
+        client.assertEnded();
+    }
+
     @Test
     void limitErrorsNameTheLimit() throws Exception {
         assertEquals("-ERR key of 8193 bytes is over the limit of 8192",

@@ -104,7 +104,12 @@ public final class ConnectionWait {
 
     /// Called when the client must continue with another node.
     void onRetired() {
-        if (!isFinal) endForever(out -> out.error(MOVED_ON));
+        if (isFinal) return;
+        if (connection.hidesFailovers()) {
+            onClientGone();
+        } else {
+            endForever(out -> out.error(MOVED_ON));
+        }
     }
 
     private void endForever(RespRequest.Reply reply) {

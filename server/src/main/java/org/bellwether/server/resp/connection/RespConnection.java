@@ -52,6 +52,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private final ClientWrites writes;
     private final ConnectionWait blocking = new ConnectionWait(this);
     private final LongValueQuota longValues;
+    private final CeleryDetector celery = new CeleryDetector();
     private @Nullable ChannelHandlerContext context;
     private @Nullable RespWriter writer;
     private @Nullable MessageOrder order;
@@ -67,6 +68,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private boolean ending;
     /// The error that is sent after the last reply, before the connection closes.
     private @Nullable String finalError;
+    /// Whether a reply was left out. The client would take any later reply for that one.
+    private boolean isSilent;
     private boolean lastReplyWritten;
     private boolean closed;
     private final GracefulClose gracefulClose = new GracefulClose();
@@ -156,6 +159,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     void onRequest(RespRequest request) {
         request.setArrived(lastReadNanos);
+        celery.onRequest(request.arguments());
         pending.add(request);
         if (!pending.hasWaiting() && mayStart() && pending.mayStart(request)) {
             initialized(dispatcher).start(request);
@@ -325,16 +329,29 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         while (pending.isFirstAnswered() && !isClogged()) {
             var first = pending.removeFirst();
             quota.replyWritten(first.replyBytes());
+            if (hidesFailovers() && first.isInterrupted()) endSilently();
             long errors = out().errorCount();
             order().beginReply();
             first.writeReply(out());
             server.onAnswered(first, first.operation(), out().errorCount() - errors,
                     server.turnNanos());
-            order().endReply(first.isMute());
+            order().endReply(isSilent || first.isMute());
             pending.onReplied(first);
             if (first.foundNoLeader()) foundNoLeader = true;
             session().tracking().sendInvalidations();
         }
+    }
+
+    private void endSilently() {
+        isSilent = true;
+        ending = true;
+        pending.dropWaiting();
+        gracefulClose.expectInput();
+    }
+
+    /// Whether the client must see a closed connection in place of the errors of a failover.
+    boolean hidesFailovers() {
+        return celery.isCelery();
     }
 
     /// @return whether a request was started

@@ -539,6 +539,11 @@ public final class RespRequest implements ReadCaller {
         };
     }
 
+    /// Whether the request has failed because of a failover or an overload.
+    boolean isInterrupted() {
+        return failure() == Ending.UNKNOWN || failure() == Ending.UNAVAILABLE;
+    }
+
     /// Drops the reply, because the client has switched replies off.
     void mute() {
         mute = true;
