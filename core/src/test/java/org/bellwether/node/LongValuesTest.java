@@ -117,6 +117,8 @@ class LongValuesTest {
     void writesReturnLongValues() {
         var put = new Command.Put(KEY, VALUE, Condition.ALWAYS, Expiry.NEVER, true);
         assertEquals(null, before(write(put)));
+        assertEquals(Optional.of(VALUE), get(node));
+        assertEquals(VALUE, before(write(put)));
         assertEquals(VALUE, before(write(
                 new Command.Expire(KEY, new Expiry.In(100_000), Command.Expire.When.ALWAYS, true))));
         assertTrue(node.store.get(KEY).join().orElseThrow().expires() != Versioned.NEVER);

@@ -18,6 +18,7 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.parts.PendingCall;
 import org.jspecify.annotations.Nullable;
@@ -85,11 +86,27 @@ public final class LongWrites {
                 ? new ReturningWrite(store, parts.loop(),
                         new ReturningWrite.Request(command, ack, deadlineNanos, reply))
                 : reply;
-        if (isLong(command)) {
+        if (!isLong(command)) {
+            writes.add(command, ack, deadlineNanos, caller);
+            return;
+        }
+        int oldBytes = putIn(command).givesBack() ? storedLongBytes(command) : LongStrings.NONE;
+        if (oldBytes == LongStrings.NONE) {
             addLong(command, ack, deadlineNanos, caller);
         } else {
-            writes.add(command, ack, deadlineNanos, caller);
+            // The state machine would refuse it in this way, but only after a needless upload.
+            caller.accept(parts.machine().withLongValues(oldBytes));
         }
+    }
+
+    /// Returns [LongStrings#NONE] also if the row is not in memory.
+    private int storedLongBytes(Command command) {
+        var machine = parts.machine();
+        int database = command instanceof Command.InDatabase it ? it.database() : 0;
+        var key = putIn(command).key();
+        return parts.storage().isInMemory(machine.catalog().rowKey(database, key))
+                ? LongStrings.length(machine.stored(database, key))
+                : LongStrings.NONE;
     }
 
     private void addLong(Command command, Ack ack, long deadlineNanos,

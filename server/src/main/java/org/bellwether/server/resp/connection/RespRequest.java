@@ -178,7 +178,8 @@ public final class RespRequest implements ReadCaller {
     }
 
     public void write(Command command, ReplyFormat format) {
-        write(command, reservation == null ? TIMEOUT : LONG_VALUE_TIMEOUT, format);
+        boolean isLong = session().limits().hasLongValue(command);
+        write(command, isLong ? LONG_VALUE_TIMEOUT : TIMEOUT, format);
     }
 
     public void write(Command command, Duration timeout, ReplyFormat format) {
