@@ -156,8 +156,9 @@ class ArchitectureTest {
             module("embedded").uses("server", "server.security", "server.tls", "api").outside(JDK,
                     JDK_SECURITY, "io.avaje.."),
             module("simulation.history").outside(JDK),
-            module("simulation").uses("simulation.history", "node", "node.parts", "node.state",
-                    "transport", "machine",
+            module("simulation.collections").uses("simulation.history", "api").outside(JDK),
+            module("simulation").uses("simulation.history", "simulation.collections", "node", "node.parts", "node.state",
+                    "transport", "machine", "machine.keyspace", "machine.tree",
                     "storage", "log", "disk", "raft", "api").outside(JDK, SLF4J),
             module("cli")
                     .uses("server", "server.security", "server.tls", "simulation", "disk", "api")

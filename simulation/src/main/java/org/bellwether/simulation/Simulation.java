@@ -34,6 +34,8 @@ public final class Simulation {
     private static final int APPLIED_MIN = 15;
     /// Clients send programs in one of this many runs.
     private static final int PROGRAM_SEEDS = 6;
+    /// Clients use collections in one of this many runs, instead of accounts and pipelines.
+    private static final int COLLECTION_SEEDS = 8;
 
     private final long seed;
     private final SimulationPlan plan;
@@ -48,6 +50,7 @@ public final class Simulation {
     private final Pipelines pipelines;
     private final WallClocks wallClocks;
     private final @Nullable ProgramClients programClients;
+    private final @Nullable CollectionClients collectionClients;
 
     /// Runs one seed with the real parts.
     public static Report run(long seed) {
@@ -114,19 +117,32 @@ public final class Simulation {
         this.programClients = language == null
                 ? null
                 : new ProgramClients(world, chance.split(), nodes, language);
+        this.collectionClients = usesCollections(seed)
+                ? new CollectionClients(world, chance.split(), nodes)
+                : null;
+    }
+
+    private static boolean usesCollections(long seed) {
+        return Math.floorMod(seed + 2, COLLECTION_SEEDS) == 0;
     }
 
     private Report run() {
         for (var node : nodes)
             world.after(node.index() * World.MILLI, node::start);
         workload.start();
-        accounts.start();
-        pipelines.start();
+        if (collectionClients == null) {
+            accounts.start();
+            pipelines.start();
+        } else {
+            collectionClients.start();
+        }
         if (programClients != null) programClients.start();
         world.runUntil(World.SECOND);
         if (plan.scenario() == Scenario.Kind.NONE) {
             faultInjector.start();
-            world.runUntil(World.SECOND + plan.faultNanos());
+            // Runs with collections are shorter, so that they take no more processor time.
+            int thirds = collectionClients == null ? 3 : 2;
+            world.runUntil(World.SECOND + plan.faultNanos() * thirds / 3);
         } else {
             play(plan.scenario());
         }
@@ -137,7 +153,9 @@ public final class Simulation {
         accounts.stop();
         pipelines.stop();
         if (programClients != null) programClients.stop();
+        if (collectionClients != null) collectionClients.stop();
         if (world.violation() == null) requireProgress();
+        if (collectionClients != null) checkCollections(collectionClients);
         if (world.violation() == null) checkHistories();
         long applied = world.counts().get(FaultCounts.Kind.WRITES_APPLIED);
         return new Report(seed, plan.toString(), world.violation(), applied < APPLIED_MIN,
@@ -176,6 +194,23 @@ public final class Simulation {
                         Consistency.LINEARIZABLE);
         }
         await(deadline, "all final reads are answered", workload::isIdle);
+    }
+
+    private void checkCollections(CollectionClients clients) {
+        long deadline = world.now() + HEALING_MAX;
+        await(deadline, "all requests on collections are answered", clients::isIdle);
+        if (world.violation() != null) return;
+        clients.readAllKeys(nodes.stream()
+                .filter(node -> node.isReady() && mustMakeProgress(node)).toList());
+        await(deadline, "all collections are read", clients::isIdle);
+        var tables = invariants.tables();
+        await(deadline, "deleted collections are gone, and all nodes have equal tables",
+                () -> !tables.isAnythingExpiring() && !BlockRules.hasGarbage(tables.rows())
+                        && haveCaughtUp());
+        if (world.violation() != null) return;
+        clients.checkHistories(this::checkVerdict);
+        String why = BlockRules.check(tables.rows(), world.counts());
+        if (why != null) world.violated(why);
     }
 
     /// A node that was removed while it was down cannot learn this if all members that it knows are
@@ -271,7 +306,11 @@ public final class Simulation {
     }
 
     private void checkHistory(String key, List<Operation> operations) {
-        String why = problem(Linearizability.check(operations));
+        checkVerdict(key, Linearizability.check(operations));
+    }
+
+    private void checkVerdict(String key, Verdict verdict) {
+        String why = problem(verdict);
         if (why != null) world.violated("the history of " + key + " is not linearizable: " + why);
     }
 

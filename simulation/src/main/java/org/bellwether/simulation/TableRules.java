@@ -1,6 +1,7 @@
 package org.bellwether.simulation;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -211,6 +212,11 @@ final class TableRules {
     boolean isGone(Bytes key) {
         var row = tables.get(key);
         return row == null || stamp.isPast(row.expires());
+    }
+
+    /// Returns all rows at the highest applied entry.
+    Map<Bytes, Versioned> rows() {
+        return Collections.unmodifiableMap(tables);
     }
 
     /// Whether the rules in effect give dates a clock of their own.

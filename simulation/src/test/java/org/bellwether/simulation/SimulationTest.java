@@ -26,6 +26,8 @@ class SimulationTest {
             FaultCounts.Kind.CLOCK_JUMPS, FaultCounts.Kind.WALL_CLOCK_JUMPS,
             FaultCounts.Kind.STOPPED_WALL_CLOCKS, FaultCounts.Kind.DATES_PASSED,
             FaultCounts.Kind.UPGRADES, FaultCounts.Kind.PROGRAMS,
+            FaultCounts.Kind.COLLECTION_REQUESTS, FaultCounts.Kind.LARGE_COLLECTIONS,
+            FaultCounts.Kind.WAITS_SERVED, FaultCounts.Kind.WAITS_UNKNOWN,
             FaultCounts.Kind.PARTITIONS, FaultCounts.Kind.ONE_WAY_PARTITIONS,
             FaultCounts.Kind.REPLACED_LINKS,
             FaultCounts.Kind.LOST_MESSAGES, FaultCounts.Kind.DUPLICATED_MESSAGES,

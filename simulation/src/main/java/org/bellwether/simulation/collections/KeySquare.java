@@ -1,0 +1,138 @@
+package org.bellwether.simulation.collections;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.bellwether.api.BlockingCall;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Condition;
+import org.bellwether.api.Read;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisCommand;
+import org.bellwether.api.Step;
+
+/// Two key names in two databases, which hold collections of one type. Requests move elements and whole collections between
+/// these four keys, so they have one history together.
+public record KeySquare(CollectionKind kind, int number, int firstDatabase, int secondDatabase) {
+    /// The bits of a stream ID's sequence number, when the ID is one number.
+    static final int SEQUENCE_BITS = 16;
+
+    /// Returns the bytes of an element. Most are long, so a few fill a block.
+    static String element(int name) {
+        int padding = name % 29 == 0 ? 2_000 : name % 4 == 0 ? 0 : 450;
+        return "e".repeat(1 + padding) + name;
+    }
+
+    public int database(int place) {
+        return place < 2 ? firstDatabase : secondDatabase;
+    }
+
+    public String key(int place) {
+        return "c" + number + (place % 2 == 0 ? "a" : "b");
+    }
+
+    /// Returns a request that does not block.
+    public Step step(CollectionRequest request) {
+        var key = Bytes.utf8(key(request.place()));
+        int database = database(request.place());
+        return switch (request.action()) {
+            case DELETE -> in(database, new Command.Delete(key, Condition.ALWAYS));
+            case RENAME ->
+                in(database, new Command.Rename(key, Bytes.utf8(key(request.otherKey())), true));
+            default -> step(database, words(request, Duration.ZERO));
+        };
+    }
+
+    /// @param words a command of Redis, with a space between its arguments
+    public static Step step(int database, String words) {
+        var call = call(words);
+        if (call.command().writes()) return in(database, new Command.Call(call));
+        var read = new Read.Query(call, 0, 0);
+        return database == 0 ? read : new Read.InDatabase(database, read);
+    }
+
+    public static Step in(int database, Command.Plain command) {
+        return database == 0 ? command : new Command.InDatabase(database, command);
+    }
+
+    /// @param timeout zero for none
+    public BlockingCall blockingCall(CollectionRequest request, Duration timeout) {
+        return new BlockingCall(database(request.place()), call(words(request, timeout)));
+    }
+
+    private static RedisCall call(String line) {
+        var words = new ArrayList<>(List.of(line.split(" ", -1)));
+        var name = words.removeFirst();
+        if (name.equals("XGROUP")) name += "_" + words.getFirst();
+        return RedisCall.of(RedisCommand.valueOf(name), words.toArray(String[]::new));
+    }
+
+    private String words(CollectionRequest request, Duration timeout) {
+        var key = key(request.place());
+        var both = key + " " + key(request.otherKey());
+        var seconds = String.format(Locale.ROOT, " %.3f", timeout.toMillis() / 1e3);
+        var blocking = " BLOCK " + timeout.toMillis() + " COUNT 1 STREAMS " + key;
+        int otherDatabase = database(request.otherDatabase());
+        return switch (request.action()) {
+            case AWAIT_TAKE -> kind == CollectionKind.STREAM
+                    ? "XREADGROUP GROUP g c" + blocking + " >"
+                    : (kind == CollectionKind.LIST ? "BLPOP " : "BZPOPMIN ") + both + seconds;
+            case AWAIT_TRANSFER -> "BLMOVE " + both + " LEFT RIGHT" + seconds;
+            case AWAIT_ENTRY -> "XREAD" + blocking + " 0";
+            case CREATE_GROUP -> "XGROUP CREATE " + key + " g 0 MKSTREAM";
+            case READ_PENDING -> "XREADGROUP GROUP g c STREAMS " + key + " 0";
+            case TRANSFER -> kind == CollectionKind.LIST
+                    ? "LMOVE " + both + " LEFT RIGHT"
+                    : "SMOVE " + both + " " + element(request.name());
+            case MOVE -> "MOVE " + key + " " + otherDatabase;
+            case COPY -> "COPY " + both + " DB " + otherDatabase + " REPLACE";
+            case SWAP_DATABASES -> "SWAPDB " + firstDatabase + " " + secondDatabase;
+            case FLUSH_DATABASE -> "FLUSHDB";
+            default -> onOneKey(request).replace("{key}", key)
+                    .replace("{amount}", Long.toString(request.amount()))
+                    .replace("{element}", element(request.name()));
+        };
+    }
+
+    private String onOneKey(CollectionRequest request) {
+        long amount = request.amount();
+        return switch (request.action()) {
+            case ADD -> byKind("HSET {key}", "RPUSH {key}", "SADD {key}", "ZADD {key}",
+                    "XADD {key} * f") + items(request);
+            case PREPEND -> "LPUSH {key}" + items(request);
+            case TAKE -> byKind("HGETDEL {key} FIELDS 1 {element}", "LPOP {key} {amount}",
+                    "SPOP {key}", "ZPOPMIN {key} {amount}",
+                    "XREADGROUP GROUP g c COUNT {amount} STREAMS {key} >");
+            case REMOVE -> byKind("HDEL {key} {element}", "LREM {key} 1 {element}",
+                    "SREM {key} {element}", "ZREM {key} {element}", "XACK {key} g "
+                            + (amount >> SEQUENCE_BITS) + "-" + amount % (1 << SEQUENCE_BITS));
+            case TRIM -> byKind("", "LTRIM {key} -{amount} -1", "",
+                    "ZREMRANGEBYRANK {key} 0 -" + (amount + 1), "XTRIM {key} MAXLEN {amount}");
+            case COUNT -> byKind("HLEN", "LLEN", "SCARD", "ZCARD", "XLEN") + " {key}";
+            case LOOK_UP -> byKind("HGET {key} {element}", "LINDEX {key} {amount}",
+                    "SISMEMBER {key} {element}", "ZRANK {key} {element}",
+                    "XREVRANGE {key} + - COUNT {amount}");
+            case READ_ALL -> byKind("HGETALL {key}", "LRANGE {key} 0 -1", "SMEMBERS {key}",
+                    "ZRANGE {key} 0 -1 WITHSCORES", "XRANGE {key} - +");
+            default -> throw new IllegalArgumentException(request + " is no call on one key");
+        };
+    }
+
+    /// @param choices in the order of [CollectionKind]
+    @SuppressWarnings("EnumOrdinal")
+    private String byKind(String... choices) {
+        return choices[kind.ordinal()];
+    }
+
+    private String items(CollectionRequest request) {
+        var words = new StringBuilder();
+        for (var item : request.items()) {
+            if (kind == CollectionKind.SORTED_SET) words.append(' ').append(item.value());
+            words.append(' ').append(element(item.name()));
+            if (kind == CollectionKind.HASH) words.append(' ').append(item.value());
+        }
+        return words.toString();
+    }
+}
