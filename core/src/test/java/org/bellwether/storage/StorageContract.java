@@ -1,5 +1,6 @@
 package org.bellwether.storage;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -145,8 +146,9 @@ public abstract class StorageContract extends RowStorageContract {
             }
             if (!open.isEmpty() && random.nextInt(5) == 0) {
                 var view = open.get(random.nextInt(open.size()));
-                assertSlice(views.get(view), view, random);
-                assertEquals(views.get(view).get(key), view.get(key), "seed " + seed);
+                var expected = requireNonNull(views.get(view));
+                assertSlice(expected, view, random);
+                assertEquals(expected.get(key), view.get(key), "seed " + seed);
             }
             if (random.nextInt(200) == 0) flush();
         }

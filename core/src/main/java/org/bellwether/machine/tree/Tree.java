@@ -126,12 +126,26 @@ public final class Tree {
 
     /// Removes a key, and returns its value, or null.
     public byte @Nullable [] remove(byte[] key) {
-        var value = get(key);
-        if (value != null) {
-            long position = rank(key);
-            removeRange(position, position + 1);
+        growth = Growth.INSIDE;
+        var changed = remove(root, key);
+        if (previous != null) {
+            setRoot(changed);
+            size--;
         }
-        return value;
+        return previous;
+    }
+
+    private Block remove(Block block, byte[] key) {
+        if (block.isLeaf()) {
+            work.add(SEARCH_STEPS);
+            int index = block.search(key);
+            previous = index < 0 ? null : counted(block.value(index));
+            return index < 0 ? block : block.splice(index, index + 1, List.of());
+        }
+        int index = block.childFor(key);
+        var child = child(block, index);
+        var changed = remove(child, key);
+        return previous == null ? block : withChild(block, index, child, changed, -1);
     }
 
     // Changing by position.
@@ -238,7 +252,7 @@ public final class Tree {
     }
 
     private Block withChild(Block parent, int index, Block before, Block after, long added) {
-        return shape.withChild(parent, index, before.length(), after,
+        return shape.withChild(parent, index, before, after,
                 parent.childSize(index) + added, growth);
     }
 

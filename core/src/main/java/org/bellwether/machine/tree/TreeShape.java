@@ -24,10 +24,10 @@ final class TreeShape {
 
     /// Stores a changed child, and returns its changed parent, which may be too large.
     ///
-    /// @param lengthBefore of the child
-    /// @param size         the number of elements below the child
-    Block withChild(Block parent, int index, int lengthBefore, Block child, long size,
-            Growth growth) {
+    /// @param before the child before the change; the same object if it is unchanged, or was changed in place
+    /// @param size   the number of elements below the child
+    @SuppressWarnings("ReferenceEquality")
+    Block withChild(Block parent, int index, Block before, Block child, long size, Growth growth) {
         long id = parent.childId(index);
         work.addBytes(child.isLeaf() ? child.length() : 0);
         if (child.count() == 0) {
@@ -38,10 +38,11 @@ final class TreeShape {
             store.remove(id);
             return parent.splice(index, index + 1, stored(parent.key(index), split(child, growth)));
         }
-        store.write(id, child);
-        var changed = parent.withChild(index, id, size);
+        // A new value for an element changes only its leaf.
+        if (child != before) store.write(id, child);
+        var changed = size == parent.childSize(index) ? parent : parent.withChild(index, id, size);
         // Only when the child becomes small. Otherwise each pop of a queue would read the neighbour.
-        boolean hasShrunk = child.length() < bytesMax / 4 && lengthBefore >= bytesMax / 4;
+        boolean hasShrunk = child.length() < bytesMax / 4 && before.length() >= bytesMax / 4;
         if (!hasShrunk || changed.count() == 1) return changed;
         return merged(changed, Math.min(index, changed.count() - 2));
     }
