@@ -56,7 +56,8 @@ public final class CollectionsBench {
         var rows = new LinkedHashMap<String, List<String>>();
         for (int size : SIZES)
             measureBoth(size, Path.of(args[0], "size-" + size), rows);
-        System.out.println("| µs | 100: memory | RocksDB | 10,000: memory | RocksDB | 1,000,000: memory | RocksDB |");
+        System.out.println(
+                "| µs | 100: memory | RocksDB | 10,000: memory | RocksDB | 1,000,000: memory | RocksDB |");
         System.out.println("|---|---:|---:|---:|---:|---:|---:|");
         rows.forEach((name, cells) -> System.out
                 .println("| " + name + " | " + String.join(" | ", cells) + " |"));
@@ -139,7 +140,8 @@ public final class CollectionsBench {
         var threads = ManagementFactory.getThreadMXBean();
         long nanos = 0;
         for (int from = 0; from < count; from += ENTRY_COMMANDS) {
-            var batch = IntStream.range(from, Math.min(count, from + ENTRY_COMMANDS)).mapToObj(steps)
+            var batch = IntStream.range(from, Math.min(count, from + ENTRY_COMMANDS))
+                    .mapToObj(steps)
                     .toList();
             var payload = Payload.of(NOW, batch.stream().filter(Command.class::isInstance)
                     .map(step -> CommandCodec.encode((Command) step)).toList());

@@ -60,8 +60,10 @@ class ArchitectureTest {
             module("storage.rocksdb").uses("storage", "disk", "fields", "api")
                     .outside(JDK, "org.rocksdb.."),
             module("machine.tree").uses("api").outside(JDK),
-            module("machine.keyspace").uses("machine.tree", "fields", "storage", "api").outside(JDK),
-            module("machine.call").uses("machine.keyspace", "machine.tree", "glob", "storage", "api")
+            module("machine.keyspace").uses("machine.tree", "fields", "storage", "api")
+                    .outside(JDK),
+            module("machine.call")
+                    .uses("machine.keyspace", "machine.tree", "glob", "storage", "api")
                     .outside(JDK),
             valueType("machine.string"),
             valueType("machine.hash"),
@@ -72,30 +74,42 @@ class ArchitectureTest {
             valueType("machine.stream"),
             valueType("machine.bits").uses("machine.string"),
             valueType("machine.hyperloglog").uses("machine.string"),
-            valueType("machine.sort").uses("machine.string", "machine.hash", "machine.list", "machine.set", "machine.zset"),
-            valueType("machine.dump").uses("machine.string", "machine.hash", "machine.list", "machine.set", "machine.zset", "machine.stream", "rdb"),
-            module("machine").uses("machine.string", "machine.hash", "machine.list", "machine.set", "machine.zset", "machine.geo", "machine.stream", "machine.bits", "machine.hyperloglog", "machine.sort", "machine.dump", "machine.call", "machine.keyspace", "machine.tree", "fields", "storage", "api").outside(JDK),
+            valueType("machine.sort").uses("machine.string", "machine.hash", "machine.list",
+                    "machine.set", "machine.zset"),
+            valueType("machine.dump").uses("machine.string", "machine.hash", "machine.list",
+                    "machine.set", "machine.zset", "machine.stream", "rdb"),
+            module("machine")
+                    .uses("machine.string", "machine.hash", "machine.list", "machine.set",
+                            "machine.zset", "machine.geo", "machine.stream", "machine.bits",
+                            "machine.hyperloglog", "machine.sort", "machine.dump", "machine.call",
+                            "machine.keyspace", "machine.tree", "fields", "storage", "api")
+                    .outside(JDK),
             module("transport").uses("fields", "raft", "storage", "api").outside(JDK, SLF4J),
             module("node.parts").uses("transport", "machine", "storage", "log", "disk", "raft",
                     "api")
                     .outside(JDK, SLF4J),
             module("node.state")
-                    .uses("node.parts", "transport", "machine", "machine.keyspace", "storage", "log", "raft",
+                    .uses("node.parts", "transport", "machine", "machine.keyspace", "storage",
+                            "log", "raft",
                             "api")
                     .outside(JDK, SLF4J),
             module("node.membership")
                     .uses("node.parts", "node.state", "transport", "storage", "log",
                             "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.reads").uses("node.parts", "machine", "machine.keyspace", "storage", "raft", "api")
+            module("node.reads")
+                    .uses("node.parts", "machine", "machine.keyspace", "storage", "raft", "api")
                     .outside(JDK, SLF4J),
             module("node.writes")
-                    .uses("node.parts", "node.membership", "transport", "machine", "machine.keyspace", "machine.tree", "storage",
+                    .uses("node.parts", "node.membership", "transport", "machine",
+                            "machine.keyspace", "machine.tree", "storage",
                             "log", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.waits").uses("node.parts", "transport", "machine", "machine.stream", "machine.call", "machine.keyspace", "machine.tree", "api").outside(JDK),
+            module("node.waits").uses("node.parts", "transport", "machine", "machine.stream",
+                    "machine.call", "machine.keyspace", "machine.tree", "api").outside(JDK),
             module("node").uses("node.parts", "node.state", "node.membership", "node.reads",
-                    "node.writes", "node.waits", "transport", "machine", "machine.keyspace", "storage", "log", "raft", "api")
+                    "node.writes", "node.waits", "transport", "machine", "machine.keyspace",
+                    "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
             // A front end uses only the api.
             module("server.connections").uses("api").outside(JDK, "com.sun.management", "jdk.net",
@@ -108,7 +122,8 @@ class ArchitectureTest {
             module("server.http").uses("server.connections", "server.security", "server.tls", "api")
                     .outside(JDK, SLF4J, NETTY, "io.avaje.."),
             module("server.resp.protocol").uses("api").outside(JDK, NETTY),
-            module("server.resp.pubsub").uses("server.resp.protocol", "server.security", "glob", "api")
+            module("server.resp.pubsub")
+                    .uses("server.resp.protocol", "server.security", "glob", "api")
                     .outside(JDK),
             module("server.resp.connection")
                     .uses("server.resp.pubsub", "server.resp.protocol", "server.connections",
@@ -157,7 +172,8 @@ class ArchitectureTest {
                     JDK_SECURITY, "io.avaje.."),
             module("simulation.history").outside(JDK),
             module("simulation.collections").uses("simulation.history", "api").outside(JDK),
-            module("simulation").uses("simulation.history", "simulation.collections", "node", "node.parts", "node.state",
+            module("simulation").uses("simulation.history", "simulation.collections", "node",
+                    "node.parts", "node.state",
                     "transport", "machine", "machine.keyspace", "machine.tree",
                     "storage", "log", "disk", "raft", "api").outside(JDK, SLF4J),
             module("cli")
@@ -189,7 +205,8 @@ class ArchitectureTest {
     }
 
     private static Module valueType(String name) {
-        return module(name).uses("machine.call", "machine.keyspace", "machine.tree", "storage", "api")
+        return module(name)
+                .uses("machine.call", "machine.keyspace", "machine.tree", "storage", "api")
                 .outside(JDK);
     }
 
@@ -284,8 +301,10 @@ class ArchitectureTest {
     /// The simulation wraps the storage to observe its changes.
     @Test
     void onlyTheMachineChangesState() {
-        noClasses().that(resideOutsideOfPackages(ROOT + ".machine", ROOT + ".machine.keyspace", ROOT + ".storage",
-                ROOT + ".simulation"))
+        noClasses()
+                .that(resideOutsideOfPackages(ROOT + ".machine", ROOT + ".machine.keyspace",
+                        ROOT + ".storage",
+                        ROOT + ".simulation"))
                 .should().callMethodWhere(Predicates.target(describe("RowStorage.commit",
                         target -> target.getName().equals("commit")
                                 && target.getOwner().isAssignableTo(RowStorage.class))))

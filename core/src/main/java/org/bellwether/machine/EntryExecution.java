@@ -137,7 +137,8 @@ final class EntryExecution {
     }
 
     /// Reads a long string only if it has the length of the command's own value.
-    private @Nullable Outcome refusalByValue(Versioned collection, Bytes value, boolean wantsEqual) {
+    private @Nullable Outcome refusalByValue(Versioned collection, Bytes value,
+            boolean wantsEqual) {
         int length = LongStrings.length(collection);
         if (length == LongStrings.NONE) return KeyReader.WRONG_TYPE;
         boolean isEqual = length == value.length()

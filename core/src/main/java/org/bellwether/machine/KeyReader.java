@@ -40,7 +40,9 @@ final class KeyReader {
         return switch (read) {
             case Read.Get(var key) -> {
                 var row = keyspace.stored(database, key);
-                yield row != null && CollectionRow.isIn(row) ? getLong(row) : applied(described(row));
+                yield row != null && CollectionRow.isIn(row)
+                        ? getLong(row)
+                        : applied(described(row));
             }
             case Read.GetMany(var keys) -> getMany(database, keys);
             case Read.Count(var keys) -> applied(new Result.Amount(count(database, keys)));

@@ -58,7 +58,8 @@ final class RowProbe implements Keyspace {
         for (var key : keys)
             hasAllKeys &= !isMissing(database, key);
         if (!hasAllKeys) return;
-        if (request instanceof Command.Call(var call)) calls.tryOut(this, database, call, STEPS_MAX);
+        if (request instanceof Command.Call(var call))
+            calls.tryOut(this, database, call, STEPS_MAX);
         if (request instanceof Read.Query query)
             calls.tryOut(this, database, query.call(), STEPS_MAX);
     }

@@ -66,9 +66,11 @@ class CommandCodecTest {
         samples.add(new Command.Rename(KEY, VALUE, true));
         samples.add(new Command.Copy(KEY, VALUE, false));
         samples.add(new Command.Clear());
-        var call = new Command.Call(new RedisCall(RedisCommand.HSET, List.of(KEY, VALUE, Bytes.EMPTY), true));
+        var call = new Command.Call(
+                new RedisCall(RedisCommand.HSET, List.of(KEY, VALUE, Bytes.EMPTY), true));
         samples.addAll(List.of(call, new Command.Call(RedisCall.of(RedisCommand.FLUSHDB)),
-                new Command.InDatabase(15, call), new Command.InDatabase(1, new Command.Batch(singles))));
+                new Command.InDatabase(15, call),
+                new Command.InDatabase(1, new Command.Batch(singles))));
         var steps = new ArrayList<Step>();
         for (var sample : samples)
             steps.add((Command.Plain) sample);

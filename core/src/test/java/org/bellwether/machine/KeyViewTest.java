@@ -77,12 +77,14 @@ class KeyViewTest {
             for (var digits : List.of("", "ff", "ffff42579c1ee7", PREFIX, PREFIX + "6b", "6c")) {
                 var prefix = hex(digits);
                 assertEquals(KEYS.stream().filter(key -> key.startsWith(prefix)).toList(),
-                        inPages(size, after -> view.page(new Read.Scan(prefix, after, size)).keys()));
+                        inPages(size,
+                                after -> view.page(new Read.Scan(prefix, after, size)).keys()));
                 var ofAllTypes = Stream.concat(KEYS.stream(), Stream.of(LIST))
                         .filter(key -> key.startsWith(prefix)).sorted().toList();
                 for (int database : List.of(0, 1)) {
                     assertEquals(ofAllTypes, inPages(size, after -> view
-                            .page(new Read.ScanDatabase(database, new Read.Scan(prefix, after, size)))
+                            .page(new Read.ScanDatabase(database,
+                                    new Read.Scan(prefix, after, size)))
                             .keys()));
                 }
             }

@@ -190,7 +190,8 @@ class KeyspaceTest {
         var refused = old.apply(2, Payload.of(stamp, List.of(CommandCodec.encode(push("list")))));
         assertTrue(refused.toString().contains("bell upgrade"), refused::toString);
         assertEquals(
-                new Command.Transaction(List.of(), List.of(new Read.Get(LIST), new Command.Clear())),
+                new Command.Transaction(List.of(),
+                        List.of(new Read.Get(LIST), new Command.Clear())),
                 old.inCurrentRules(new Command.Transaction(List.of(),
                         List.of(new Read.Describe(LIST), call(RedisCommand.FLUSHDB)))));
     }

@@ -49,11 +49,13 @@ class DatabasesInClusterTest {
         try (var cluster = new LocalCluster(folder, 1)) {
             cluster.awaitReady();
             var first = cluster.leader();
-            var puts = IntStream.range(0, KEYS)
-                    .<Command.Single>mapToObj(i -> new Command.Put(Bytes.utf8("k" + i), KEPT))
+            var puts = IntStream
+                    .range(0, KEYS).<Command.Single>mapToObj(
+                            i -> new Command.Put(Bytes.utf8("k" + i), KEPT))
                     .toList();
             write(first, 0, new Command.Batch(puts));
-            write(first, 2, call(RedisCommand.RPUSH, ("list" + " element".repeat(2_000)).split(" ")));
+            write(first, 2,
+                    call(RedisCommand.RPUSH, ("list" + " element".repeat(2_000)).split(" ")));
             write(first, 1, new Command.Put(KEPT, KEPT));
             write(first, 0, call(RedisCommand.SWAPDB, "0", "1"));
             first.flush();

@@ -120,7 +120,8 @@ class LongValuesTest {
         assertEquals(Optional.of(VALUE), get(node));
         assertEquals(VALUE, before(write(put)));
         assertEquals(VALUE, before(write(
-                new Command.Expire(KEY, new Expiry.In(100_000), Command.Expire.When.ALWAYS, true))));
+                new Command.Expire(KEY, new Expiry.In(100_000), Command.Expire.When.ALWAYS,
+                        true))));
         assertTrue(node.store.get(KEY).join().orElseThrow().expires() != Versioned.NEVER);
         assertEquals(VALUE, before(write(new Command.Delete(KEY, Condition.ALWAYS, true))));
         assertEquals(Optional.empty(), get(node));

@@ -224,8 +224,10 @@ class WaitsTest {
             cluster.nodes().forEach(node -> node.transport.isolated = false);
             push(cluster.leader(), 1);
             assertServedInOrder(endless);
-            replica.store.write(new Command.Call(RedisCall.of(RedisCommand.XADD, "s", "*", "f", "v")),
-                    TIMEOUT).join().orThrow();
+            replica.store
+                    .write(new Command.Call(RedisCall.of(RedisCommand.XADD, "s", "*", "f", "v")),
+                            TIMEOUT)
+                    .join().orThrow();
             assertEquals("v", reader.element());
         }
     }

@@ -31,7 +31,8 @@ public final class StoredCollection {
 
     static StoredCollection empty(ValueType type, StagedBlocks blocks) {
         return new StoredCollection(
-                new CollectionRow(type, Block.EMPTY, false, Versioned.NEVER, 0, NO_NUMBERS), blocks);
+                new CollectionRow(type, Block.EMPTY, false, Versioned.NEVER, 0, NO_NUMBERS),
+                blocks);
     }
 
     public ValueType type() {

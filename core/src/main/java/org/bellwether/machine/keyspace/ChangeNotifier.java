@@ -55,7 +55,8 @@ public final class ChangeNotifier {
         if (isCollection && kind != Kind.RENAMED_TO && kind != Kind.COPIED_TO) return;
         var change = isCollection
                 ? new KeyChange(Kind.DELETED, key.key(), at, null)
-                : new KeyChange(kind, key.key(), at, after == null || isLong ? null : now.shown(after));
+                : new KeyChange(kind, key.key(), at,
+                        after == null || isLong ? null : now.shown(after));
         notifications.add(follower -> follower.changed(change));
     }
 

@@ -37,7 +37,8 @@ public record CollectionRow(ValueType type, Block root, boolean isLarge, long ti
         var numbers = new long[in.get()];
         for (int i = 0; i < numbers.length; i++)
             numbers[i] = in.getLong();
-        return new CollectionRow(type, root, (flags & LARGE) != 0, timer, flags >> FLAG_BITS, numbers);
+        return new CollectionRow(type, root, (flags & LARGE) != 0, timer, flags >> FLAG_BITS,
+                numbers);
     }
 
     public Bytes encode() {
@@ -45,7 +46,8 @@ public record CollectionRow(ValueType type, Block root, boolean isLarge, long ti
         int length = root.length() + 3 + Long.BYTES * (numbers.length + (hasTimer ? 1 : 0));
         var out = ByteBuffer.allocate(Block.padded(length)).put(root.array(), 0, root.length())
                 .put((byte) TYPES.indexOf(type))
-                .put((byte) (lengthBits << FLAG_BITS | (isLarge ? LARGE : 0) | (hasTimer ? HAS_TIMER : 0)));
+                .put((byte) (lengthBits << FLAG_BITS | (isLarge ? LARGE : 0)
+                        | (hasTimer ? HAS_TIMER : 0)));
         if (hasTimer) out.putLong(timer);
         out.put((byte) numbers.length);
         for (long number : numbers)

@@ -89,7 +89,9 @@ public record KeyView(View rows, Catalog catalog) implements AutoCloseable {
     }
 
     private static ValueType typeOf(Versioned row) {
-        return CollectionRow.isIn(row) ? CollectionRow.decode(row.value()).type() : ValueType.STRING;
+        return CollectionRow.isIn(row)
+                ? CollectionRow.decode(row.value()).type()
+                : ValueType.STRING;
     }
 
     /// Returns the next rows of keys that `FLUSHDB` has left behind, ordered by space and key.

@@ -211,7 +211,7 @@ final class StoredStream {
     }
 
     long groupCount() {
-        return tree.rank(new byte[] {StreamKeys.GROUP + 1});
+        return tree.rank(new byte[]{StreamKeys.GROUP + 1});
     }
 
     /// Returns the groups in the order of their names.

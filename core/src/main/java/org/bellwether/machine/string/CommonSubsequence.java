@@ -54,7 +54,8 @@ final class CommonSubsequence {
             }
         }
         if (wantsLength && wantsMatches)
-            throw new CallError("ERR If you want both the length and indexes, please just use IDX.");
+            throw new CallError(
+                    "ERR If you want both the length and indexes, please just use IDX.");
         call.work().add((first.length + 1L) * (second.length + 1L) / CELLS_PER_STEP);
         var table = new CommonSubsequence(first, second);
         if (wantsMatches) {

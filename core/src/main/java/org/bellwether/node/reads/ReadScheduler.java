@@ -289,7 +289,8 @@ final class ReadScheduler {
             usedBytes += Limits.TURN_READ_BYTES_MIN;
         }
         usedBytes += Math.max(machine.lookedUpBytes() - before,
-                (machine.readSteps() - stepsBefore) * Limits.TURN_READ_BYTES / Limits.TURN_PROGRAM_STEPS);
+                (machine.readSteps() - stepsBefore) * Limits.TURN_READ_BYTES
+                        / Limits.TURN_PROGRAM_STEPS);
         if (usedBytes >= Limits.TURN_READ_BYTES / 2) scheduleTurn();
         return found;
     }

@@ -53,7 +53,9 @@ final class FlushedKeys {
         while (taken.size() < countMax && !found.isEmpty())
             taken.add(found.removeFirst());
         // A new pass waits until the rows of the last one are removed.
-        boolean needsMore = last == null ? taken.isEmpty() && found.isEmpty() : found.size() < SLICE_KEYS;
+        boolean needsMore = last == null
+                ? taken.isEmpty() && found.isEmpty()
+                : found.size() < SLICE_KEYS;
         if (needsMore && !isReading) readSlice();
         return taken;
     }

@@ -50,7 +50,8 @@ final class LongReads {
 
     void add(Read.Plain read, PendingRead caller) {
         if (waiting.size() == WAITING_MAX) {
-            caller.answer(new Outcome.Overloaded(Busy.FULL, WAITING_MAX + " long reads are waiting"));
+            caller.answer(
+                    new Outcome.Overloaded(Busy.FULL, WAITING_MAX + " long reads are waiting"));
             return;
         }
         waiting.addLast(new Waiting(read, caller, storage.view()));

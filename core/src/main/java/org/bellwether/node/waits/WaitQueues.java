@@ -282,7 +282,7 @@ final class WaitQueues {
     /// Returns the outcome for the caller; null if the call has taken nothing and continues to wait.
     private @Nullable Outcome finalOutcome(QueuedCall call, Outcome outcome) {
         return switch (outcome) {
-            case Outcome.Applied(Result.Absent _, var _), Outcome.NotLeader _ -> null;
+            case Outcome.Applied(Result.Absent _, var _),Outcome.NotLeader _ -> null;
             case Outcome.Overloaded(var cause, var _) -> cause == Busy.FULL ? outcome : null;
             case Outcome.Refused(var why) -> call.isNew ? outcome : afterWaiting(call, why);
             case Outcome.Applied _, Outcome.Accepted _, Outcome.Unknown _ -> outcome;

@@ -81,7 +81,8 @@ final class WaitRegistry {
                         "no leader confirmed in time that there is nothing to take"));
             } else {
                 byDueTime.remove(wait);
-                wait.dueNanos = now + 1 + overdue / RETRY_PART + parts.config().tick().toNanos() / 2;
+                wait.dueNanos = now + 1 + overdue / RETRY_PART
+                        + parts.config().tick().toNanos() / 2;
                 byDueTime.add(wait);
             }
         }

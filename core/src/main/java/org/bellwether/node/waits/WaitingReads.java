@@ -115,7 +115,8 @@ final class WaitingReads {
                 && cause == Busy.NO_LEADER;
         if (lacksLeader && !reader.isEnding) {
             failed.add(reader);
-        } else if (outcome instanceof Outcome.Applied(Result.Absent _, var at) && !reader.isEnding) {
+        } else if (outcome instanceof Outcome.Applied(Result.Absent _, var at)
+                && !reader.isEnding) {
             block(reader);
             if (!at.equals(parts.machine().revision())) readEachKey(reader);
         } else {

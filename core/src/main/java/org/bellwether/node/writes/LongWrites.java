@@ -112,7 +112,8 @@ public final class LongWrites {
     private void addLong(Command command, Ack ack, long deadlineNanos,
             Consumer<? super Outcome> reply) {
         if (waiting.size() == WAITING_MAX) {
-            reply.accept(new Outcome.Overloaded(Busy.FULL, WAITING_MAX + " long values are waiting"));
+            reply.accept(
+                    new Outcome.Overloaded(Busy.FULL, WAITING_MAX + " long values are waiting"));
             return;
         }
         // The leader alone cannot know that the pieces are still there.

@@ -53,7 +53,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     private static final HttpRequest NO_HEAD = new DefaultHttpRequest(HttpVersion.HTTP_1_1,
             HttpMethod.GET, "/");
 
-
     private final HttpServer server;
     private final RequestDecoder decoder;
     private @Nullable ChannelHandlerContext context;

@@ -155,7 +155,8 @@ class AclTest extends FakeNodeFixture {
     @Test
     void typeWithOnlyOneHalfIsListedInFull() throws Exception {
         for (var rules : List.of("+@hash -@write", "+@hash +@geo -@read +@list",
-                "+@all -@hash +@read -@set -keys", "+@all -@list +@write", "+@read +@stream -@set")) {
+                "+@all -@hash +@read -@set -keys", "+@all -@list +@write",
+                "+@read +@stream -@set")) {
             set("a reset " + rules);
             set("b reset " + listed("a"));
             assertEquals(stored("a").aclRules(), stored("b").aclRules(), rules);
@@ -212,7 +213,8 @@ class AclTest extends FakeNodeFixture {
     private static List<String> guardedRequests() {
         var requests = new ArrayList<>(List.of("flushall", "flushdb", "dbsize", "keys *", "info",
                 "scan 0", "swapdb 0 1", "sort k", "sort_ro k", "restore k 0 x", "llen k",
-                "sadd k m", "zcard k", "xlen k", "geopos k", "config get x", "acl list", "eval x 0", "fcall_ro f 0", "script load x"));
+                "sadd k m", "zcard k", "xlen k", "geopos k", "config get x", "acl list", "eval x 0",
+                "fcall_ro f 0", "script load x"));
         for (var needed : List.of(Set.of(Right.READ), Set.of(Right.WRITE), Set.of(Right.CHANNEL),
                 Set.of(Right.READ, Right.WRITE))) {
             requests.addAll(CommandRightsTest
@@ -242,7 +244,8 @@ class AclTest extends FakeNodeFixture {
                 }
                 for (var request : guardedRequests()) {
                     // Redis lets these touch keys outside the patterns.
-                    if (request.matches("flush.*|dbsize|swapdb.*") && rules.contains("~k*")) continue;
+                    if (request.matches("flush.*|dbsize|swapdb.*") && rules.contains("~k*"))
+                        continue;
                     assertEquals(allows(theirs, request), allows(client, request),
                             request + " with " + rules);
                 }

@@ -45,7 +45,8 @@ class BlockingTest extends BlockingContract {
 
     @Test
     void userThatLosesTheRight_isUnblocked_andSoIsEveryClientWhenTheNodeStops() throws Exception {
-        try (var secure = new FakeNode(); var admin = secure.connect();
+        try (var secure = new FakeNode();
+                var admin = secure.connect();
                 var app = secure.connect()) {
             secure.set(UsersTest.with(UsersTest.ADMIN));
             admin.say("AUTH admin pw");

@@ -106,7 +106,8 @@ class CommandRightsTest extends FakeNodeFixture {
             if (words.length == 1 || !missing.remove(words[0] + "|" + words[1]))
                 missing.remove(words[0]);
         }
-        CollectionRightsTest.REQUESTS.forEach(each -> missing.remove(CollectionRightsTest.row(each).name()));
+        CollectionRightsTest.REQUESTS
+                .forEach(each -> missing.remove(CollectionRightsTest.row(each).name()));
         assertEquals(Set.of(), missing);
     }
 

@@ -161,7 +161,8 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public Wait await(BlockingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
         if (waits == null)
-            waits = new FakeWaitHost(this, member(1).id()).start(Objects.requireNonNull(loop), machine);
+            waits = new FakeWaitHost(this, member(1).id()).start(Objects.requireNonNull(loop),
+                    machine);
         return waits.add(call, consistency, reply);
     }
 

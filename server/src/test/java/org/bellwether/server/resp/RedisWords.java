@@ -19,7 +19,8 @@ final class RedisWords {
             "", "01", " 1");
     private static final List<String> NO_TIMES = List.of("0", "-1", "abc", "1.5", "");
     private static final List<String> SIMPLE = List.of("ping", "echo x", "dbsize", "select 0",
-            "select 1", "select 1", "select 15", "select 16", "select x", "object encoding", "memory", "config get databases",
+            "select 1", "select 1", "select 15", "select 16", "select x", "object encoding",
+            "memory", "config get databases",
             "client getname", "client id", "client info", "client setname me", "client setname ",
             "client nope", "client reply", "client no-evict off",
             "client no-evict x", "pubsub channels", "pubsub numpat", "pubsub numsub news e:1",

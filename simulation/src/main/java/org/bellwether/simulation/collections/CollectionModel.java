@@ -214,7 +214,8 @@ final class CollectionModel {
                 after.add(advanced(own, PENDING, name -> name == item.name()));
         }
         return after.stream()
-                .map(each -> new Transition(with(state, request.place(), each), List.of())).toList();
+                .map(each -> new Transition(with(state, request.place(), each), List.of()))
+                .toList();
     }
 
     private static Contents advanced(Contents stream, int from, IntPredicate isChosen) {

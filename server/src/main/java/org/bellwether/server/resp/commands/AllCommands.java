@@ -23,7 +23,8 @@ public final class AllCommands {
     public static CommandTable table(NodeScripts scripts) {
         return new CommandTable(Stream.of(
                 ConnectionCommands.rows(), ClientCommands.rows(), StringCommands.rows(),
-                StringSetCommands.rows(), KeyCommands.rows(), ExpiryCommands.rows(), ScanCommands.rows(),
+                StringSetCommands.rows(), KeyCommands.rows(), ExpiryCommands.rows(),
+                ScanCommands.rows(),
                 ObjectCommands.rows(), TransactionCommands.rows(scripts), PubSubCommands.rows(),
                 ServerCommands.rows(), CommandCommand.rows(), ConfigCommand.rows(),
                 InfoCommand.rows(scripts), LeadershipCommands.rows(), WaitCommands.rows(),

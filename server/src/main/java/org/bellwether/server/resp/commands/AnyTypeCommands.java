@@ -30,7 +30,8 @@ final class AnyTypeCommands {
                         .linearIn("bytes").since("2.6.0", "Creates a key from the reply to DUMP."),
                 SORTING.call(RedisCommand.SORT, DENYOOM).key(RO, ACCESS).patternKeys(RO, ACCESS)
                         .sortTarget(OW, UPDATE).cost(SORTING_COST)
-                        .since("1.0.0", "Sorts the elements of a list or a set, and can store them."),
+                        .since("1.0.0",
+                                "Sorts the elements of a list or a set, and can store them."),
                 SORTING.call(RedisCommand.SORT_RO).key(RO, ACCESS).patternKeys(RO, ACCESS)
                         .cost(SORTING_COST)
                         .since("7.0.0", "Returns the elements of a list or a set, sorted."),

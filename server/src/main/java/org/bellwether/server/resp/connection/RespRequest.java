@@ -174,7 +174,8 @@ public final class RespRequest implements ReadCaller {
     }
 
     private Stream<Bytes> readKeys() {
-        return readKeys.stream().flatMap(spec -> spec.positions(arguments).mapToObj(arguments::bytes));
+        return readKeys.stream()
+                .flatMap(spec -> spec.positions(arguments).mapToObj(arguments::bytes));
     }
 
     public void write(Command command, ReplyFormat format) {
@@ -271,7 +272,8 @@ public final class RespRequest implements ReadCaller {
             session().server().store().readAll(keys, consistency, TIMEOUT, this);
         } else {
             session().server().store().readAll(
-                    new Read.InDatabase(database, new Read.GetMany(keys)), consistency, TIMEOUT, this);
+                    new Read.InDatabase(database, new Read.GetMany(keys)), consistency, TIMEOUT,
+                    this);
         }
     }
 

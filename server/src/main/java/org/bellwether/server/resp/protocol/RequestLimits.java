@@ -19,7 +19,6 @@ public record RequestLimits(int argumentsMax, int argumentBytesMax, int requestB
                 unauthenticated);
     }
 
-
     public static RequestLimits of(Limits limits) {
         return new RequestLimits(Limits.RESP_ARGUMENTS_MAX, limits.respArgumentBytesMax(),
                 limits.respRequestBytesMax(), Limits.RESP_INLINE_BYTES_MAX, limits.valueBytesMax(),

@@ -305,7 +305,8 @@ public final class RequestParser {
         if (arrived > part.length) {
             int capacity = Math.max(Math.max(arrived, 2 * before), INITIAL_BYTES);
             // Copying many megabytes would take too long.
-            if (length == longValueBytes && before >= limits.shortValueBytesMax()) capacity = length;
+            if (length == longValueBytes && before >= limits.shortValueBytesMax())
+                capacity = length;
             larger = Arrays.copyOf(part, Math.min(length, capacity));
         }
         System.arraycopy(bytes, from, larger, before, more);

@@ -78,7 +78,8 @@ abstract class CollectionDifferential {
         return switch (parameter.type()) {
             case "key" -> oneOf(KEYS);
             case "integer" -> Integer.toString(random.nextInt(-3, 6));
-            case "double" -> oneOf(List.of("0", "1", "2", "-1", "1.5", "0.1", "1e3", "inf", "-inf"));
+            case "double" ->
+                oneOf(List.of("0", "1", "2", "-1", "1.5", "0.1", "1e3", "inf", "-inf"));
             case "pattern" -> oneOf(List.of("*", "a*", "[a-c]", "?", "z"));
             default -> oneOf(List.of("a", "b", "c", "d", "1", "2", "-7", "", "a".repeat(70)));
         };
@@ -232,7 +233,8 @@ abstract class CollectionDifferential {
         said.add(String.join(" ", request) + "  =>  " + theirReply);
         if (!theirReply.equals(ourReply) && !areAlike(request, theirReply, ourReply))
             return difference(theirReply, ourReply);
-        if (!(theirReply instanceof String error && error.matches("-[A-Z].*"))) noteSuccess(request);
+        if (!(theirReply instanceof String error && error.matches("-[A-Z].*")))
+            noteSuccess(request);
         var theirNews = events(theirs, theirEvents);
         var ourNews = events(ours, ourEvents);
         return theirNews.equals(ourNews) ? null : difference(theirNews, ourNews);
@@ -251,7 +253,8 @@ abstract class CollectionDifferential {
 
     private void noteSuccess(List<String> request) {
         var first = request.getFirst();
-        for (var name : List.of(first, first + "|" + request.get(Math.min(1, request.size() - 1)))) {
+        for (var name : List.of(first,
+                first + "|" + request.get(Math.min(1, request.size() - 1)))) {
             neverSucceeded.remove(name);
             request.forEach(word -> neverSucceeded.remove(name + " " + word));
         }
