@@ -44,7 +44,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                 new PlantedBug("vote before sync", 127, "forgot its (term|vote)",
                         cores(BuggyCore::votesBeforeSync)),
 
-                new PlantedBug("vote request before sync", 36, "forgot its (term|vote)",
+                new PlantedBug("vote request before sync", 3, "forgot its (term|vote)",
                         cores(BuggyCore::requestsVotesBeforeSync)),
 
                 new PlantedBug("stale read", 1,
@@ -76,7 +76,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "served by lease after|is not linearizable",
                         cores(BuggyCore::keepsLeaseInTransfer)),
 
-                new PlantedBug("lease promise forgotten", 162,
+                new PlantedBug("lease promise forgotten", 25,
                         "served by lease after|is not linearizable",
                         cores(BuggyCore::forgetsLeasePromise)),
 
