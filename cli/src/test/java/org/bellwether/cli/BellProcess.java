@@ -122,6 +122,15 @@ final class BellProcess implements AutoCloseable {
         return process.exitValue();
     }
 
+    /// Writes a line to the standard input.
+    void type(String line) {
+        try {
+            process.outputWriter(UTF_8).append(line).append('\n').flush();
+        } catch (IOException ended) {
+            throw new AssertionError("ended:\n" + text(), ended);
+        }
+    }
+
     void signal(String name) {
         signal(process.pid(), name);
     }

@@ -1,0 +1,56 @@
+# A producer or a worker of Sidekiq. See JobQueuesTest for the arguments and the output.
+require 'sidekiq'
+
+BULK = 1000
+$stdout.sync = true
+Redis.silence_deprecations = true
+
+def say(line) = $stdout.write("#{line}\n")
+
+class Work
+  include Sidekiq::Worker
+  sidekiq_retry_in { 1 }
+
+  def perform(id)
+    raise 'first attempt' if id.start_with?('retried') && !Thread.current[:repeated]
+
+    say "done #{id}"
+  end
+end
+
+class NoteRepetition
+  def call(_worker, job, _queue)
+    Thread.current[:repeated] = job.key?('retry_count')
+    yield
+  end
+end
+
+def add(id)
+  case id
+  when /^bulk/ then Work.perform_bulk(Array.new(BULK) { |n| ["#{id}-#{n}"] })
+  when /^delayed/ then Work.perform_in(1, id)
+  else Work.perform_async(id)
+  end
+end
+
+role, port = ARGV
+ENV['REDIS_URL'] = "redis://127.0.0.1:#{port}/7"
+if role == 'work'
+  require 'sidekiq/cli'
+  Sidekiq.logger.level = Logger::WARN
+  Sidekiq.options[:poll_interval_average] = 1
+  Sidekiq.server_middleware { |chain| chain.add NoteRepetition }
+  Sidekiq.on(:startup) { say 'ready' }
+  # The command insists on a file with the jobs, which are loaded already.
+  $LOADED_FEATURES << File.expand_path(__FILE__)
+  Sidekiq::CLI.instance.parse(['--require', File.expand_path(__FILE__), '--concurrency', '4'])
+  Sidekiq::CLI.instance.run
+else
+  say 'ready'
+  $stdin.each_line(chomp: true) do |id|
+    add(id)
+    say "added #{id}"
+  rescue Redis::BaseError => e
+    say "failed #{id} #{e.message}"
+  end
+end
