@@ -214,7 +214,9 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
         return switch (read) {
             case Read.Plain plain -> machine.read(plain);
             case Read.Program(var code) -> machine.dryRun().run(programs, code, false).outcome();
-            case Read.Scan scan -> page(view -> view.page(scan));
+            // Without users it ignores the prefix, as a store of the first release does.
+            case Read.Scan scan -> page(view -> view.page(
+                    security.version() == 0 ? new Read.Scan(scan.after(), scan.count()) : scan));
             case Read.ScanDatabase scan -> page(view -> view.page(scan));
         };
     }
