@@ -59,6 +59,13 @@ class JobQueuesTest {
     }
 
     @Test
+    void scriptsOfBullMqForThousandsOfJobsStayWithinTheLimits() throws Exception {
+        var program = cluster.start(node("bullmq-bulk.js", "bullmq@6.9.0", "ioredis@5.8.2"),
+                cluster.ports().getFirst());
+        assertEquals(0, program.awaitExit(), program.text());
+    }
+
+    @Test
     void beeQueueLosesNoJob() throws Exception {
         expectJobsDone(node("bee-queue.js", "bee-queue@2.0.0"), () -> 0);
     }

@@ -63,14 +63,14 @@ class ScriptsTest extends FakeNodeFixture {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"',
             textBlock = """
-                    while true do pcall(function() while true do end end) end         | 1000000 steps
-                    while true do redis.pcall('get', 'k') end                         | 1000000 steps
-                    local s = string.rep('x', 2^23) while true do redis.pcall(s) end  | 1000000 steps
+                    while true do pcall(function() while true do end end) end         | 2000000 steps
+                    while true do redis.pcall('get', 'k') end                         | 2000000 steps
+                    local s = string.rep('x', 2^23) while true do redis.pcall(s) end  | 2000000 steps
                     local s = 'x' while true do s = s .. s end                        | 16777216 bytes of memory
                     local function f() return 1 + f() end f()                         | nested calls
                     local t = {} t[1] = t return t                                    | 1000 nested tables
                     local s = string.rep('x', 2^20) return {s, s, s, s, s}            | 4194304 bytes of replies
-                    local t = {} for i = 1, 60 do t = {t, t} end return t             | 1000000 steps
+                    local t = {} for i = 1, 60 do t = {t, t} end return t             | 2000000 steps
                     for i = 1, 3 do redis.pcall('set', i, string.rep('x', 2^20)) end  | 2097152 bytes in its writes
                     """)
     void scriptOverALimitIsStopped_andLeavesNothing(String script, String limit) throws Exception {
