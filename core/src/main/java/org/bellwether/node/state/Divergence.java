@@ -2,7 +2,9 @@ package org.bellwether.node.state;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.Payload;
@@ -44,6 +46,8 @@ public final class Divergence {
     private final LogApplier applier;
     private final Runnable suspected;
     private final ChecksumQuorum quorum;
+    /// Nodes whose last report had no checksum. One that they reported before a restart says nothing about their tables.
+    private final Set<NodeId> withoutChecksum = new HashSet<>();
 
     /// This node's checksums at the latest markers.
     private final Deque<MarkerChecksum> ownChecksums = new ArrayDeque<>();
@@ -125,7 +129,12 @@ public final class Divergence {
 
     /// Receives the report of a node that considers this one its leader.
     public void reported(NodeId from, PeerMessage.Report report) {
-        if (report.newest() != null) quorum.add(from, report.newest());
+        if (report.newest() == null) {
+            withoutChecksum.add(from);
+        } else {
+            withoutChecksum.remove(from);
+            quorum.add(from, report.newest());
+        }
     }
 
     /// Returns the checksum that the leader announces. Nodes that differ fetch their state from the leader, so
@@ -150,6 +159,7 @@ public final class Divergence {
 
     public void becameLeader() {
         quorum.clear();
+        withoutChecksum.clear();
         markedNanos = parts.loop().nanoTime();
         majority = null;
         differingBefore = List.of();
@@ -179,7 +189,9 @@ public final class Divergence {
         var newest = ownChecksums.peekLast();
         if (newest == null || newest.at().index() < storage.appliedIndex()) return true;
         for (var member : core.membership().members()) {
-            if (member.id().equals(self) || quorum.hasReported(member.id(), newest.at())) continue;
+            if (member.id().equals(self) || quorum.hasReported(member.id(), newest.at())
+                    && !withoutChecksum.contains(member.id()))
+                continue;
             var report = core.report(member.id());
             if (report != null && report.appliedIndex() >= newest.at().index()) return true;
         }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.bellwether.node.LocalCluster.RunningNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -28,6 +27,7 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.api.Revision;
 import org.bellwether.node.LocalCluster;
+import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.parts.ClusterConfig;
 import org.bellwether.node.parts.MaintenanceConfig;
 import org.bellwether.transport.PeerMessage;
@@ -213,7 +213,11 @@ class DivergenceTest {
     void wrongTablesAreFoundAfterARestartWithoutAnyWrite() throws Exception {
         try (var cluster = cluster(3)) {
             var wrong = cluster.replica();
-            write(cluster.leader(), 0, 50);
+            write(cluster.leader(), 0, 49);
+            long before = cluster.leader().metadata().appliedIndex();
+            write(cluster.leader(), 49, 1);
+            // So the leader has a right checksum of this node, from before the restart.
+            await("a marker", () -> wrong.metadata().appliedIndex() >= before + 2);
             awaitEqualTables(cluster);
             wrong.addWrongRow();
             wrong.flush();
