@@ -195,7 +195,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int SECURITY_BYTES_MAX = 512 * 1024;
     /// Size of the cluster's scripts and functions, which every membership in the log contains too.
     public static final int SCRIPTS_BYTES_MAX = 1024 * 1024;
-    /// Work of one program, see [Draft#steps].
+    /// Work of one program, see [Draft#steps]. Its effects are a transaction, so it must not exceed [#TRANSACTION_STEPS_MAX].
     public static final int PROGRAM_STEPS_MAX = 2_000_000;
     /// All strings, tables and closures that one script makes, including those that it drops again.
     public static final int SCRIPT_MEMORY_BYTES_MAX = 16 * 1024 * 1024;

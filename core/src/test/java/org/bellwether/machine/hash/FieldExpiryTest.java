@@ -151,7 +151,7 @@ class FieldExpiryTest {
 
     @Test
     void timerRemovesSlicesAndTheDateWaitsForIt() {
-        node.say("HSETEX h PX 10 FIELDS 3000 " + numbered("f# v", 0, 3000));
+        node.say("HSETEX h PX 10 FIELDS 4500 " + numbered("f# v", 0, 4500));
         node.say("HSETEX h PX 20 FIELDS 600 " + numbered("g# v", 0, 600));
         node.pass(10);
         node.pass(-10);
