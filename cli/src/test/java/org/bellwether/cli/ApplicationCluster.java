@@ -61,7 +61,8 @@ final class ApplicationCluster implements AutoCloseable {
 
     /// Returns the errors that the programs have reported and that a failover does not explain.
     List<String> refusals() {
-        return complaints().lines().filter(line -> line.matches(".*\\b(ERR|WRONGTYPE) .*")).toList();
+        return complaints().lines().filter(line -> line.matches(".*\\b(ERR|WRONGTYPE) .*"))
+                .toList();
     }
 
     /// Returns the output of all programs without their reports of success.

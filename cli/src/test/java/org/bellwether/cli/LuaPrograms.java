@@ -66,8 +66,8 @@ final class LuaPrograms implements ProgramLanguage {
         var arguments = new ArrayList<>(List.of(program.kind() == Kind.GET ? "EVAL_RO" : "EVAL",
                 script, "1", program.key()));
         arguments.addAll(KeyScripts.arguments(program.guard(), program.value()));
-        // No options, no user, no watched keys, and one command.
-        var out = new FieldWriter(256).u8(FORMAT).u8(0).text("").i32(0).i32(1)
+        // No options, no user, no watched keys, and one command in database 0.
+        var out = new FieldWriter(256).u8(FORMAT).u8(0).text("").i32(0).i32(1).u8(0)
                 .i32(arguments.size());
         for (var argument : arguments)
             out.text(argument);
