@@ -85,8 +85,10 @@ class ArchitectureTest {
                             "machine.keyspace", "machine.tree", "fields", "storage", "api")
                     .outside(JDK),
             module("transport").uses("fields", "raft", "storage", "api").outside(JDK, SLF4J),
-            module("node.parts").uses("transport", "machine", "storage", "log", "disk", "raft",
-                    "api")
+            module("node.parts")
+                    .uses("transport", "machine", "machine.keyspace", "storage", "log", "disk",
+                            "raft",
+                            "api")
                     .outside(JDK, SLF4J),
             module("node.state")
                     .uses("node.parts", "transport", "machine", "machine.keyspace", "storage",

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Small changes of large values: each of them writes the whole value.
 class LargeEditsTest {
@@ -62,6 +62,10 @@ class LargeEditsTest {
         return new Command.Edit(KEY, new Amendment.Overwrite(offset, Bytes.utf8("x")));
     }
 
+    private static Command in(int database, Command.Plain command) {
+        return database == 0 ? command : new Command.InDatabase(database, command);
+    }
+
     /// Sends all commands in one turn of the loop.
     private List<Outcome> write(List<? extends Command> commands) {
         var answers = new ArrayList<CompletableFuture<Outcome>>();
@@ -75,15 +79,15 @@ class LargeEditsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void entryChangesOnlyAFewLargeValues(boolean isStored) {
+    @CsvSource({"true, 0", "false, 0", "true, 3", "false, 3"})
+    void entryChangesOnlyAFewLargeValues(boolean isStored, int database) {
         var commands = new ArrayList<Command>();
         if (isStored)
-            write(List.of(put()));
+            write(List.of(in(database, put())));
         else
-            commands.add(put());
+            commands.add(in(database, put()));
         for (int i = 0; i < EDITS; i++)
-            commands.add(edit(i));
+            commands.add(in(database, edit(i)));
         long before = node.storage.appliedIndex();
         for (var outcome : write(commands))
             assertInstanceOf(Outcome.Applied.class, outcome);

@@ -2,10 +2,10 @@ package org.bellwether.node.writes;
 
 import java.util.HashSet;
 import java.util.Set;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.machine.Payload;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.node.parts.PendingWrite;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ final class AppendTurn {
     private long entryBytes = Payload.HEADER_BYTES;
     private long entryWork;
     /// Long values that the entry changes. The tables get only the last state of each.
-    private final Set<Bytes> changedKeys = new HashSet<>(0);
+    private final Set<Location> changedKeys = new HashSet<>(0);
 
     /// @param isAllApplied whether the tables have all entries of the log
     AppendTurn(Limits limits, WorkEstimator estimator, boolean isAllApplied) {

@@ -3,9 +3,9 @@ package org.bellwether.node.writes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.StringPieces;
@@ -36,9 +36,9 @@ final class WorkEstimator {
     private final RowStorage storage;
     private final int valueBytesMax;
     /// Lengths of values as the taken writes leave them. The tables may not have these writes yet.
-    private Map<Bytes, Long> lengths = new HashMap<>();
+    private Map<Location, Long> lengths = new HashMap<>();
     /// The same for older writes, of which the last one is in this entry.
-    private Map<Bytes, Long> olderLengths = new HashMap<>();
+    private Map<Location, Long> olderLengths = new HashMap<>();
     private long olderThrough;
 
     WorkEstimator(NodeParts parts) {
@@ -62,7 +62,7 @@ final class WorkEstimator {
     /// Returns the length of all stored values that this write changes. The next estimates assume that it is applied.
     ///
     /// @param changedKeys keys that the same entry changes before; the method adds those of this write
-    long changedBytes(PendingWrite write, Set<Bytes> changedKeys) {
+    long changedBytes(PendingWrite write, Set<Location> changedKeys) {
         long bytes = 0;
         for (var use : write.uses) {
             long changed = changedBytes(use);
@@ -77,7 +77,7 @@ final class WorkEstimator {
         for (var call : write.calls) {
             long ofCall = call.isBounded() ? 0 : SCAN_WORK_MIN;
             for (var key : call.keys()) {
-                ofCall += work(call, key);
+                ofCall += work(call, new Location(call.database(), key));
                 if (ofCall >= Limits.ENTRY_WORK_BYTES) break;
             }
             work += Math.min(ofCall, Limits.ENTRY_WORK_BYTES)
@@ -86,13 +86,13 @@ final class WorkEstimator {
         return work;
     }
 
-    private long work(CallUse call, Bytes key) {
+    private long work(CallUse call, Location key) {
         if (call.longestArgument() > Tree.BLOCK_BYTES_MAX)
             lengths.merge(key, (long) call.longestArgument(), Math::max);
         long longest = Math.max(lengths.getOrDefault(key, 0L), olderLengths.getOrDefault(key, 0L));
-        if (storage.isSlow() && !storage.isInMemory(machine.catalog().rowKey(call.database(), key)))
+        if (isOnSlowDisk(key))
             return call.isBounded() ? UNKNOWN_VALUE_BYTES : Limits.ENTRY_WORK_BYTES;
-        var row = machine.stored(call.database(), key);
+        var row = machine.stored(key.database(), key.key());
         if (row == null) return longest;
         if (!CollectionRow.isIn(row))
             return (call.isBounded() ? 1L : SCAN_FACTOR) * row.value().length();
@@ -114,15 +114,20 @@ final class WorkEstimator {
         return use.source() == null ? 0 : after;
     }
 
-    private long length(Bytes key) {
+    private long length(Location key) {
         var known = lengths.get(key);
         if (known == null) known = olderLengths.get(key);
         return known == null ? storedLength(key) : known;
     }
 
-    private long storedLength(Bytes key) {
-        if (storage.isSlow() && !storage.isInMemory(key)) return UNKNOWN_VALUE_BYTES;
-        var row = machine.stored(0, key);
+    private boolean isOnSlowDisk(Location key) {
+        return storage.isSlow()
+                && !storage.isInMemory(machine.catalog().rowKey(key.database(), key.key()));
+    }
+
+    private long storedLength(Location key) {
+        if (isOnSlowDisk(key)) return UNKNOWN_VALUE_BYTES;
+        var row = machine.stored(key.database(), key.key());
         if (row == null) return 0;
         return LongStrings.length(row) == LongStrings.NONE
                 ? row.value().length()
