@@ -4,6 +4,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.machine.call.BlockingTimeout;
 import org.bellwether.machine.call.CallError;
 import org.bellwether.machine.call.Invocation;
+import org.bellwether.machine.call.MultiPop;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Tree;
 
@@ -49,15 +50,10 @@ final class ListPops {
 
     /// `LMPOP` and `BLMPOP`.
     static void popMany(Invocation call, boolean blocks) {
-        int firstKeyAt = blocks ? 3 : 2;
-        long keys = call.integer(firstKeyAt - 1, 1, Long.MAX_VALUE,
-                "ERR numkeys should be greater than 0");
-        if (keys >= call.count() - firstKeyAt) throw CallError.syntax();
-        int endAt = firstKeyAt + (int) keys;
-        var end = ListEnd.parse(call, endAt);
-        long count = parseCount(call, endAt + 1);
-        if (blocks) BlockingTimeout.ofSeconds(call, 1);
-        for (int i = firstKeyAt; i < endAt; i++) {
+        var pop = MultiPop.parse(call, blocks, "left", "right");
+        var end = pop.isSecondEnd() ? ListEnd.RIGHT : ListEnd.LEFT;
+        long count = pop.count();
+        for (int i = pop.firstKeyAt(); i < pop.endAt(); i++) {
             var list = Lists.find(call, i);
             if (list == null) continue;
             long taken = Math.min(count, list.size());
@@ -69,14 +65,6 @@ final class ListPops {
             return;
         }
         if (!blocks) call.reply().nullArray();
-    }
-
-    private static long parseCount(Invocation call, int at) {
-        if (at == call.count()) return 1;
-        if (!call.is(at, "count") || at + 1 == call.count()) throw CallError.syntax();
-        long count = call.integer(at + 1, 1, Long.MAX_VALUE, "ERR count should be greater than 0");
-        if (at + 2 < call.count()) throw CallError.syntax();
-        return count;
     }
 
     /// Moves elements from the list into the reply.

@@ -4,6 +4,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.machine.call.BlockingTimeout;
 import org.bellwether.machine.call.CallError;
 import org.bellwether.machine.call.Invocation;
+import org.bellwether.machine.call.MultiPop;
 import org.bellwether.machine.zset.RankRange.Page;
 
 /// The commands that take the members with the lowest or the highest scores. The blocking ones write no reply if they find
@@ -48,16 +49,10 @@ final class ScorePops {
 
     /// `ZMPOP` and `BZMPOP`.
     static void popMany(Invocation call, boolean blocks) {
-        int firstKeyAt = blocks ? 3 : 2;
-        long keys = call.integer(firstKeyAt - 1, 1, Long.MAX_VALUE,
-                "ERR numkeys should be greater than 0");
-        if (keys >= call.count() - firstKeyAt) throw CallError.syntax();
-        int endAt = firstKeyAt + (int) keys;
-        boolean highest = call.is(endAt, "max");
-        if (!highest && !call.is(endAt, "min")) throw CallError.syntax();
-        long count = parseCount(call, endAt + 1);
-        if (blocks) BlockingTimeout.ofSeconds(call, 1);
-        for (int i = firstKeyAt; i < endAt; i++) {
+        var pop = MultiPop.parse(call, blocks, "min", "max");
+        boolean highest = pop.isSecondEnd();
+        long count = pop.count();
+        for (int i = pop.firstKeyAt(); i < pop.endAt(); i++) {
             var set = StoredSortedSet.find(call, call.key(i));
             if (set == null) continue;
             call.reply().array(2);
@@ -68,14 +63,6 @@ final class ScorePops {
             return;
         }
         if (!blocks) call.reply().nullArray();
-    }
-
-    private static long parseCount(Invocation call, int at) {
-        if (at == call.count()) return 1;
-        if (!call.is(at, "count") || at + 1 == call.count()) throw CallError.syntax();
-        long count = call.integer(at + 1, 1, Long.MAX_VALUE, "ERR count should be greater than 0");
-        if (at + 2 < call.count()) throw CallError.syntax();
-        return count;
     }
 
     /// Moves elements from the set into the reply.
