@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +87,8 @@ class RollingUpgradeTest {
             var tooNew = assertThrows(JedisDataException.class,
                     () -> client.pexpireAt(keys.getFirst(), FAR_DATE));
             assertTrue(String.valueOf(tooNew.getMessage()).contains("bell upgrade"));
+            var noTypes = assertThrows(JedisDataException.class, () -> client.rpush("list", "a"));
+            assertTrue(String.valueOf(noTypes.getMessage()).contains("bell upgrade"));
         });
 
         for (int node : NODES)
@@ -100,6 +103,13 @@ class RollingUpgradeTest {
         ask(2, client -> {
             assertEquals(1, client.pexpireAt(keys.getFirst(), FAR_DATE));
             assertEquals(FAR_DATE, client.pexpireTime(keys.getFirst()));
+            client.rpush("list", Collections.nCopies(1_000, "element").toArray(String[]::new));
+            client.hset("hash", "field", "value");
+        });
+        ask(3, client -> {
+            assertEquals(List.of("list", "element"), client.blpop(30, "list"));
+            assertEquals(999, client.llen("list"));
+            assertEquals("value", client.hget("hash", "field"));
         });
         Typed.run(Exit.OK, "verify", "--node", http(1));
 

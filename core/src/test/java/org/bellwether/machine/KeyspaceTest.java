@@ -118,6 +118,29 @@ class KeyspaceTest {
         assertEquals(2, rowsAfterTicks());
     }
 
+    /// kvrocks#1278 and kvrocks#876
+    @Test
+    void anExpiredCollectionHasNoType_andItsBlocksAreNotRead() {
+        apply(new Command.Expire(LIST, new Expiry.In(5), When.ALWAYS));
+        now = new Stamp(NOW + 5, NOW + 5);
+        machine.apply(storage.appliedIndex() + 1, Payload.expiredKeys(now, List.of()));
+        long before = machine.lookedUpBytes();
+        assertEquals(Result.Absent.ABSENT,
+                machine.read(new Read.Describe(LIST)).orThrow().result());
+        assertEquals(":0", length(0, "list"));
+        assertEquals(2L * requireNonNull(storage.get(LIST)).value().length(),
+                machine.lookedUpBytes() - before);
+    }
+
+    /// KeyDB#748
+    @Test
+    void aCollectionIsInTheIndexOfExpiriesOnce() {
+        for (int millis = 1; millis <= 3; millis++)
+            apply(new Command.Expire(LIST, new Expiry.In(millis), When.ALWAYS));
+        assertEquals(List.of(), storage.expiredKeys(NOW + 2, 10));
+        assertEquals(List.of(LIST), storage.expiredKeys(NOW + 3, 10));
+    }
+
     @Test
     void deletingALargeCollectionRemovesOnlyAFewRowsAtOnce() {
         long before = storage.metadata().keys();
