@@ -2,7 +2,7 @@ package org.bellwether.api;
 
 import java.util.List;
 
-/// What a [RedisCommand] does to its keys. The rights that it needs follow from this.
+/// The effect of a [RedisCommand] on its keys. The rights that it needs follow from this.
 enum KeyEffect {
     /// Reads all keys.
     READS,

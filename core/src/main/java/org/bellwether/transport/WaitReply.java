@@ -2,7 +2,7 @@ package org.bellwether.transport;
 
 import org.bellwether.api.Outcome;
 
-/// What the leader tells a node about its waiting calls.
+/// The leader's message to a node about its waiting calls.
 public sealed interface WaitReply {
     /// The call has taken nothing, and has this place in the queues. The leader needs a new claim to perform it.
     record Queued(long id, WaitPlace place) implements WaitReply {}

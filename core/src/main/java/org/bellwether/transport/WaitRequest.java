@@ -3,7 +3,7 @@ package org.bellwether.transport;
 import org.bellwether.api.BlockingCall;
 import org.jspecify.annotations.Nullable;
 
-/// What a node tells the leader about one of its waiting calls.
+/// A node's message to the leader about one of its waiting calls.
 public sealed interface WaitRequest {
     /// Identifies the call; its node never uses it again.
     long id();

@@ -20,7 +20,7 @@ import org.bellwether.node.LocalCluster.RunningNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a node does for databases, beside applying their commands.
+/// A node's work for databases, beside applying their commands.
 class DatabasesInClusterTest {
     private static final Bytes KEPT = Bytes.utf8("kept");
     /// More than one slice of the search.

@@ -8,14 +8,14 @@ import org.bellwether.simulation.history.Operation;
 /// Lets a test supply programs and their runner, such as Lua scripts, which this module does not know. Runs on several threads
 /// share one instance.
 public interface ProgramLanguage {
-    /// What a program does: it reads a key, and then performs an operation on it. Values are stored as decimal numbers.
+    /// A program that reads a key, and then performs an operation on it. Values are stored as decimal numbers.
     ///
     /// @param guard [Operation#ALWAYS], or [Operation.Guard.Is] with a value or [Operation#ABSENT]
     /// @param value as in [Operation]
     record KeyProgram(String key, Operation.Kind kind, Operation.Guard guard, int value,
             ProgramEnd end) {}
 
-    /// What a program does after its operation.
+    /// The way a program ends after its operation.
     enum ProgramEnd {
         RETURNS,
         /// It raises an error, and keeps its write.

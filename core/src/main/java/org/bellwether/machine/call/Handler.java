@@ -2,7 +2,7 @@ package org.bellwether.machine.call;
 
 /// Performs one command of Redis: checks its arguments, reads and changes keys, and writes one reply.
 ///
-/// What it does to the keys, and the work that it counts, are rules of the state machine: they must be the same on all nodes.
+/// Its changes, and the work that it counts, are rules of the state machine: they must be the same on all nodes.
 @FunctionalInterface
 public interface Handler {
     /// @throws CallError as the reply. Then none of the changes count

@@ -22,7 +22,7 @@ public final class Invocation {
     private final CallReply reply;
     private long randomState;
 
-    /// What a command gets beside its arguments.
+    /// The inputs of a command beside its arguments.
     ///
     /// @param nowMillis     see [Invocation#nowMillis]
     /// @param seed          of random numbers

@@ -1,4 +1,4 @@
-/// What the commands of all value types need: arguments, the keys of a database, and a reply in Redis's protocol.
+/// The tools for the commands of all value types: arguments, the keys of a database, and a reply in Redis's protocol.
 @NullMarked
 package org.bellwether.machine.call;
 

@@ -2,7 +2,7 @@ package org.bellwether.machine.keyspace;
 
 import java.util.Locale;
 
-/// What a key holds. Rows contain the position in this list, so new types come last.
+/// The type of a key's value. Rows contain the position in this list, so new types come last.
 public enum ValueType {
     STRING('$', "raw", "raw"), HASH('h', "listpack", "hashtable"), LIST('l', "quicklist",
             "quicklist"), SET('s', "intset", "hashtable"), ZSET('z', "listpack",

@@ -183,7 +183,7 @@ final class StoredStream {
         call.reply().string(id.toString());
     }
 
-    // What a group has read.
+    // The progress of a group.
 
     /// Whether an entry with this ID or a greater one was deleted from between the others.
     boolean hasGapFrom(StreamId id) {

@@ -5,7 +5,7 @@ import org.bellwether.machine.call.Invocation;
 import org.bellwether.machine.keyspace.ValueType;
 import org.jspecify.annotations.Nullable;
 
-/// What clients that wait for entries need to know about a stream.
+/// Reads the state of a stream for clients that wait for entries.
 public final class StreamWaits {
     private StreamWaits() {}
 

@@ -21,7 +21,7 @@ final class Combination {
         UNION, INTERSECTION, DIFFERENCE
     }
 
-    /// What the command does with the result.
+    /// The use of the result.
     enum Use {
         REPLY, STORE, COUNT
     }

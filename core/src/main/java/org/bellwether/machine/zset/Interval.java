@@ -11,7 +11,7 @@ sealed interface Interval {
     /// Returns the members that the interval and the page select.
     RankRange in(StoredSortedSet set, Page page);
 
-    /// What the arguments are compared with.
+    /// The property of a member that the arguments refer to.
     enum Unit {
         RANK, SCORE, MEMBER;
 

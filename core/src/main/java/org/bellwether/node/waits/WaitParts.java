@@ -7,7 +7,7 @@ import org.bellwether.machine.Machine;
 import org.bellwether.node.parts.ClusterConfig;
 import org.bellwether.node.parts.Loop;
 
-/// What [Waits] is built from.
+/// The dependencies of [Waits].
 ///
 /// @param firstId gives a number above all IDs of calls that this node has used before a restart
 public record WaitParts(NodeId self, WaitHost host, Loop loop, Machine machine,

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// leader adds the calls to its writes in the order of the offers. So many calls share a round trip and a log entry, and the oldest
 /// still gets the first element. A call that finds nothing after all returns to its place.
 ///
-/// The queues only decide when a call is tried. What it takes is decided by the log, like for any other write.
+/// The queues only decide when a call is tried. The log decides its result, as for any other write.
 final class WaitQueues {
     private static final String STREAM_IS_GONE = "UNBLOCKED the stream key no longer exists";
     private static final String GROUP_IS_GONE = "NOGROUP the consumer group this client was"

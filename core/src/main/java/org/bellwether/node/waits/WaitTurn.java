@@ -7,7 +7,7 @@ import org.bellwether.node.parts.Loop;
 /// Runs the work on waiting calls at the end of a turn of the loop, for [Limits#TURN_WAIT_TIME]. The rest follows in the next turn.
 final class WaitTurn {
     private static final long TURN_NANOS = Limits.TURN_WAIT_TIME.toNanos();
-    /// What a front end needs to send one reply, later in the same turn.
+    /// The time that a front end needs to send one reply, later in the same turn.
     private static final long REPLY_NANOS = 10_000;
 
     private final Loop loop;

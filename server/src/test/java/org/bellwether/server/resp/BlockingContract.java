@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What blocking commands do, here and in Redis 7.0.15 alike.
+/// The behaviour of blocking commands, here and in Redis 7.0.15 alike.
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class BlockingContract {

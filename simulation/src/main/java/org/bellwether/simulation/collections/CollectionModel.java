@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import org.bellwether.simulation.collections.CollectionRequest.Action;
 import org.bellwether.simulation.collections.CollectionRequest.Item;
 
-/// What Redis does with the four keys of a [KeySquare]. A reply is reduced to the numbers in it.
+/// A model of Redis's commands on the four keys of a [KeySquare]. A reply is reduced to the numbers in it.
 final class CollectionModel {
     static final List<Integer> ERROR = List.of(-1);
     static final List<Contents> EMPTY = Collections.nCopies(4, Contents.ABSENT);

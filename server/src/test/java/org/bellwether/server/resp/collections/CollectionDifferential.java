@@ -63,7 +63,7 @@ abstract class CollectionDifferential {
     private final Set<String> neverSucceeded = new TreeSet<>();
     private final List<String> said = new ArrayList<>();
 
-    // What a subclass defines.
+    // Methods for subclasses to override.
 
     /// Whether the command belongs to this family.
     abstract boolean includes(DocumentedCommand command);
