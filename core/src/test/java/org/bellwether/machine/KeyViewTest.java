@@ -2,6 +2,7 @@ package org.bellwether.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -16,8 +17,10 @@ import org.bellwether.api.RedisCall;
 import org.bellwether.api.RedisCommand;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.keyspace.RowKeys;
+import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
+import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +92,46 @@ class KeyViewTest {
                 }
             }
             assertEquals(3L * (KEYS.size() + 1), view.keys());
+        }
+    }
+
+    /// ardb#406: `KEYS` read all elements of a deleted list.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aDeletedListAddsNoRowsToAScan(int database) {
+        int before = rowsReadForAllKeys(database);
+        long rows = tables.metadata().keys();
+        apply(database, new Command.Call(RedisCall.of(RedisCommand.RPUSH,
+                ("huge" + (" " + "e".repeat(1_000)).repeat(500)).split(" "))));
+        apply(database, new Command.Delete(Bytes.utf8("huge")));
+        assertTrue(tables.metadata().keys() > rows + 400, "its blocks are still stored");
+        assertEquals(before, rowsReadForAllKeys(database));
+        assertTrue(before < 2 * KEYS.size(), before + " rows");
+    }
+
+    private int rowsReadForAllKeys(int database) {
+        var rows = new CountingView(tables.view(), new ArrayList<>());
+        try (var view = new KeyView(rows, machine.catalog())) {
+            var page = view.page(new Read.ScanDatabase(database, new Read.Scan(null, 100)));
+            assertEquals(KEYS.size() + 1, page.keys().size());
+        }
+        return rows.visited.size();
+    }
+
+    private record CountingView(View real, List<Bytes> visited) implements View {
+        @Override
+        public CommitMetadata metadata() {
+            return real.metadata();
+        }
+
+        @Override
+        public @Nullable Bytes scan(Bytes from, Visitor visitor) {
+            return real.scan(from, (key, row) -> visited.add(key) && visitor.visit(key, row));
+        }
+
+        @Override
+        public void close() {
+            real.close();
         }
     }
 

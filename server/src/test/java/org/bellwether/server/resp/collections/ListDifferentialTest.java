@@ -58,6 +58,7 @@ class ListDifferentialTest extends CollectionDifferential {
             assertSame(line.split(" ", -1));
     }
 
+    /// kvrocks#314
     @Test
     void trimKeepsOtherElementsAndRemovalFindsRepeatedOnes() throws IOException {
         reset(2);
@@ -65,6 +66,7 @@ class ListDifferentialTest extends CollectionDifferential {
                 "LRANGE l 0 -1", "LREM l 0 a", "LRANGE l 0 -1", "LTRIM l 0 -1", "LTRIM l 1 0");
     }
 
+    /// kvrocks#170
     @Test
     void moveToAnotherTypePopsNothing() throws IOException {
         reset(2);

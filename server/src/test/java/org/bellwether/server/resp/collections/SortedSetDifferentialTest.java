@@ -123,18 +123,21 @@ class SortedSetDifferentialTest extends CollectionDifferential {
         }
     }
 
+    /// kvrocks#298
     @Test
     void aMemberThatIsAddedTwiceHasTheLastScore() throws IOException {
         reset(2);
         same("ZADD z 1 a 2 a", "ZRANGE z 0 -1 WITHSCORES", "ZREM z a a");
     }
 
+    /// kvrocks#434
     @Test
     void aReverseRangeIncludesAllTiesAtItsMaximum() throws IOException {
         reset(2);
         same("ZADD z 1 a 2 b 2 c 2 d 3 e", "ZREVRANGEBYSCORE z 2 1", "ZREVRANGEBYSCORE z (3 (1");
     }
 
+    /// kvrocks#172
     @Test
     void theCountIsExactAfterARemovalByRank() throws IOException {
         reset(2);
@@ -142,12 +145,14 @@ class SortedSetDifferentialTest extends CollectionDifferential {
                 "ZREMRANGEBYSCORE z -inf +inf", "EXISTS z");
     }
 
+    /// dredis#34
     @Test
     void negativeScoresComeBeforePositiveOnes() throws IOException {
         reset(2);
         same("ZADD z 1 a -1 b -2.5 c 0 d -1e-300 e 1e300 f", "ZRANGE z 0 -1 WITHSCORES");
     }
 
+    /// redis#264
     @Test
     void noScoreBecomesNaN() throws IOException {
         reset(2);
