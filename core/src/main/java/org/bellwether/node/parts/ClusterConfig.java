@@ -56,6 +56,7 @@ public record ClusterConfig(Duration tick, Duration heartbeat, Duration election
     }
 
     public int ticks(Duration duration) {
-        return Math.toIntExact(duration.dividedBy(tick));
+        // `Duration.dividedBy` uses `BigDecimal`, which is too slow for each tick.
+        return Math.toIntExact(duration.toNanos() / tick.toNanos());
     }
 }
