@@ -9,6 +9,7 @@ import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.RowKeys;
+import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Block;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// has all its blocks.
 final class BlockRules {
     private static final byte BLOCK_ROW = 'b';
+    private static final byte UPLOAD_ROW = 'u';
+    private static final int KIND_AT = RowKeys.PREFIX.length();
 
     private BlockRules() {}
 
@@ -25,16 +28,42 @@ final class BlockRules {
         return catalog.hasGarbage() || catalog.flushedKeys(rows.size()) > 0;
     }
 
+    /// Whether the row holds the pieces of a long string that no key has yet.
+    static boolean isUpload(Bytes rowKey) {
+        return isKind(rowKey, UPLOAD_ROW);
+    }
+
+    private static boolean isKind(Bytes rowKey, byte kind) {
+        return rowKey.startsWith(RowKeys.PREFIX) && rowKey.array()[KIND_AT] == kind;
+    }
+
+    private static boolean hasRoot(Bytes rowKey, Versioned row) {
+        return CollectionRow.isIn(row)
+                && (RowKeys.spaceOf(rowKey) != RowKeys.NO_SPACE || isUpload(rowKey));
+    }
+
+    /// Counts a row that a node has found on its disk or in a snapshot.
+    static void countLoaded(Bytes rowKey, Versioned row, FaultCounts counts) {
+        if (!hasRoot(rowKey, row)) return;
+        var collection = CollectionRow.decode(row.value());
+        if (collection.root().level() >= 2) counts.count(FaultCounts.Kind.LOADED_DEEP_TREES);
+        if (collection.timer() != Versioned.NEVER)
+            counts.count(FaultCounts.Kind.LOADED_FIELD_TIMERS);
+        if (isUpload(rowKey))
+            counts.count(FaultCounts.Kind.LOADED_UPLOADS);
+        else if (collection.type() == ValueType.STRING)
+            counts.count(FaultCounts.Kind.LOADED_LONG_STRINGS);
+    }
+
     /// Returns what is wrong, or null.
     static @Nullable String check(Map<Bytes, Versioned> rows, FaultCounts counts) {
         var unused = new TreeMap<Long, Block>();
         var parents = new ArrayDeque<Block>();
-        int kindAt = RowKeys.PREFIX.length();
         rows.forEach((key, row) -> {
-            if (key.startsWith(RowKeys.PREFIX) && key.array()[kindAt] == BLOCK_ROW) {
-                unused.put(ByteBuffer.wrap(key.array()).getLong(kindAt + 1),
+            if (isKind(key, BLOCK_ROW)) {
+                unused.put(ByteBuffer.wrap(key.array()).getLong(KIND_AT + 1),
                         new Block(row.value().array()));
-            } else if (RowKeys.spaceOf(key) != RowKeys.NO_SPACE && CollectionRow.isIn(row)) {
+            } else if (hasRoot(key, row)) {
                 var root = CollectionRow.decode(row.value()).root();
                 if (!root.isLeaf()) counts.count(FaultCounts.Kind.LARGE_COLLECTIONS);
                 parents.add(root);

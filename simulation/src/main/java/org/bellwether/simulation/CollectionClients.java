@@ -1,25 +1,6 @@
 package org.bellwether.simulation;
 
-import static org.bellwether.simulation.collections.CollectionRequest.Action.ADD;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.AWAIT_ENTRY;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.AWAIT_TAKE;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.AWAIT_TRANSFER;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.COPY;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.COUNT;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.CREATE_GROUP;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.DELETE;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.FLUSH_DATABASE;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.LOOK_UP;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.MOVE;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.PREPEND;
 import static org.bellwether.simulation.collections.CollectionRequest.Action.READ_ALL;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.READ_PENDING;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.REMOVE;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.RENAME;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.SWAP_DATABASES;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.TAKE;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.TRANSFER;
-import static org.bellwether.simulation.collections.CollectionRequest.Action.TRIM;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,52 +23,46 @@ import org.bellwether.simulation.collections.CollectionKind;
 import org.bellwether.simulation.collections.CollectionRequest;
 import org.bellwether.simulation.collections.CollectionRequest.Action;
 import org.bellwether.simulation.collections.CollectionRequest.Item;
+import org.bellwether.simulation.collections.DateRange;
+import org.bellwether.simulation.collections.ElementSize;
 import org.bellwether.simulation.collections.KeySquare;
 import org.bellwether.simulation.history.Verdict;
 
-/// Clients that use collections of all types, in several databases. They all work on one [KeySquare], which is replaced
+/// Clients that use collections of all types and long strings, in several databases. They all work on one [KeySquare], which is replaced
 /// before its history is too hard to check. Some clients only send blocking commands.
 final class CollectionClients {
     private static final int CLIENTS = 3;
     private static final int WAITING_CLIENTS = 3;
     private static final long THINK = 25 * World.MILLI;
     private static final Duration TIMEOUT = Duration.ofMillis(1_500);
-    private static final int REQUESTS_MAX = 80;
     private static final int UNKNOWNS_MAX = 3;
-    /// The first requests on new keys only add, so that there is a large collection.
-    private static final int FILLING_REQUESTS = 8;
-    private static final int ITEMS_MAX = 4;
-    /// A prime, so that scores are in no order and all differ.
-    private static final int VALUES = 100_003;
     private static final int SHARED_DATABASE = Limits.DATABASES - 1;
 
     private final World world;
     private final Chance chance;
     private final List<SimulatedNode> nodes;
+    private final TableRules tables;
+    private final WallClocks wallClocks;
     private final List<UsedKeys> used = new ArrayList<>();
     private int unusedDatabase = 1;
-    private int itemsMade;
     private int pending;
     private int unreadKeys;
     private boolean stopped;
 
-    private static final class UsedKeys {
-        final KeySquare square;
-        final CollectionHistory history;
-        final int firstName;
-        int requests;
+    /// @param firstEntry the last entry that was applied before the first request
+    private record UsedKeys(KeySquare square, CollectionHistory history,
+            CollectionRequests requests, int firstEntry) {}
 
-        UsedKeys(KeySquare square, int firstName) {
-            this.square = square;
-            this.history = new CollectionHistory(square.kind());
-            this.firstName = firstName;
-        }
-    }
+    /// The moment of a call, and the last entry that a node had applied then.
+    private record Called(long time, int entry) {}
 
-    CollectionClients(World world, Chance chance, List<SimulatedNode> nodes) {
+    CollectionClients(World world, Chance chance, List<SimulatedNode> nodes, TableRules tables,
+            WallClocks wallClocks) {
         this.world = world;
         this.chance = chance;
         this.nodes = nodes;
+        this.tables = tables;
+        this.wallClocks = wallClocks;
     }
 
     void start() {
@@ -114,7 +89,7 @@ final class CollectionClients {
 
     private void readFrom(int place, UsedKeys keys, List<SimulatedNode> members) {
         var request = new CollectionRequest(READ_ALL, place, List.of(new Item(0, 0)), 0);
-        long called = world.now();
+        var called = calledNow();
         send(oneOf(members), keys.square.step(request), outcome -> {
             boolean isRead = record(keys, request, called, outcome)
                     || outcome instanceof Outcome.Refused(Refusal.Conflict _);
@@ -135,78 +110,34 @@ final class CollectionClients {
     private void useNewKeys() {
         var kind = oneOf(List.of(CollectionKind.values()));
         boolean isAlone = unusedDatabase + 1 < SHARED_DATABASE && chance.percent(50);
+        var size = CollectionRequests.pickSize(chance, kind);
         var square = isAlone
-                ? new KeySquare(kind, used.size(), unusedDatabase++, unusedDatabase++)
-                : new KeySquare(kind, used.size(), 0, SHARED_DATABASE);
-        used.add(new UsedKeys(square, itemsMade + 1));
+                ? new KeySquare(kind, size, used.size(), unusedDatabase++, unusedDatabase++)
+                : new KeySquare(kind, size, used.size(), 0, SHARED_DATABASE);
+        var history = new CollectionHistory(square);
+        var requests = new CollectionRequests(chance, square, history,
+                () -> wallClocks.millisOf(chance.below(nodes.size())));
+        used.add(new UsedKeys(square, history, requests, tables.appliedThrough()));
     }
 
     private void thinkThenSend(boolean waits) {
         world.after(chance.untilNext(THINK), () -> {
             if (stopped) return;
             var last = used.getLast();
-            if (last.requests >= REQUESTS_MAX || last.history.unknowns() >= UNKNOWNS_MAX)
+            if (last.requests.isExhausted() || last.history.unknowns() >= UNKNOWNS_MAX)
                 useNewKeys();
             var keys = used.getLast();
             var node = oneOf(nodes);
-            var blocking = blockingActions(keys.square.kind());
+            var blocking = keys.requests.blockingActions();
             if (!node.isUp() || waits && blocking.isEmpty()) {
                 thinkThenSend(waits);
             } else if (waits) {
-                await(node, keys, request(keys, oneOf(blocking)));
+                await(node, keys, keys.requests.of(oneOf(blocking)));
             } else {
                 if (chance.percent(2)) expireCopy(node, keys.square);
-                perform(node, keys, request(keys, pickAction(keys)));
+                perform(node, keys, keys.requests.next());
             }
         });
-    }
-
-    private static List<Action> blockingActions(CollectionKind kind) {
-        return switch (kind) {
-            case HASH, SET -> List.of();
-            case LIST -> List.of(AWAIT_TAKE, AWAIT_TAKE, AWAIT_TRANSFER);
-            case SORTED_SET -> List.of(AWAIT_TAKE);
-            case STREAM -> List.of(AWAIT_TAKE, AWAIT_TAKE, AWAIT_ENTRY);
-        };
-    }
-
-    private Action pickAction(UsedKeys keys) {
-        if (keys.requests < FILLING_REQUESTS || chance.percent(30)) return ADD;
-        if (chance.percent(3) && keys.square.firstDatabase() != 0)
-            return oneOf(List.of(SWAP_DATABASES, SWAP_DATABASES, FLUSH_DATABASE));
-        if (chance.percent(12)) return oneOf(List.of(DELETE, RENAME, RENAME, MOVE, COPY, COPY));
-        if (chance.percent(35)) return oneOf(List.of(COUNT, LOOK_UP, READ_ALL));
-        return oneOf(switch (keys.square.kind()) {
-            case HASH -> List.of(TAKE, REMOVE);
-            case LIST -> List.of(TAKE, TAKE, REMOVE, PREPEND, TRANSFER, TRIM);
-            case SET -> List.of(TAKE, REMOVE, TRANSFER);
-            case SORTED_SET -> List.of(TAKE, TAKE, REMOVE, REMOVE, TRIM);
-            case STREAM ->
-                List.of(CREATE_GROUP, CREATE_GROUP, TAKE, TAKE, REMOVE, READ_PENDING, TRIM);
-        });
-    }
-
-    private CollectionRequest request(UsedKeys keys, Action action) {
-        boolean isStream = keys.square.kind() == CollectionKind.STREAM;
-        boolean adds = action == ADD || action == PREPEND;
-        // Waiting clients mostly use the other database, where keys are often empty.
-        int usualPlace = action.blocks() ? 2 : 0;
-        int place = chance.percent(55) ? usualPlace : chance.below(4);
-        int count = adds && !isStream && place == 0 ? chance.between(1, ITEMS_MAX) : 1;
-        var items = new ArrayList<Item>();
-        while (items.size() < count) {
-            int made = ++itemsMade;
-            boolean isNew = adds && (isStream || chance.percent(85));
-            items.add(new Item(isNew ? made : chance.between(keys.firstName, made),
-                    made * 7_919 % VALUES));
-        }
-        long amount = switch (action) {
-            case AWAIT_TAKE -> 1;
-            case REMOVE -> keys.history.idOf(items.getFirst().name());
-            case TRIM, LOOK_UP -> chance.between(1, 20);
-            default -> chance.between(1, 3);
-        };
-        return new CollectionRequest(action, place, items, amount);
     }
 
     private <T> T oneOf(List<T> choices) {
@@ -216,18 +147,28 @@ final class CollectionClients {
     // Sending.
 
     private void perform(SimulatedNode node, UsedKeys keys, CollectionRequest request) {
-        long called = world.now();
-        keys.requests++;
+        var called = calledNow();
         world.note(node.index(), "asked", request, request.place());
         send(node, keys.square.step(request), outcome -> {
             record(keys, request, called, outcome);
+            countRareEvents(keys.square, request, outcome);
             thinkThenSend(false);
         });
     }
 
+    private void countRareEvents(KeySquare square, CollectionRequest request, Outcome outcome) {
+        var counts = world.counts();
+        if (outcome instanceof Outcome.Refused(Refusal.StorageFull _))
+            counts.count(FaultCounts.Kind.COLLECTIONS_WITHOUT_SPACE);
+        if (!(outcome instanceof Outcome.Applied)) return;
+        if (request.action() == Action.STORE) counts.count(FaultCounts.Kind.STORED_RESULTS);
+        if (square.size() == ElementSize.SHORT && request.items().size() >= 100)
+            counts.count(FaultCounts.Kind.LONG_COMMANDS);
+    }
+
     /// Some calls have no timeout. The client ends them, as a closed connection does.
     private void await(SimulatedNode node, UsedKeys keys, CollectionRequest request) {
-        long called = world.now();
+        var called = calledNow();
         int millis = chance.between(20, 1_200);
         boolean hasTimeout = chance.percent(70);
         var call = keys.square.blockingCall(request, Duration.ofMillis(hasTimeout ? millis : 0));
@@ -306,10 +247,17 @@ final class CollectionClients {
         return reply;
     }
 
-    private boolean record(UsedKeys keys, CollectionRequest request, long called,
+    private Called calledNow() {
+        return new Called(world.now(), tables.appliedThrough());
+    }
+
+    private boolean record(UsedKeys keys, CollectionRequest request, Called called,
             Outcome outcome) {
+        var dates = new DateRange(tables.datesFrom(called.entry).getMin(),
+                tables.datesFrom(keys.firstEntry).getMax());
         try {
-            boolean isAnswered = keys.history.add(request, called, world.now(), outcome);
+            boolean isAnswered = keys.history.add(request,
+                    new CollectionHistory.Span(called.time, world.now(), dates), outcome);
             if (isAnswered) world.counts().count(FaultCounts.Kind.COLLECTION_REQUESTS);
             return isAnswered;
         } catch (IllegalArgumentException wrong) {

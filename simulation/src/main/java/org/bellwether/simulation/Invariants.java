@@ -72,7 +72,7 @@ final class Invariants {
             if (i < founders) nodes[i].hasBootstrap();
         }
         memberships = new MembershipRules(world, violations, new MembershipContext(), bootstrap);
-        tables = new TableRules(violations, new TableContext());
+        tables = new TableRules(violations, new TableContext(), world.counts());
         answers = new AnswerRules(violations, new AnswerContext());
     }
 

@@ -36,6 +36,9 @@ public final class Simulation {
     private static final int PROGRAM_SEEDS = 6;
     /// Clients use collections in one of this many runs, instead of accounts and pipelines.
     private static final int COLLECTION_SEEDS = 8;
+    /// One of this many such runs goes on until the pieces of abandoned uploads have expired.
+    private static final int UPLOAD_SEEDS = 5;
+    private static final long UPLOAD_LIFETIME = 30 * World.SECOND;
 
     private final long seed;
     private final SimulationPlan plan;
@@ -118,7 +121,8 @@ public final class Simulation {
                 ? null
                 : new ProgramClients(world, chance.split(), nodes, language);
         this.collectionClients = usesCollections(seed)
-                ? new CollectionClients(world, chance.split(), nodes)
+                ? new CollectionClients(world, chance.split(), nodes, invariants.tables(),
+                        wallClocks)
                 : null;
     }
 
@@ -148,6 +152,8 @@ public final class Simulation {
         }
         faultInjector.stop();
         wallClocks.stop();
+        // Otherwise a field may expire only after a day.
+        if (collectionClients != null) wallClocks.setToLatest();
         world.runUntil(world.now() + World.SECOND / 2);
         workload.stop();
         accounts.stop();
@@ -204,6 +210,8 @@ public final class Simulation {
                 .filter(node -> node.isReady() && mustMakeProgress(node)).toList());
         await(deadline, "all collections are read", clients::isIdle);
         var tables = invariants.tables();
+        if (Math.floorMod(seed / COLLECTION_SEEDS, UPLOAD_SEEDS) == 0)
+            deadline += awaitRemovalOfUploads();
         await(deadline, "deleted collections are gone, and all nodes have equal tables",
                 () -> !tables.isAnythingExpiring() && !BlockRules.hasGarbage(tables.rows())
                         && haveCaughtUp());
@@ -211,6 +219,16 @@ public final class Simulation {
         clients.checkHistories(this::checkVerdict);
         String why = BlockRules.check(tables.rows(), world.counts());
         if (why != null) world.violated(why);
+    }
+
+    /// Returns how long it took.
+    private long awaitRemovalOfUploads() {
+        long began = world.now();
+        BooleanSupplier areGone = () -> invariants.tables().rows().keySet().stream()
+                .noneMatch(BlockRules::isUpload);
+        if (!areGone.getAsBoolean()) world.counts().count(FaultCounts.Kind.ABANDONED_UPLOADS);
+        await(began + UPLOAD_LIFETIME + HEALING_MAX, "abandoned uploads are gone", areGone);
+        return world.now() - began;
     }
 
     /// A node that was removed while it was down cannot learn this if all members that it knows are

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class TableRules {
     private final Violations violations;
     private final Context context;
+    private final FaultCounts counts;
     private final List<Application> applications = new ArrayList<>();
     /// The tables as the first node to apply each entry had them, and after each entry a sum over
     /// all keys. Any state that is found or installed later must have one of these sums.
@@ -44,7 +46,8 @@ final class TableRules {
         long corruptedVoters(Membership list);
     }
 
-    TableRules(Violations violations, Context owner) {
+    TableRules(Violations violations, Context owner, FaultCounts counts) {
+        this.counts = counts;
         this.violations = violations;
         this.context = owner;
     }
@@ -127,6 +130,7 @@ final class TableRules {
         try (var view = storage.view()) {
             view.scan(Bytes.EMPTY, (key, value) -> {
                 if (!key.equals(CorruptibleStorage.WRONG)) sum[0] += sumOf(key, value);
+                BlockRules.countLoaded(key, value, counts);
                 return totals.visit(key, value);
             });
         }
@@ -224,9 +228,19 @@ final class TableRules {
         return stamp.hasDate();
     }
 
-    /// Whether there is a key with an expiry time.
+    /// Returns the cluster's dates after this entry and all later ones. The date is 0 before the first entry.
+    LongSummaryStatistics datesFrom(int entry) {
+        var dates = new LongSummaryStatistics();
+        for (int index = entry; index <= applications.size(); index++)
+            dates.accept(index == 0 ? 0 : applications.get(index - 1).stamp().dateMillis());
+        return dates;
+    }
+
+    /// Whether a key or a field has an expiry time.
     boolean isAnythingExpiring() {
-        return tables.values().stream().anyMatch(value -> value.expires() != Versioned.NEVER);
+        return tables.entrySet().stream()
+                .anyMatch(row -> row.getValue().expires() != Versioned.NEVER
+                        && !BlockRules.isUpload(row.getKey()));
     }
 
     /// The entry that created this revision; the one after the last applied entry if there is none.

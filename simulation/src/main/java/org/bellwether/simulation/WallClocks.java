@@ -51,7 +51,11 @@ final class WallClocks {
     /// Ends the faults, and sets all clocks so that no date of a key is far away.
     void stop() {
         isOver = true;
-        if (!isFaulty) return;
+        if (isFaulty) setToLatest();
+    }
+
+    /// Sets all clocks to the latest time that any of them has reached.
+    void setToLatest() {
         long latest = latestEverMillis();
         for (var clock : clocks) {
             if (clock.wallMillis() < latest) move(clock, latest - clock.wallMillis());

@@ -113,7 +113,8 @@ final class WatchedNode {
         }
 
         void copyFrom(Terms other) {
-            terms = other.terms.clone();
+            if (terms.length < other.size) terms = new long[other.terms.length];
+            System.arraycopy(other.terms, 0, terms, 0, other.size);
             size = other.size;
         }
     }

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// was handed out twice, none was lost except to a request with an unknown outcome, and the IDs of each stream have only risen.
 public final class CollectionHistory {
     private final CollectionKind kind;
+    private final ElementSize size;
     private final Map<Integer, Long> ids = new HashMap<>();
     private final CollectionModel model;
     private final List<TimedStep<List<Contents>>> steps = new ArrayList<>();
@@ -30,9 +31,13 @@ public final class CollectionHistory {
     /// @param reply null if the outcome is unknown
     private record Answered(CollectionRequest request, @Nullable List<Integer> reply) {}
 
-    public CollectionHistory(CollectionKind kind) {
-        this.kind = kind;
-        this.model = new CollectionModel(kind, ids);
+    /// The time of a request, from its call to its answer.
+    public record Span(long called, long returned, DateRange dates) {}
+
+    public CollectionHistory(KeySquare square) {
+        this.kind = square.kind();
+        this.size = square.size();
+        this.model = new CollectionModel(kind, size, ids);
     }
 
     /// Returns the number of changes with an unknown outcome. Each doubles the work of [#check].
@@ -53,7 +58,7 @@ public final class CollectionHistory {
     ///
     /// @return whether the history has got an answer
     /// @throws IllegalArgumentException if the outcome is wrong in every state
-    public boolean add(CollectionRequest request, long called, long returned, Outcome outcome) {
+    public boolean add(CollectionRequest request, Span span, Outcome outcome) {
         var reply = switch (outcome) {
             case Outcome.Applied(var result, var _) -> numbers(request, result);
             case Outcome.Refused(var why) -> numbers(why);
@@ -63,8 +68,10 @@ public final class CollectionHistory {
         boolean isOpen = outcome instanceof Outcome.Unknown && request.action().changes();
         if (isOpen) unknowns++;
         if (isOpen || reply != null) {
-            steps.add(new TimedStep<>(called, isOpen ? Operation.NEVER : returned,
-                    state -> model.apply(state, request).stream()
+            var dates = isOpen ? DateRange.ANY : span.dates;
+            steps.add(new TimedStep<>(span.called, isOpen ? Operation.NEVER : span.returned,
+                    state -> FieldDates.statesDuring(dates, state, request.action()).stream()
+                            .flatMap(each -> model.apply(each, request).stream())
                             .filter(each -> reply == null || each.reply().equals(reply))
                             .map(Transition::state).toList(),
                     new Answered(request, reply)));
@@ -72,10 +79,14 @@ public final class CollectionHistory {
         return reply != null;
     }
 
-    private static @Nullable List<Integer> numbers(Refusal why) {
+    private @Nullable List<Integer> numbers(Refusal why) {
         return switch (why) {
             // The disk is full, or the cluster's rules are too old for collections.
             case Refusal.StorageFull _, Refusal.Conflict _ -> null;
+            // Those rules have no long strings either.
+            case Refusal.OverLimit over when kind == CollectionKind.STRING
+                    && over.what().equals("value") ->
+                null;
             case Refusal.ConditionFailed _ -> CollectionModel.flag(false);
             case Refusal.Rejected(var error) when error
                     .matches("(NOGROUP|BUSYGROUP|UNBLOCKED the stream key) .*") ->
@@ -87,6 +98,10 @@ public final class CollectionHistory {
     private List<Integer> numbers(CollectionRequest request, Result result) {
         var numbers = switch (result) {
             case Result.Output(var reply) -> parse(request, reply.toUtf8());
+            case Result.Found(var found) -> parse(request, found.value().toUtf8());
+            case Result.Before(var before) ->
+                before == null ? List.<Integer>of() : parse(request, before.value().toUtf8());
+            case Result.Amount(long length) -> List.of((int) length);
             case Result.Absent _ -> List.<Integer>of();
             case Result.Written _ -> CollectionModel.flag(true);
             case Result.Deleted(boolean existed) -> CollectionModel.flag(existed);
@@ -94,6 +109,9 @@ public final class CollectionHistory {
         };
         // `XACK` also counts trimmed entries, which the model has forgotten.
         if (kind == CollectionKind.STREAM && request.action() == Action.REMOVE) return List.of();
+        // A date that has passed deletes the field at once. For the model, the field has expired.
+        if (request.action() == Action.SET_DATES)
+            return numbers.stream().map(each -> Math.min(each, 1)).toList();
         boolean isUnordered = request.action() == Action.READ_ALL
                 && (kind == CollectionKind.HASH || kind == CollectionKind.SET);
         return isUnordered ? sorted(numbers, kind == CollectionKind.HASH ? 2 : 1) : numbers;
@@ -105,16 +123,18 @@ public final class CollectionHistory {
                 .sorted(Comparator.comparing(List::getFirst)).flatMap(List::stream).toList();
     }
 
-    /// Returns the integers and elements of a reply in RESP2, and notes the IDs of entries. No string has a line end.
+    /// Returns the integers and elements of a reply in RESP2 or of a string, and notes the IDs of entries.
     private List<Integer> parse(CollectionRequest request, String reply) {
         var numbers = new ArrayList<Integer>();
         long id = 0;
         for (var line : reply.lines().toList()) {
+            // `GETRANGE` returns the end of the last line too.
+            if (line.isEmpty()) continue;
             char first = line.charAt(0);
             int dash = line.indexOf('-');
             if (first == 'e') {
                 int name = Integer.parseInt(line.substring(line.lastIndexOf('e') + 1));
-                if (!line.equals(KeySquare.element(name)))
+                if (!line.equals(size.element(name)))
                     throw new IllegalArgumentException("element " + name + " is damaged");
                 numbers.add(name);
                 if (id != 0) noteId(name, id);
@@ -123,6 +143,8 @@ public final class CollectionHistory {
                         + Long.parseLong(line.substring(dash + 1));
             } else if (first == ':' || Character.isDigit(first)) {
                 numbers.add(Integer.parseInt(line.substring(first == ':' ? 1 : 0)));
+            } else if (kind == CollectionKind.STRING && first != '$' && first != '+') {
+                throw new IllegalArgumentException("the string is damaged");
             }
         }
         if (kind == CollectionKind.STREAM && request.action() == Action.ADD)

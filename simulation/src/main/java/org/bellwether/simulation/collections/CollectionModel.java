@@ -3,6 +3,7 @@ package org.bellwether.simulation.collections;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
@@ -15,29 +16,41 @@ final class CollectionModel {
     static final List<Integer> ERROR = List.of(-1);
     static final List<Contents> EMPTY = Collections.nCopies(4, Contents.ABSENT);
 
+    // Replies for one field.
+    private static final int NO_FIELD = -2;
+    private static final int NO_DATE = -1;
+
     // The values of a stream's items.
     private static final int UNDELIVERED = 0;
     private static final int PENDING = 1;
     private static final int ACKNOWLEDGED = 2;
 
     private final CollectionKind kind;
+    private final ElementSize elementSize;
+    private final Comparator<Item> order;
     private final Map<Integer, Long> ids;
 
-    /// @param isStream whether the key exists also without items
-    /// @param lastId   the last ID of the stream that any reply has shown
-    record Contents(List<Item> items, boolean isStream, boolean hasGroup, long lastId) {
+    /// @param isKept whether the key exists also without items
+    /// @param lastId the last ID of the stream that any reply has shown
+    record Contents(List<Item> items, boolean isKept, boolean hasGroup, long lastId) {
         static final Contents ABSENT = new Contents(List.of(), false, false, 0);
+        /// A key whose fields have all expired. No stream has its last ID.
+        static final Contents EXPIRED_HASH = new Contents(List.of(), true, false, -1);
 
         Contents with(List<Item> changed) {
-            return new Contents(changed, isStream, hasGroup, lastId);
+            return equals(EXPIRED_HASH) && !changed.isEmpty()
+                    ? ABSENT.with(changed)
+                    : new Contents(changed, isKept, hasGroup, lastId);
         }
 
         boolean exists() {
-            return isStream || !items.isEmpty();
+            return isKept || !items.isEmpty();
         }
 
         int indexOf(int name) {
-            return items.stream().map(Item::name).toList().indexOf(name);
+            for (int i = 0; i < items.size(); i++)
+                if (items.get(i).name() == name) return i;
+            return -1;
         }
 
         Contents without(int from, int to) {
@@ -51,8 +64,13 @@ final class CollectionModel {
     record Transition(List<Contents> state, List<Integer> reply) {}
 
     /// @param ids the ID of each entry that any reply has shown; complete before the model is used
-    CollectionModel(CollectionKind kind, Map<Integer, Long> ids) {
+    CollectionModel(CollectionKind kind, ElementSize elementSize, Map<Integer, Long> ids) {
         this.kind = kind;
+        this.elementSize = elementSize;
+        this.order = kind == CollectionKind.SORTED_SET
+                ? Comparator.comparingInt(Item::value).thenComparing(Item::name,
+                        elementSize::compare)
+                : Comparator.comparingInt(Item::name);
         this.ids = ids;
     }
 
@@ -65,6 +83,10 @@ final class CollectionModel {
         boolean isStream = kind == CollectionKind.STREAM;
         return switch (request.action()) {
             case ADD, PREPEND -> isStream ? append(state, request) : add(state, request);
+            case REPLACE ->
+                only(with(state, place, Contents.ABSENT.with(request.items())), flag(true));
+            case SET_DATES -> setDates(state, request);
+            case STORE -> store(state, request);
             case TAKE -> take(state, request);
             case AWAIT_TAKE -> isStream ? take(state, request) : popEither(state, request);
             case REMOVE -> isStream ? acknowledge(state, request) : remove(state, request);
@@ -100,24 +122,59 @@ final class CollectionModel {
 
     private List<Transition> add(List<Contents> state, CollectionRequest request) {
         var own = state.get(request.place());
-        var after = own;
-        for (var item : request.items())
-            after = added(after, item, request.action() == Action.PREPEND);
-        int uncounted = kind == CollectionKind.LIST ? 0 : own.items.size();
-        return only(with(state, request.place(), after), List.of(after.items.size() - uncounted));
+        var after = request.action() == Action.PREPEND
+                ? added(own.with(request.items().reversed()), own.items)
+                : added(own, request.items());
+        int reply = switch (kind) {
+            case LIST -> after.items.size();
+            case STRING ->
+                after.items.stream().mapToInt(item -> elementSize.length(item.name()) + 1).sum();
+            default -> request.items().getFirst().dateMillis() != 0
+                    ? 1
+                    : after.items.size() - own.items.size();
+        };
+        return only(with(state, request.place(), after), List.of(reply));
     }
 
-    private Contents added(Contents contents, Item item, boolean isFirst) {
+    /// Of two items with the same name, the later one stays, except in a sequence.
+    private Contents added(Contents contents, List<Item> more) {
         var items = new ArrayList<>(contents.items);
-        if (kind == CollectionKind.LIST) {
-            items.add(isFirst ? 0 : items.size(), item);
-        } else {
-            items.removeIf(each -> each.name() == item.name());
-            items.add(item);
-            items.sort(Comparator
-                    .comparingInt(kind == CollectionKind.SORTED_SET ? Item::value : Item::name));
+        items.addAll(more);
+        if (kind == CollectionKind.LIST || kind == CollectionKind.STRING)
+            return contents.with(items);
+        var names = new HashSet<Integer>();
+        return contents.with(items.reversed().stream().filter(item -> names.add(item.name()))
+                .sorted(order).toList());
+    }
+
+    private List<Transition> setDates(List<Contents> state, CollectionRequest request) {
+        var own = state.get(request.place());
+        var items = new ArrayList<>(own.items);
+        var reply = new ArrayList<Integer>();
+        for (var named : request.items()) {
+            int index = own.indexOf(named.name());
+            if (index < 0) {
+                reply.add(NO_FIELD);
+                continue;
+            }
+            var field = items.get(index);
+            reply.add(field.dateMillis() == 0 && named.dateMillis() == 0 ? NO_DATE : 1);
+            items.set(index, new Item(field.name(), field.value(), named.dateMillis()));
         }
-        return contents.with(items);
+        return only(with(state, request.place(), own.with(items)), reply);
+    }
+
+    private List<Transition> store(List<Contents> state, CollectionRequest request) {
+        var items = new ArrayList<>(state.get(request.place()).items);
+        if (kind == CollectionKind.LIST) {
+            items.sort(Comparator.comparing(Item::name, elementSize::compare));
+        } else {
+            items.addAll(state.get(request.otherKey()).items);
+            // The greater score comes later, and so stays.
+            items.sort(order);
+        }
+        var stored = added(Contents.ABSENT, items);
+        return only(with(state, request.otherKey(), stored), List.of(stored.items.size()));
     }
 
     private List<Transition> take(List<Contents> state, CollectionRequest request) {
@@ -130,6 +187,7 @@ final class CollectionModel {
                     .mapToObj(index -> pop(state, place, index, 1)).toList();
             case HASH -> only(remove(state, request).getFirst().state, lookUp(own, request));
             case STREAM -> deliver(state, request);
+            case STRING -> List.of(pop(state, place, 0, size));
         };
     }
 
@@ -148,11 +206,14 @@ final class CollectionModel {
         return pops.isEmpty() ? only(state, List.of()) : pops;
     }
 
+    /// Removes the first element with each name.
     private static List<Transition> remove(List<Contents> state, CollectionRequest request) {
         var own = state.get(request.place());
-        int index = own.indexOf(request.name());
-        return only(index < 0 ? state : with(state, request.place(), own.without(index, index + 1)),
-                flag(index >= 0));
+        var names = new HashSet<Integer>();
+        request.items().forEach(item -> names.add(item.name()));
+        var rest = own.items.stream().filter(item -> !names.remove(item.name())).toList();
+        return only(with(state, request.place(), own.with(rest)),
+                List.of(own.items.size() - rest.size()));
     }
 
     private List<Transition> transfer(List<Contents> state, CollectionRequest request) {
@@ -162,7 +223,7 @@ final class CollectionModel {
         if (index < 0) return only(state, isList ? List.of() : flag(false));
         var item = own.items.get(index);
         var after = with(with(state, request.place(), own.without(index, index + 1)),
-                request.otherKey(), added(state.get(request.otherKey()), item, false));
+                request.otherKey(), added(state.get(request.otherKey()), List.of(item)));
         return only(after, isList ? List.of(item.name()) : flag(true));
     }
 
@@ -171,6 +232,7 @@ final class CollectionModel {
         return switch (kind) {
             case LIST -> shown(own.items.stream().skip(request.amount()).limit(1).toList());
             case STREAM -> shown(own.items.reversed().stream().limit(request.amount()).toList());
+            case STRING -> shown(own.items);
             case SET -> flag(index >= 0);
             case SORTED_SET -> index < 0 ? List.of() : List.of(index);
             case HASH -> index < 0 ? List.of() : List.of(own.items.get(index).value());
@@ -247,7 +309,7 @@ final class CollectionModel {
         return List.of(new Transition(state, reply));
     }
 
-    private static List<Contents> with(List<Contents> state, int place, Contents contents) {
+    static List<Contents> with(List<Contents> state, int place, Contents contents) {
         var changed = new ArrayList<>(state);
         changed.set(place, contents);
         return changed;

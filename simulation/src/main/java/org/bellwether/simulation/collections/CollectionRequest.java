@@ -5,25 +5,36 @@ import java.util.List;
 /// A client's request for a [KeySquare], for any type of collection. Elements are numbers here.
 ///
 /// @param place  the key, from 0 to 3. Bit 0 chooses its name and bit 1 its database
-/// @param items  the elements that the request adds. Other requests that name an element use the first
+/// @param items  the elements that the request adds, removes or lets expire. Other requests use at most the first
 /// @param amount a count or a position; the ID for [Action#REMOVE] in a stream
 public record CollectionRequest(Action action, int place, List<Item> items, long amount) {
     /// @param value the value of a field, a score, or how far the stream's group is with the entry
-    public record Item(int name, int value) {
+    /// @param dateMillis when the field expires; 0 for never
+    public record Item(int name, int value, long dateMillis) {
+        public Item(int name, int value) {
+            this(name, value, 0);
+        }
+
         @Override
         public String toString() {
-            return name + ":" + value;
+            return name + ":" + value + (dateMillis == 0 ? "" : "@" + dateMillis);
         }
     }
 
     public enum Action {
-        /// At the end of a list or a stream.
+        /// At the end of a list, a stream or a string. Fields can have a date.
         ADD,
         /// At the start of a list.
         PREPEND,
-        /// Pops elements, or delivers entries to the stream's group.
+        /// Sets a whole string.
+        REPLACE,
+        /// Gives fields the dates of the items, which may be none.
+        SET_DATES,
+        /// Replaces the other key of the database: by the union of both keys, or by the sorted list.
+        STORE,
+        /// Pops elements, takes a whole string, or delivers entries to the stream's group.
         TAKE,
-        /// Removes an element, or acknowledges an entry.
+        /// Removes elements, or acknowledges an entry.
         REMOVE,
         /// Keeps the last elements.
         TRIM,

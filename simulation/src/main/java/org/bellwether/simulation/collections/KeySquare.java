@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.bellwether.api.Amendment;
 import org.bellwether.api.BlockingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -15,15 +16,10 @@ import org.bellwether.api.Step;
 
 /// Two key names in two databases, which hold collections of one type. Requests move elements and whole collections between
 /// these four keys, so they have one history together.
-public record KeySquare(CollectionKind kind, int number, int firstDatabase, int secondDatabase) {
+public record KeySquare(CollectionKind kind, ElementSize size, int number, int firstDatabase,
+        int secondDatabase) {
     /// The bits of a stream ID's sequence number, when the ID is one number.
     static final int SEQUENCE_BITS = 16;
-
-    /// Returns the bytes of an element. Most are long, so a few fill a block.
-    static String element(int name) {
-        int padding = name % 29 == 0 ? 2_000 : name % 4 == 0 ? 0 : 450;
-        return "e".repeat(1 + padding) + name;
-    }
 
     public int database(int place) {
         return place < 2 ? firstDatabase : secondDatabase;
@@ -41,15 +37,40 @@ public record KeySquare(CollectionKind kind, int number, int firstDatabase, int 
             case DELETE -> in(database, new Command.Delete(key, Condition.ALWAYS));
             case RENAME ->
                 in(database, new Command.Rename(key, Bytes.utf8(key(request.otherKey())), true));
-            default -> step(database, words(request, Duration.ZERO));
+            case MOVE, COPY, SWAP_DATABASES, FLUSH_DATABASE ->
+                step(database, words(request, Duration.ZERO));
+            default -> kind == CollectionKind.STRING
+                    ? onString(request, database, key)
+                    : step(database, words(request, Duration.ZERO));
         };
+    }
+
+    private Step onString(CollectionRequest request, int database, Bytes key) {
+        return switch (request.action()) {
+            case REPLACE -> in(database, new Command.Put(key, lines(request)));
+            case ADD -> in(database, new Command.Edit(key, new Amendment.Append(lines(request))));
+            case TAKE -> in(database, new Command.Delete(key, Condition.ALWAYS, true));
+            case READ_ALL -> in(database, new Read.Get(key));
+            case LOOK_UP -> step(database, "GETRANGE " + key.toUtf8() + " 0 -1");
+            default -> throw new IllegalArgumentException(request + " is not for a string");
+        };
+    }
+
+    private Bytes lines(CollectionRequest request) {
+        var lines = new StringBuilder();
+        for (var item : request.items())
+            lines.append(size.element(item.name())).append('\n');
+        return Bytes.utf8(lines.toString());
     }
 
     /// @param words a command of Redis, with a space between its arguments
     public static Step step(int database, String words) {
         var call = call(words);
         if (call.command().writes()) return in(database, new Command.Call(call));
-        var read = new Read.Query(call, 0, 0);
+        return in(database, new Read.Query(call, 0, 0));
+    }
+
+    private static Step in(int database, Read.Plain read) {
         return database == 0 ? read : new Read.InDatabase(database, read);
     }
 
@@ -85,28 +106,36 @@ public record KeySquare(CollectionKind kind, int number, int firstDatabase, int 
             case READ_PENDING -> "XREADGROUP GROUP g c STREAMS " + key + " 0";
             case TRANSFER -> kind == CollectionKind.LIST
                     ? "LMOVE " + both + " LEFT RIGHT"
-                    : "SMOVE " + both + " " + element(request.name());
+                    : "SMOVE " + both + " " + size.element(request.name());
+            case STORE -> byKind("", "SORT {key} ALPHA STORE {other}",
+                    "SUNIONSTORE {other} {key} {other}",
+                    "ZUNIONSTORE {other} 2 {key} {other} AGGREGATE MAX", "")
+                    .replace("{key}", key).replace("{other}", key(request.otherKey()));
             case MOVE -> "MOVE " + key + " " + otherDatabase;
             case COPY -> "COPY " + both + " DB " + otherDatabase + " REPLACE";
             case SWAP_DATABASES -> "SWAPDB " + firstDatabase + " " + secondDatabase;
             case FLUSH_DATABASE -> "FLUSHDB";
             default -> onOneKey(request).replace("{key}", key)
                     .replace("{amount}", Long.toString(request.amount()))
-                    .replace("{element}", element(request.name()));
+                    .replace("{element}", size.element(request.name()));
         };
     }
 
     private String onOneKey(CollectionRequest request) {
         long amount = request.amount();
+        long date = request.items().getFirst().dateMillis();
+        var fields = " FIELDS " + request.items().size();
         return switch (request.action()) {
-            case ADD -> byKind("HSET {key}", "RPUSH {key}", "SADD {key}", "ZADD {key}",
-                    "XADD {key} * f") + items(request);
+            case ADD -> byKind(date == 0 ? "HSET {key}" : "HSETEX {key} PXAT " + date + fields,
+                    "RPUSH {key}", "SADD {key}", "ZADD {key}", "XADD {key} * f") + items(request);
+            case SET_DATES -> (date == 0 ? "HPERSIST {key}" : "HPEXPIREAT {key} " + date) + fields
+                    + items(request);
             case PREPEND -> "LPUSH {key}" + items(request);
             case TAKE -> byKind("HGETDEL {key} FIELDS 1 {element}", "LPOP {key} {amount}",
                     "SPOP {key}", "ZPOPMIN {key} {amount}",
                     "XREADGROUP GROUP g c COUNT {amount} STREAMS {key} >");
-            case REMOVE -> byKind("HDEL {key} {element}", "LREM {key} 1 {element}",
-                    "SREM {key} {element}", "ZREM {key} {element}", "XACK {key} g "
+            case REMOVE -> byKind("HDEL {key}" + items(request), "LREM {key} 1 {element}",
+                    "SREM {key}" + items(request), "ZREM {key}" + items(request), "XACK {key} g "
                             + (amount >> SEQUENCE_BITS) + "-" + amount % (1 << SEQUENCE_BITS));
             case TRIM -> byKind("", "LTRIM {key} -{amount} -1", "",
                     "ZREMRANGEBYRANK {key} 0 -" + (amount + 1), "XTRIM {key} MAXLEN {amount}");
@@ -120,7 +149,7 @@ public record KeySquare(CollectionKind kind, int number, int firstDatabase, int 
         };
     }
 
-    /// @param choices in the order of [CollectionKind]
+    /// @param choices in the order of [CollectionKind], without strings
     @SuppressWarnings("EnumOrdinal")
     private String byKind(String... choices) {
         return choices[kind.ordinal()];
@@ -128,10 +157,11 @@ public record KeySquare(CollectionKind kind, int number, int firstDatabase, int 
 
     private String items(CollectionRequest request) {
         var words = new StringBuilder();
+        boolean adds = request.action() == CollectionRequest.Action.ADD;
         for (var item : request.items()) {
-            if (kind == CollectionKind.SORTED_SET) words.append(' ').append(item.value());
-            words.append(' ').append(element(item.name()));
-            if (kind == CollectionKind.HASH) words.append(' ').append(item.value());
+            if (adds && kind == CollectionKind.SORTED_SET) words.append(' ').append(item.value());
+            words.append(' ').append(size.element(item.name()));
+            if (adds && kind == CollectionKind.HASH) words.append(' ').append(item.value());
         }
         return words.toString();
     }
