@@ -139,6 +139,10 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final Duration TURN_REQUEST_TIME = Duration.ofMillis(5);
     /// For how long one turn of the event loop applies log entries. The other entries wait for the next turn.
     public static final Duration TURN_APPLY_TIME = Duration.ofMillis(5);
+    /// Work on collections that one entry or one read may do on the event loop, in the unit of [Draft#addSteps], …
+    public static final int TURN_CALL_STEPS = 400_000;
+    /// … and its time. Beyond either, it starts again on another thread.
+    public static final Duration TURN_CALL_TIME = Duration.ofMillis(8);
     /// Work of one log entry. It is counted in bytes: those that the entry writes and those of the values that it changes. 1 MiB
     /// takes about a millisecond. When the limit is reached, further commands go into the next entry.
     public static final int ENTRY_WORK_BYTES = 4 * 1024 * 1024;
@@ -155,7 +159,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int STRING_BYTES_MAX = 32 * 1024 * 1024;
     /// Number of databases, which are numbered from 0.
     public static final int DATABASES = 16;
-    /// Work of one [RedisCall] on the event loop, in the unit of [Draft#addSteps], …
+    /// Work of one [RedisCall] in an entry, in the unit of [Draft#addSteps], …
     public static final int CALL_STEPS_MAX = 1_000_000;
     /// … and this much more for each of its arguments. All nodes must agree on both.
     public static final int ARGUMENT_STEPS = 400;
@@ -164,7 +168,10 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int TRANSACTION_STEPS_MAX = 2 * CALL_STEPS_MAX;
     /// See [#TRANSACTION_STEPS_MAX].
     public static final int TRANSACTION_CALL_STEPS = 1_000;
-    /// Work of a read that exceeds [#CALL_STEPS_MAX] and so runs in the background; less on a heap below 2.4 GB.
+    /// Blocks of collections that one call changes. After as many, a transaction's further writes to collections are refused. All
+    /// nodes must agree on it.
+    public static final int CHANGED_BLOCK_BYTES_MAX = 32 * 1024 * 1024;
+    /// Work of a read that exceeds [#TURN_CALL_STEPS] and so runs in the background; less on a heap below 2.4 GB.
     public static final long LONG_READ_STEPS_MAX = 100_000_000;
     /// The reply to such a read, or a twelfth of the heap if that is less.
     public static final int LONG_READ_BYTES_MAX = 128 * 1024 * 1024;

@@ -29,6 +29,8 @@ import org.bellwether.machine.set.Sets;
 import org.bellwether.machine.sort.Sorting;
 import org.bellwether.machine.stream.Streams;
 import org.bellwether.machine.string.Strings;
+import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.machine.zset.SortedSets;
@@ -44,17 +46,19 @@ final class CallRunner {
     private final Limits limits;
     private final long stepsMax;
     private final int replyBytesMax;
+    private final TurnBudget budget;
     private long steps;
 
-    /// Creates a runner for the event loop.
-    CallRunner(Limits limits) {
-        this(limits, Limits.CALL_STEPS_MAX, Limits.ANSWER_BYTES_MAX);
+    /// Creates a runner for entries, and for reads on the event loop.
+    CallRunner(Limits limits, TurnBudget budget) {
+        this(limits, Limits.CALL_STEPS_MAX, Limits.ANSWER_BYTES_MAX, budget);
     }
 
-    CallRunner(Limits limits, long stepsMax, int replyBytesMax) {
+    CallRunner(Limits limits, long stepsMax, int replyBytesMax, TurnBudget budget) {
         this.limits = limits;
         this.stepsMax = stepsMax;
         this.replyBytesMax = replyBytesMax;
+        this.budget = budget;
     }
 
     private static Map<RedisCommand, Handler> handlers() {
@@ -149,7 +153,7 @@ final class CallRunner {
     private Invocation timerCall(ChangedKeyspace keyspace, Location key, RedisCommand similar) {
         var call = new RedisCall(similar, List.of(key.key(), Bytes.EMPTY), false);
         return new Invocation(call, keyspace, new Setting(key.database(),
-                keyspace.now().clockMillis(), 0, new Work(Long.MAX_VALUE), replyBytesMax, limits));
+                keyspace.now().clockMillis(), 0, new Work(Long.MAX_VALUE, budget), replyBytesMax, limits));
     }
 
     private static Handler handlerOf(RedisCall call) {
@@ -157,7 +161,7 @@ final class CallRunner {
     }
 
     private Work workFor(RedisCall call) {
-        return new Work(stepsMax + (long) Limits.ARGUMENT_STEPS * call.arguments().size());
+        return new Work(stepsMax + (long) Limits.ARGUMENT_STEPS * call.arguments().size(), budget);
     }
 
     private @Nullable Refusal run(Handler handler, Invocation invocation) {
@@ -168,8 +172,8 @@ final class CallRunner {
             return error.refusal();
         } catch (WorkLimitException tooMuch) {
             return tooMuch.refusal();
-        } catch (StorageException unreadable) {
-            throw unreadable;
+        } catch (StorageException | TurnOverException interrupted) {
+            throw interrupted;
         } catch (RuntimeException bug) {
             // It happens alike on all nodes and has changed nothing. Stopping would stop them all, at every start.
             return new Refusal.Rejected("ERR " + invocation.command().redisName()

@@ -12,6 +12,9 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,7 @@ public final class DryRun {
 
     private final EntryExecution execution;
     private final Limits limits;
+    private final TurnBudget budget = TurnBudget.unlimited();
     private boolean isSpoiled;
 
     /// The result and the effects of a program.
@@ -36,35 +40,46 @@ public final class DryRun {
     /// @param steps   see [Draft#steps]
     public record Run(Outcome outcome, Command.@Nullable Transaction effects, long steps) {}
 
-    DryRun(EntryExecution execution, Limits limits) {
-        this.execution = execution;
+    DryRun(ChangedKeyspace keyspace, Limits limits, int version) {
+        this.execution = new EntryExecution(keyspace, limits, version, budget);
         this.limits = limits;
     }
 
-    /// Whether this holds changes that a program has taken back. Nothing more can be performed then.
+    /// Whether this holds changes that a program has taken back, or a part of a command. Nothing more can be performed then.
     public boolean isSpoiled() {
         return isSpoiled;
     }
 
-    /// @param encoded a command that the entries will contain
-    public Outcome perform(byte[] encoded) {
-        return execution.perform(CommandCodec.decode(encoded));
+    /// Performs a command that the entries will contain.
+    ///
+    /// @return null if the commands are too much for one turn of the loop; then this [#isSpoiled]
+    public @Nullable Outcome perform(byte[] encoded) {
+        if (isSpoiled) return null;
+        budget.setStepsMax(Limits.TURN_CALL_STEPS);
+        try {
+            return execution.perform(CommandCodec.decode(encoded));
+        } catch (TurnOverException tooLong) {
+            isSpoiled = true;
+            return null;
+        }
     }
 
     /// @throws StorageException if the tables cannot be read
     public Run run(ProgramRunner runner, Bytes code, boolean mayWrite) {
         if (isSpoiled) throw new IllegalStateException("a program has discarded its changes");
         var draft = new RecordingDraft(mayWrite);
+        execution.beginTransaction();
+        budget.setStepsMax(budget.steps() + Limits.PROGRAM_STEPS_MAX);
         Refusal refusal;
         try {
             var output = runner.run(code, draft);
             draft.addSteps(KEY_STEPS + output.length() / STEP_BYTES);
             if (draft.broken != null) throw draft.broken;
-            if (output.length() <= Limits.ANSWER_BYTES_MAX) {
+            refusal = draft.refusalOf(output);
+            if (refusal == null) {
                 return new Run(new Outcome.Applied(new Result.Output(output), execution.revision()),
                         draft.effects(), draft.steps);
             }
-            refusal = KeyReader.tooLong(output.length());
         } catch (RuntimeException failed) {
             // The runner may have caught or wrapped it.
             if (draft.broken != null) throw draft.broken;
@@ -83,6 +98,8 @@ public final class DryRun {
         private long answerBytes;
         private long steps;
         private boolean isDiscarded;
+        /// Whether a command was stopped halfway, because it exceeded the steps of the whole program.
+        private boolean isInterrupted;
         private @Nullable StorageException broken;
 
         RecordingDraft(boolean mayWrite) {
@@ -112,7 +129,25 @@ public final class DryRun {
             } catch (StorageException unreadable) {
                 broken = unreadable;
                 throw unreadable;
+            } catch (TurnOverException tooLong) {
+                isInterrupted = true;
+                isSpoiled = true;
+                steps += Limits.PROGRAM_STEPS_MAX;
+                return new Outcome.Refused(tooManySteps());
             }
+        }
+
+        private Refusal tooManySteps() {
+            return new Refusal.OverLimit("program", steps, Limits.PROGRAM_STEPS_MAX, "steps");
+        }
+
+        /// Returns why a program that has ended with this output must be refused, or null.
+        @Nullable
+        Refusal refusalOf(Bytes output) {
+            if (isInterrupted && !isDiscarded) return tooManySteps();
+            return output.length() > Limits.ANSWER_BYTES_MAX
+                    ? KeyReader.tooLong(output.length())
+                    : null;
         }
 
         /// The changes must become a valid transaction, of which every step is performed.
@@ -120,6 +155,7 @@ public final class DryRun {
             if (!(step instanceof Command command)) return step.check(limits);
             if (!mayWrite) return new Refusal.Malformed("this program may only read");
             var refusal = limits.check(command);
+            if (refusal == null) refusal = execution.refusalByBlocks(step);
             if (refusal != null) return refusal;
             if (parts + step.parts() > limits.batchCommandsMax()) {
                 return new Refusal.OverLimit("transaction", parts + step.parts(),

@@ -27,8 +27,10 @@ import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.StagedBlocks;
 import org.bellwether.machine.keyspace.UploadedPieces;
 import org.bellwether.machine.string.Strings;
+import org.bellwether.machine.tree.TurnBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Executes the commands of one entry. Each command sees the changes of the previous ones.
@@ -41,11 +43,11 @@ final class EntryExecution {
     private final ChangeNotifier notifier;
 
     /// @param version version of the rules in effect
-    EntryExecution(ChangedKeyspace keyspace, Limits limits, int version) {
+    EntryExecution(ChangedKeyspace keyspace, Limits limits, int version, TurnBudget budget) {
         this.keyspace = keyspace;
         this.limits = limits;
         this.version = version;
-        this.calls = new CallRunner(limits);
+        this.calls = new CallRunner(limits, budget);
         this.reader = new KeyReader(keyspace, calls);
         this.notifier = keyspace.notifier();
     }
@@ -201,7 +203,7 @@ final class EntryExecution {
                     deadline(put.expiry(), current));
             case Command.Delete _ -> keyspace.unlink(database, key);
         };
-        if (changed && notifier.hasFollowers()) {
+        if (changed && notifier.isCollecting()) {
             boolean keepsEnd = command instanceof Command.Put put
                     && put.expiry() instanceof Expiry.Keep;
             notifier.set(new Location(database, key), revision().next(),
@@ -344,22 +346,22 @@ final class EntryExecution {
         }
         var outcomes = new ArrayList<Outcome>(transaction.steps().size());
         long bytes = 0;
+        beginTransaction();
         long stepsBefore = calls.steps();
         long stepsMax = Limits.TRANSACTION_STEPS_MAX;
         for (var step : transaction.steps()) {
-            Outcome outcome;
             long steps = calls.steps() - stepsBefore;
-            var call = callIn(step);
-            if (bytes > Limits.ANSWER_BYTES_MAX) {
-                outcome = new Outcome.Refused(KeyReader.tooLong(bytes));
-            } else if (call != null && steps > stepsMax) {
-                outcome = new Outcome.Refused(
-                        new Refusal.OverLimit("transaction", steps, stepsMax, "steps"));
+            long addedSteps = addedSteps(step);
+            var refusal = bytes > Limits.ANSWER_BYTES_MAX
+                    ? KeyReader.tooLong(bytes)
+                    : addedSteps > 0 && steps > stepsMax
+                            ? new Refusal.OverLimit("transaction", steps, stepsMax, "steps")
+                            : refusalByBlocks(step);
+            Outcome outcome;
+            if (refusal != null) {
+                outcome = new Outcome.Refused(refusal);
             } else {
-                if (call != null) {
-                    stepsMax += Limits.TRANSACTION_CALL_STEPS
-                            + (long) Limits.ARGUMENT_STEPS * call.arguments().size();
-                }
+                stepsMax += addedSteps;
                 outcome = switch (step) {
                     case Command.Plain command -> perform(0, command);
                     case Read.Plain read ->
@@ -372,14 +374,37 @@ final class EntryExecution {
         return reader.applied(new Result.Steps(outcomes));
     }
 
-    private static @Nullable RedisCall callIn(Step step) {
+    /// Starts the count for [#refusalByBlocks].
+    void beginTransaction() {
+        keyspace.resetChangedBlockBytes();
+    }
+
+    /// Refuses a write to a collection after the transaction has changed too many blocks, which all stay in memory until the
+    /// entry ends.
+    @Nullable
+    Refusal refusalByBlocks(Step step) {
+        long bytes = keyspace.changedBlockBytes();
+        return bytes > Limits.CHANGED_BLOCK_BYTES_MAX && step instanceof Command
+                && addedSteps(step) > 0
+                        ? StagedBlocks.tooManyChanges("transaction", bytes).refusal()
+                        : null;
+    }
+
+    /// Returns the work that a step adds to the limit of its transaction; 0 if the step cannot work on a collection.
+    private static long addedSteps(Step step) {
         return switch (step) {
-            case Command.Call(var call) -> call;
-            case Read.Query query -> query.call();
-            case Command.InDatabase(var _, var command) -> callIn(command);
-            case Read.InDatabase(var _, var read) -> callIn(read);
-            default -> null;
+            case Command.Call(var call) -> addedSteps(call);
+            case Read.Query query -> addedSteps(query.call());
+            case Command.Copy _, Command.Edit _ -> Limits.TRANSACTION_CALL_STEPS;
+            case Command.InDatabase(var _, var command) -> addedSteps(command);
+            case Read.InDatabase(var _, var read) -> addedSteps(read);
+            default -> 0;
         };
+    }
+
+    private static long addedSteps(RedisCall call) {
+        return Limits.TRANSACTION_CALL_STEPS
+                + (long) Limits.ARGUMENT_STEPS * call.arguments().size();
     }
 
     private static boolean isWatch(Read.Plain read) {

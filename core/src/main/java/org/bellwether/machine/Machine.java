@@ -2,6 +2,7 @@ package org.bellwether.machine;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Command;
@@ -24,8 +25,10 @@ import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.ViewKeyspace;
+import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
-import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.RowReader;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.View;
@@ -53,15 +56,10 @@ public final class Machine implements ChangeFeed {
     /// Older programs can read neither a forwarded program, nor a membership with scripts.
     private static final int PROGRAMS_VERSION = 4;
 
-    /// Number of commands whose rows are prefetched together: as many rows as fit into the first-level cache of the
-    /// processor.
-    private static final int PREFETCH_MAX = 32;
-
     private final RowStorage storage;
     private final int versionMax;
     private final Limits limits;
     private final AppliedKeyspace applied;
-    private final CallRunner calls;
     private final KeyReader reader;
     private long expiredKeys;
     private final List<ChangeFeed.Follower> followers = new ArrayList<>();
@@ -77,8 +75,7 @@ public final class Machine implements ChangeFeed {
         this.versionMax = versionMax;
         this.limits = limits;
         this.applied = new AppliedKeyspace(storage);
-        this.calls = new CallRunner(limits);
-        this.reader = new KeyReader(applied, calls);
+        this.reader = new KeyReader(applied, new CallRunner(limits, TurnBudget.unlimited()));
     }
 
     /// Whether the cluster still has to get its first rules. A cluster of the first release has them before its first write.
@@ -171,37 +168,44 @@ public final class Machine implements ChangeFeed {
     /// @throws IllegalStateException    if this is not the next entry, or its version of the rules is not supported
     /// @throws IllegalArgumentException if the payload is malformed
     public List<Outcome> apply(long index, byte[] payload) {
+        return apply(index, payload, TurnBudget.unlimited());
+    }
+
+    /// Like [#apply(long, byte[])].
+    ///
+    /// @throws TurnOverException if the budget is not enough; then nothing has changed
+    public List<Outcome> apply(long index, byte[] payload, TurnBudget budget) {
         requireNext(index);
-        var entry = Payload.decode(payload);
-        if (entry.newVersion() > versionMax)
-            throw new IllegalStateException(tooNew(entry.newVersion()));
-        // Two leaders may both have appended an upgrade to the same version.
-        int nextVersion = Math.max(version(), entry.newVersion());
-        var now = clocksAt(entry.stamp(), nextVersion);
-        var notifier = new ChangeNotifier(List.copyOf(followers), now);
-        var keyspace = new ChangedKeyspace(storage, applied.catalog(), entry.commands().size(), now,
-                notifier);
-        var execution = new EntryExecution(keyspace, limits, version());
-        execution.removeDue(entry.expiredKeys());
-        var outcomes = new ArrayList<Outcome>(entry.commands().size());
-        var commands = entry.commands();
-        for (int i = 0; i < commands.size(); i++) {
-            if (i % PREFETCH_MAX == 0) prefetch(commands, i);
-            outcomes.add(execution.perform(commands.get(i)));
-        }
-        boolean keepsRules = nextVersion == version();
-        keyspace.commit(index, nextVersion, commands.isEmpty() && !Payload.isMarker(payload));
-        if (keepsRules) applied.committed(keyspace.catalog());
-        expiredKeys += keyspace.expiredKeys();
-        notifier.notifyFollowers();
-        return outcomes;
+        var start = new ExecutedEntry.Start(storage, catalog(), limits, !followers.isEmpty());
+        return commit(new ExecutedEntry(start, payload, versionMax, budget));
+    }
+
+    /// Returns the first half of [#apply(long, byte[])] as a task for another thread. The second half is [#commit], and the
+    /// tables must not change in between.
+    ///
+    /// @param rows the task's only access to the tables
+    public Supplier<ExecutedEntry> execution(long index, byte[] payload, RowReader rows) {
+        requireNext(index);
+        // A follower may come while the task runs.
+        var start = new ExecutedEntry.Start(rows, catalog(), limits, true);
+        return () -> new ExecutedEntry(start, payload, versionMax, TurnBudget.unlimited());
+    }
+
+    /// Puts the changes of the next entry into the tables, and returns its outcomes.
+    public List<Outcome> commit(ExecutedEntry entry) {
+        boolean keepsRules = entry.changes.metadata().version() == version();
+        entry.changes.commitTo(storage);
+        if (keepsRules) applied.committed(entry.keyspace.catalog());
+        expiredKeys += entry.keyspace.expiredKeys();
+        entry.keyspace.notifier().sendTo(List.copyOf(followers));
+        return entry.outcomes;
     }
 
     /// Begins to try out the next entries. That is valid until the tables change.
     ///
     /// @param stamp of these entries
     public DryRun dryRun(Stamp stamp) {
-        return dryRunAt(clocksAt(stamp, version()));
+        return dryRunAt(ExecutedEntry.clocksAt(storage, stamp, version()));
     }
 
     /// Begins to run programs that read the current state.
@@ -211,31 +215,8 @@ public final class Machine implements ChangeFeed {
 
     private DryRun dryRunAt(Stamp now) {
         var keyspace = new ChangedKeyspace(storage, applied.catalog(), 0, now,
-                new ChangeNotifier(List.of(), now));
-        return new DryRun(new EntryExecution(keyspace, limits, version()), limits);
-    }
-
-    /// Returns the cluster's clocks after an entry.
-    ///
-    /// The date goes back if the leader's wall clock does, but not before all rows are deleted that have expired: an
-    /// expired key must not come back.
-    private Stamp clocksAt(Stamp entry, int version) {
-        var before = storage.metadata().stamp();
-        // The clocks of two leaders may differ, but the time that has passed never goes back.
-        long elapsed = Math.max(before.elapsedMillis(), entry.elapsedMillis());
-        if (version < CommitMetadata.DATES_VERSION) return new Stamp(elapsed, 0);
-        long date = entry.hasDate()
-                ? entry.dateMillis()
-                : before.dateMillis() + elapsed - before.elapsedMillis();
-        boolean goesBack = date < before.dateMillis();
-        if (goesBack && !storage.expiredKeys(before.dateDeadline(), 1).isEmpty())
-            date = before.dateMillis();
-        return new Stamp(elapsed, date);
-    }
-
-    private void prefetch(List<Command> commands, int from) {
-        int end = Math.min(from + PREFETCH_MAX, commands.size());
-        if (end - from > 1) storage.prefetch(Payload.keys(commands.subList(from, end)));
+                new ChangeNotifier(false, now));
+        return new DryRun(keyspace, limits, version());
     }
 
     @Override
@@ -270,13 +251,23 @@ public final class Machine implements ChangeFeed {
         return reader.answer(0, read);
     }
 
+    /// Like [#read(Read.Plain)]. A read that exceeds the budget is refused with [Refusal.OverLimit].
+    public Outcome read(Read.Plain read, TurnBudget budget) {
+        try {
+            return new KeyReader(applied, new CallRunner(limits, budget)).answer(0, read);
+        } catch (TurnOverException tooLong) {
+            return new Outcome.Refused(new Refusal.OverLimit("read", budget.steps(),
+                    Limits.TURN_CALL_STEPS, "steps"));
+        }
+    }
+
     /// Reads from a view, with more work and a longer reply than the event loop can afford. It may block, and can be called on
     /// any thread.
     ///
     /// @param stepsMax see [Limits#CALL_STEPS_MAX]
     public Outcome read(View view, Read.Plain read, long stepsMax, int replyBytesMax) {
         return new KeyReader(new ViewKeyspace(view),
-                new CallRunner(limits, stepsMax, replyBytesMax), true).answer(0, read);
+                new CallRunner(limits, stepsMax, replyBytesMax, TurnBudget.unlimited()), true).answer(0, read);
     }
 
     /// Returns the size of the values in a response if it was refused only because one of them is a long string; otherwise 0. A
@@ -294,11 +285,6 @@ public final class Machine implements ChangeFeed {
     /// Returns a stored row with a plain value as clients see it.
     public Versioned shown(Versioned row) {
         return applied.now().shown(row);
-    }
-
-    /// Returns the work of all reads of collections so far; see [Limits#CALL_STEPS_MAX].
-    public long readSteps() {
-        return calls.steps();
     }
 
     /// Returns the keys of rows that the requests need and that are not in memory. When these are loaded, more may follow.
@@ -350,13 +336,14 @@ public final class Machine implements ChangeFeed {
         return storage.revision();
     }
 
-    private String tooNew(int version) {
-        return "the cluster's state machine is at version " + version
-                + "; this program knows versions up to " + versionMax + ": use a newer one";
+    static void requireKnown(int version, int versionMax) {
+        if (version <= versionMax) return;
+        throw new IllegalStateException("the cluster's state machine is at version " + version
+                + "; this program knows versions up to " + versionMax + ": use a newer one");
     }
 
     private void requireNext(long index) {
-        if (version() > versionMax) throw new IllegalStateException(tooNew(version()));
+        requireKnown(version(), versionMax);
         if (index != storage.appliedIndex() + 1) {
             throw new IllegalStateException("entry " + index + " cannot be applied to a state at "
                     + storage.appliedIndex());

@@ -13,6 +13,7 @@ import org.bellwether.api.Versioned;
 import org.bellwether.machine.call.CallError;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.Keyspace;
+import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,7 @@ final class RowProbe implements Keyspace {
     RowProbe(Keyspace applied, RowStorage storage, Limits limits) {
         this.applied = applied;
         this.storage = storage;
-        this.calls = new CallRunner(limits);
+        this.calls = new CallRunner(limits, TurnBudget.unlimited());
     }
 
     /// Returns the keys of the missing rows, for all requests so far.

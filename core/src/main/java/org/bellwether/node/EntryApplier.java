@@ -30,7 +30,7 @@ import org.bellwether.transport.SnapshotHead;
 /// Applies committed entries in log order, answers their callers, and then releases the reads that wait for them.
 ///
 /// It applies for a limited time in one turn of the loop, and continues in the next turn, so that heartbeats and
-/// connections are not delayed. An entry is never split: readers see all of it or nothing.
+/// connections are not delayed. A long entry takes several turns ([EntrySlicer]), but readers see all of it or nothing.
 ///
 /// While the tables are congested, entries wait here: they are committed, so they can be neither refused nor
 /// dropped. Meanwhile the node appends nothing, so only entries that were already under way can wait.
@@ -45,6 +45,7 @@ final class EntryApplier {
     private final EventLog events;
     private final RowStorage storage;
     private final Machine machine;
+    private final EntrySlicer slicer;
     private final ClusterTime time;
     private final ClusterMonitor cluster;
     private final StateMaintenance maintenance;
@@ -74,6 +75,7 @@ final class EntryApplier {
         this.events = events;
         this.storage = parts.storage();
         this.machine = parts.machine();
+        this.slicer = new EntrySlicer(parts);
         this.time = time;
         this.cluster = cluster;
         this.maintenance = maintenance;
@@ -116,7 +118,10 @@ final class EntryApplier {
         boolean applied = false;
         try {
             while (!waiting.isEmpty() && usedNanos < TURN_NANOS) {
-                applyDelivered(waiting.getFirst());
+                if (!applyDelivered(waiting.getFirst())) {
+                    usedNanos = TURN_NANOS;
+                    break;
+                }
                 waitingBytes -= waiting.removeFirst().bytes();
                 applied = true;
                 long now = loop.nanoTime();
@@ -160,21 +165,23 @@ final class EntryApplier {
             reads.release(released.removeFirst().ticket());
     }
 
-    private void applyDelivered(Entry entry) {
+    private boolean applyDelivered(Entry entry) {
         // A snapshot already contains the entry, and the core does not know it yet.
-        if (entry.index() <= storage.appliedIndex()) return;
+        if (entry.index() <= storage.appliedIndex()) return true;
         // An older snapshot was installed. The entry is applied from the log later.
-        if (maintenance.divergence().isReapplying()) return;
-        apply(entry);
+        return maintenance.divergence().isReapplying() || apply(entry);
     }
 
+    /// @return false if the entry is not finished; then this must be called again in the next turn
     /// @throws StorageCongestedException if the tables take nothing now; the entry changed nothing
-    void apply(Entry entry) {
+    boolean apply(Entry entry) {
         var at = entry.position();
         switch (entry.kind()) {
             case COMMANDS -> {
                 int version = machine.version();
-                writes.applied(at, machine.apply(entry.index(), entry.payload()));
+                var outcomes = slicer.apply(entry);
+                if (outcomes == null) return false;
+                writes.applied(at, outcomes);
                 if (machine.version() != version) {
                     events.add(Kind.STATE_MACHINE_RAISED, null, at, isNew(at),
                             "the state machine now uses version " + machine.version());
@@ -192,6 +199,11 @@ final class EntryApplier {
         writes.applied(at);
         time.applied(entry);
         maintenance.applied(entry);
+        return true;
+    }
+
+    void close() {
+        slicer.cancel();
     }
 
     private Outcome membershipOutcome(PendingWrite caller) {
@@ -202,6 +214,7 @@ final class EntryApplier {
     }
 
     void snapshotInstalled(SnapshotHead head) {
+        slicer.cancel();
         events.add(Kind.SNAPSHOT_INSTALLED, null, head.position().term(),
                 "the state as of entry " + head.position().index() + " was installed, "
                         + machine.catalog().allKeys(head.metadata().keys()) + " keys");

@@ -200,6 +200,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
     private void stop(String why) {
         state = State.CLOSED;
         logWriter.stop();
+        applier.close();
         try (var _ = parts.storage(); var _ = parts.transport()) {
             var outcome = new Outcome.Overloaded(Busy.NOT_READY, why);
             reads.answerAll(outcome);
@@ -395,8 +396,8 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
 
     // Callbacks from the parts.
 
-    private void apply(Entry entry) {
-        applier.apply(entry);
+    private boolean apply(Entry entry) {
+        return applier.apply(entry);
     }
 
     private void snapshotInstalled(SnapshotHead head) {

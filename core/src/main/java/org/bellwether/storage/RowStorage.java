@@ -1,6 +1,5 @@
 package org.bellwether.storage;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
@@ -9,16 +8,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The rows of the state machine's tables, for those that read and change single rows.
 ///
-/// *Threads.* Only the event loop calls these methods.
+/// *Threads.* Only the event loop calls these methods, or another thread while the loop waits for it.
 /// *Waiting.* They never wait for disk writes, syncs or other threads. [#get] may have to read a file if the storage is
 /// larger than its caches. While such reads are slow, [#isSlow] returns true, and [#load] loads rows in advance.
 /// *Durability.* A commit is not durable by itself; the log survives crashes. [SnapshotStorage] makes the tables durable.
 /// *Failure.* If a method throws, the node stops, except for a [StorageCongestedException]. A call that violates a
 /// method's contract throws [IllegalArgumentException] or [IllegalStateException] and changes nothing.
-public interface RowStorage extends AppliedState {
-    @Nullable
-    Versioned get(Bytes key);
-
+public interface RowStorage extends RowReader {
     /// Whether [#get] recently had to wait for the disk. If not, checking [#isInMemory] is not worth its cost.
     default boolean isSlow() {
         return false;
@@ -37,27 +33,6 @@ public interface RowStorage extends AppliedState {
     ///             storage was closed
     default void load(Supplier<List<Bytes>> keys, Runnable done) {
         done.run();
-    }
-
-    /// Announces that all these keys will be read next. A [#get] from memory mostly waits for main memory; with
-    /// several keys, the processor can overlap these waits. This changes nothing and reads no disk.
-    default void prefetch(List<Bytes> keys) {}
-
-    /// Returns keys whose deadline is of the same kind as this one (a date or a duration) and not later, ordered by
-    /// deadline and then by key.
-    ///
-    /// @param deadline see [Stamp]
-    List<Bytes> expiredKeys(long deadline, int keysMax);
-
-    /// Returns keys that have expired at this time, as many as requested or all.
-    default List<Bytes> expiredKeys(Stamp now, int keysMax) {
-        var keys = expiredKeys(now.elapsedMillis(), keysMax);
-        if (!now.hasDate() || keys.size() == keysMax) return keys;
-        var dated = expiredKeys(now.dateDeadline(), keysMax - keys.size());
-        if (keys.isEmpty()) return dated;
-        var all = new ArrayList<>(keys);
-        all.addAll(dated);
-        return all;
     }
 
     /// Applies changes to different keys and replaces the metadata, atomically. The caller must ensure that the

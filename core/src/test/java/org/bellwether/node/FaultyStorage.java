@@ -28,6 +28,9 @@ public final class FaultyStorage extends ForwardingStorage {
     private final Queue<Runnable> loads = new ConcurrentLinkedQueue<>();
     /// Thrown by every read; null for none.
     public volatile @Nullable StorageException readFailure;
+    /// Runs before every read, on the reading thread.
+    volatile Runnable beforeRead = () -> {
+    };
     /// Whether restored tables cannot be read back.
     public volatile boolean corruptsRestores;
     volatile boolean lacksRoom;
@@ -46,6 +49,7 @@ public final class FaultyStorage extends ForwardingStorage {
 
     @Override
     public @Nullable Versioned get(Bytes key) {
+        beforeRead.run();
         var failure = readFailure;
         if (failure != null) throw failure;
         return real.get(key);

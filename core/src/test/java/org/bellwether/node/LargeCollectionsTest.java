@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -78,6 +80,20 @@ class LargeCollectionsTest {
         node.store.write(new Command.Delete(Bytes.utf8("list")), TIMEOUT).join().orThrow();
         assertEquals("*6000\r\n" + ("$1000\r\n" + ELEMENT + "\r\n").repeat(PUSHES * ELEMENTS),
                 reply(all));
+    }
+
+    @Test
+    void aPipelineOfLongReadsIsAnsweredWhole() {
+        var query = new Read.Query(RedisCall.of(RedisCommand.LRANGE, "list", "0", "-1"), 0, 0);
+        var answered = new LinkedBlockingQueue<Class<?>>();
+        node.loop.execute(() -> {
+            for (int i = 0; i < 70; i++) {
+                node.node.read(query, Consistency.LOCAL, TIMEOUT,
+                        outcome -> answered.add(outcome.getClass()));
+            }
+        });
+        LocalCluster.await("all replies", () -> answered.size() == 70);
+        assertEquals(Set.of(Outcome.Applied.class), Set.copyOf(answered));
     }
 
     @Test

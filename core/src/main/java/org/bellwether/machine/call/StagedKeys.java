@@ -122,7 +122,7 @@ final class StagedKeys {
         } else {
             isChanged = to.unlink(at.database(), at.key());
         }
-        if (!isChanged || !to.notifier().hasFollowers()) return isChanged;
+        if (!isChanged || !to.notifier().isCollecting()) return isChanged;
         boolean wasString = slot.before != null && (!CollectionRow.isIn(slot.before)
                 || LongStrings.length(slot.before) != LongStrings.NONE);
         boolean isString = slot.type() == ValueType.STRING;

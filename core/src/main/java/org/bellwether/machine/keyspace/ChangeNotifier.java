@@ -14,10 +14,9 @@ import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the changes of one entry, and reports them after they are in the tables. Without followers it does
-/// nothing.
+/// Collects the changes of one entry, and reports them after they are in the tables.
 public final class ChangeNotifier {
-    private final List<ChangeFeed.Follower> followers;
+    private final boolean isCollecting;
     private final Stamp now;
     private final List<Notification> notifications = new ArrayList<>();
 
@@ -26,29 +25,29 @@ public final class ChangeNotifier {
         void sendTo(ChangeFeed.Follower follower);
     }
 
-    /// @param followers the current followers, which must not change
-    /// @param now       the cluster's clocks at this entry
-    public ChangeNotifier(List<ChangeFeed.Follower> followers, Stamp now) {
-        this.followers = followers;
+    /// @param isCollecting false if there will be no follower; then it does nothing
+    /// @param now          the cluster's clocks at this entry
+    public ChangeNotifier(boolean isCollecting, Stamp now) {
+        this.isCollecting = isCollecting;
         this.now = now;
     }
 
-    public boolean hasFollowers() {
-        return !followers.isEmpty();
+    public boolean isCollecting() {
+        return isCollecting;
     }
 
     /// Reports a change as a [KeyChange] and as a [KeyEvent].
     ///
     /// @param after the stored row; null if the key is absent
     public void add(Kind kind, Location key, Revision at, @Nullable Versioned after) {
-        if (followers.isEmpty()) return;
+        if (!isCollecting) return;
         addChange(kind, key, at, after);
         addEvent(new KeyEvent(key.database(), key.key(), groupOf(kind), nameOf(kind), at));
     }
 
     /// Reports a change to the followers that know only the plain values of database 0.
     public void addChange(Kind kind, Location key, Revision at, @Nullable Versioned after) {
-        if (followers.isEmpty() || key.database() != 0) return;
+        if (!isCollecting || key.database() != 0) return;
         boolean isLong = LongStrings.length(after) != LongStrings.NONE;
         boolean isCollection = !isLong && CollectionRow.isIn(after);
         // The collection may have replaced a plain value.
@@ -61,7 +60,7 @@ public final class ChangeNotifier {
     }
 
     public void addEvent(KeyEvent event) {
-        if (!followers.isEmpty()) notifications.add(follower -> follower.happened(event));
+        if (isCollecting) notifications.add(follower -> follower.happened(event));
     }
 
     /// @param timed whether the command set an expiry time
@@ -95,13 +94,14 @@ public final class ChangeNotifier {
     }
 
     void replaced(int database, Revision at, boolean isEmpty) {
-        if (followers.isEmpty()) return;
+        if (!isCollecting) return;
         if (database == 0)
             notifications.add(isEmpty ? each -> each.cleared(at) : each -> each.jumped(at));
         notifications.add(follower -> follower.replaced(database, at));
     }
 
-    public void notifyFollowers() {
+    /// @param followers must not change meanwhile
+    public void sendTo(List<ChangeFeed.Follower> followers) {
         for (var note : notifications) {
             for (var follower : followers)
                 note.sendTo(follower);

@@ -10,12 +10,12 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.storage.CommitMetadata;
-import org.bellwether.storage.RowStorage;
+import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
 import org.jspecify.annotations.Nullable;
 
-/// The keys with the changes of one entry. They become visible to others with [#commit].
+/// The keys with the changes of one entry. The tables stay unchanged.
 public final class ChangedKeyspace implements Keyspace {
     /// Blocks of [Garbage] that an entry removes, beside as many as it adds.
     private static final int GARBAGE_PER_ENTRY = 16;
@@ -42,7 +42,7 @@ public final class ChangedKeyspace implements Keyspace {
 
     /// @param commands expected number of commands
     /// @param now      the cluster's clocks at this entry
-    public ChangedKeyspace(RowStorage storage, Catalog catalog, int commands, Stamp now,
+    public ChangedKeyspace(RowReader storage, Catalog catalog, int commands, Stamp now,
             ChangeNotifier notifier) {
         this.rows = new ChangedRows(storage, catalog, commands);
         this.now = now;
@@ -50,14 +50,16 @@ public final class ChangedKeyspace implements Keyspace {
         this.revision = storage.revision();
     }
 
+    /// Ends the entry, and returns its changes.
+    ///
     /// @param nextVersion version of the rules for the next entry
     /// @param isTick      whether the entry only sets the clocks and removes expired keys
-    public void commit(long applied, int nextVersion, boolean isTick) {
+    public RowChanges finish(long applied, int nextVersion, boolean isTick) {
         if (catalog().hasGarbage()) {
             long added = rows.addedBlocks();
             Garbage.remove(this, rows, added + (isTick ? GARBAGE_PER_TICK : GARBAGE_PER_ENTRY));
         }
-        rows.commit(new CommitMetadata(applied, revision, nextVersion, now, TableChecksum.NONE));
+        return rows.finish(new CommitMetadata(applied, revision, nextVersion, now, TableChecksum.NONE));
     }
 
     // Reading.
@@ -107,6 +109,16 @@ public final class ChangedKeyspace implements Keyspace {
     /// Returns the size of all values that were read from the tables or written so far.
     public long touchedBytes() {
         return rows.touchedBytes();
+    }
+
+    /// Returns the size of the different blocks that were written since [#resetChangedBlockBytes]. It does not depend on earlier
+    /// changes of the entry, so a dry run gets the same result.
+    public long changedBlockBytes() {
+        return rows.changedBlockBytes();
+    }
+
+    public void resetChangedBlockBytes() {
+        rows.resetChangedBlockBytes();
     }
 
     /// Returns the number of keys that were removed because they had expired.

@@ -4,24 +4,25 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.storage.CommitMetadata;
-import org.bellwether.storage.RowStorage;
+import org.bellwether.storage.RowReader;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
 import org.jspecify.annotations.Nullable;
 
-/// The rows with the changes of one entry. They become visible to others with [#commit].
+/// The rows with the changes of one entry. The tables stay unchanged.
 final class ChangedRows {
     /// The [Versioned#version] of the rows that are no keys.
     static final long OWN_ROW = 0;
 
-    private final RowStorage storage;
+    private final RowReader storage;
     /// In the order of their first change.
     private final Map<Bytes, Row> rows;
     /// The row that was read last, because a command reads the same row several times.
@@ -30,6 +31,8 @@ final class ChangedRows {
     private boolean cleared;
     private long touchedBytes;
     private long addedBlocks;
+    private long changedBlockBytes;
+    private int resets;
     private long count;
     private Catalog catalog;
     private boolean isCatalogChanged;
@@ -40,6 +43,8 @@ final class ChangedRows {
         final @Nullable Versioned before;
         @Nullable
         Versioned now;
+        /// The number of resets when this row was added to the changed blocks.
+        int countedAt = -1;
 
         Row(Bytes key, @Nullable Versioned before) {
             this.key = key;
@@ -49,7 +54,7 @@ final class ChangedRows {
     }
 
     /// @param expected number of changed rows
-    ChangedRows(RowStorage storage, Catalog catalog, int expected) {
+    ChangedRows(RowReader storage, Catalog catalog, int expected) {
         this.storage = storage;
         this.catalog = catalog;
         this.rows = LinkedHashMap.newLinkedHashMap(expected);
@@ -94,6 +99,19 @@ final class ChangedRows {
     /// @param bytes null to delete the block
     void putBlock(long id, byte @Nullable [] bytes) {
         put(RowKeys.ofBlock(id), bytes == null ? null : ownRow(Bytes.wrap(bytes), Versioned.NEVER));
+        var row = Objects.requireNonNull(lastRow);
+        if (bytes == null || row.countedAt == resets) return;
+        row.countedAt = resets;
+        changedBlockBytes += bytes.length;
+    }
+
+    long changedBlockBytes() {
+        return changedBlockBytes;
+    }
+
+    void resetChangedBlockBytes() {
+        resets++;
+        changedBlockBytes = 0;
     }
 
     /// Adds a block with a new ID, which needs no lookup.
@@ -141,7 +159,7 @@ final class ChangedRows {
     }
 
     /// @param metadata its checksum is replaced
-    void commit(CommitMetadata metadata) {
+    RowChanges finish(CommitMetadata metadata) {
         if (isCatalogChanged) {
             // The catalog counts its own row.
             put(RowKeys.CATALOG, ownRow(Bytes.EMPTY, Versioned.NEVER));
@@ -156,9 +174,6 @@ final class ChangedRows {
             if (row.before != null) sum.remove(row.key, row.before);
             if (row.now != null) sum.add(row.key, row.now);
         }
-        if (cleared)
-            storage.replace(all, metadata.withChecksum(sum.checksum()));
-        else
-            storage.commit(all, metadata.withChecksum(sum.checksum()));
+        return new RowChanges(all, metadata.withChecksum(sum.checksum()), cleared);
     }
 }

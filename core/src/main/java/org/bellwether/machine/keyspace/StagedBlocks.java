@@ -5,10 +5,12 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.bellwether.api.Limits;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.machine.tree.BlockStore;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.machine.tree.Work;
+import org.bellwether.machine.tree.WorkLimitException;
 import org.jspecify.annotations.Nullable;
 
 /// The blocks as one command sees and changes them. The changes count only after [#commit], so a command that fails leaves
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class StagedBlocks implements BlockStore {
     /// Finding a row, and for a changed one its checksum and its way into the tables.
     private static final int ROW_STEPS = 30;
+    /// After so many bytes were read, the unchanged blocks are forgotten.
+    private static final int KNOWN_BYTES_MAX = 32 << 20;
 
     private final Keyspace keyspace;
     private final Work work;
@@ -25,6 +29,8 @@ public final class StagedBlocks implements BlockStore {
     private final Map<Long, @Nullable Block> changed = new LinkedHashMap<>();
     private final List<Long> discarded = new ArrayList<>(0);
     private long nextId;
+    private long knownBytes;
+    private long changedBytes;
 
     public StagedBlocks(Keyspace keyspace, Work work) {
         this.keyspace = keyspace;
@@ -42,6 +48,11 @@ public final class StagedBlocks implements BlockStore {
         var block = known.get(id);
         if (block == null) {
             block = new Block(keyspace.block(id));
+            knownBytes += block.length();
+            if (knownBytes > KNOWN_BYTES_MAX) {
+                known.keySet().retainAll(changed.keySet());
+                knownBytes = 0;
+            }
             known.put(id, block);
             countRow(block);
         }
@@ -62,7 +73,17 @@ public final class StagedBlocks implements BlockStore {
     @Override
     public void write(long id, Block block) {
         known.put(id, block);
-        if (changed.put(id, block) == null) countRow(block);
+        if (changed.put(id, block) != null) return;
+        countRow(block);
+        changedBytes += block.length();
+        if (changedBytes > Limits.CHANGED_BLOCK_BYTES_MAX)
+            throw tooManyChanges("command", changedBytes);
+    }
+
+    /// @param what has exceeded [Limits#CHANGED_BLOCK_BYTES_MAX]
+    public static WorkLimitException tooManyChanges(String what, long bytes) {
+        return new WorkLimitException(what, bytes, Limits.CHANGED_BLOCK_BYTES_MAX,
+                "bytes in the blocks that it changes");
     }
 
     @Override

@@ -6,16 +6,25 @@ public final class Work {
     private static final int STEP_BYTES = 64;
 
     private final long stepsMax;
+    private final TurnBudget budget;
     private long steps;
 
     public Work(long stepsMax) {
+        this(stepsMax, TurnBudget.unlimited());
+    }
+
+    /// @param budget shared with the other commands of the same turn
+    public Work(long stepsMax, TurnBudget budget) {
         this.stepsMax = stepsMax;
+        this.budget = budget;
     }
 
     /// @throws WorkLimitException if the command has used up its steps
+    /// @throws TurnOverException  if the budget is used up
     public void add(long more) {
         steps += more;
         if (steps > stepsMax) throw new WorkLimitException("command", steps, stepsMax, "steps");
+        budget.add(more);
     }
 
     /// Counts one step, and those for copying or comparing this many bytes.

@@ -1,15 +1,16 @@
 package org.bellwether.node.parts;
 
-/// Parts that tests replace, to plant a bug. Everything else uses [#standard].
+/// Parts that tests replace, to plant a bug or to reach a rare case. Everything else uses [#standard].
 ///
 /// @param coreFactory    creates the consensus core
 /// @param checksumQuorum finds the correct checksum of the tables
 /// @param lease          decides whether the leader may serve reads by itself
 /// @param writeOrder     keeps writes in order while leadership moves
+/// @param slicing        divides long entries
 public record ReplaceableParts(CoreFactory coreFactory, ChecksumQuorum checksumQuorum, Lease lease,
-        WriteOrder writeOrder) {
+        WriteOrder writeOrder, Slicing slicing) {
     public static ReplaceableParts standard() {
         return new ReplaceableParts(CoreFactory.STANDARD, new ChecksumQuorum(), new Lease(),
-                new WriteOrder());
+                new WriteOrder(), Slicing.STANDARD);
     }
 }

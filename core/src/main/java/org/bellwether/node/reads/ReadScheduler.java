@@ -101,8 +101,11 @@ final class ReadScheduler {
 
     private static boolean isTooLongForLoop(Read.Plain read, Outcome outcome) {
         if (!(outcome instanceof Outcome.Refused(Refusal.OverLimit _))) return false;
-        return read instanceof Read.Query || read instanceof Read.InDatabase(var _, Read.Query _)
-                || Machine.longValueBytes(outcome) > 0;
+        return isQuery(read) || Machine.longValueBytes(outcome) > 0;
+    }
+
+    private static boolean isQuery(Read.Plain read) {
+        return read instanceof Read.Query || read instanceof Read.InDatabase(var _, Read.Query _);
     }
 
     /// @param refused the outcome on the event loop
@@ -275,7 +278,7 @@ final class ReadScheduler {
     private @Nullable Outcome lookUp(Read.Plain read, @Nullable ReadCaller caller,
             boolean rowsLoaded) {
         long before = machine.lookedUpBytes();
-        long stepsBefore = machine.readSteps();
+        long steps = 0;
         Outcome found;
         if (caller != null && read instanceof Read.GetMany(var keys)) {
             found = multiGet.lookUp(0, keys, caller, rowsLoaded);
@@ -284,12 +287,17 @@ final class ReadScheduler {
                 && read instanceof Read.InDatabase(int database, Read.GetMany(var keys))) {
             found = multiGet.lookUp(database, keys, caller, rowsLoaded);
             usedBytes += (long) Limits.TURN_READ_BYTES_MIN * keys.size();
+        } else if (isQuery(read)) {
+            var budget = parts.replaceable().slicing().budget(loop);
+            found = machine.read(read, budget);
+            steps = budget.steps();
+            usedBytes += Limits.TURN_READ_BYTES_MIN;
         } else {
             found = machine.read(read);
             usedBytes += Limits.TURN_READ_BYTES_MIN;
         }
         usedBytes += Math.max(machine.lookedUpBytes() - before,
-                (machine.readSteps() - stepsBefore) * Limits.TURN_READ_BYTES
+                steps * Limits.TURN_READ_BYTES
                         / Limits.TURN_PROGRAM_STEPS);
         if (usedBytes >= Limits.TURN_READ_BYTES / 2) scheduleTurn();
         return found;

@@ -2,8 +2,8 @@ package org.bellwether.node.state;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.bellwether.api.Limits;
 import org.bellwether.node.parts.LogWriter;
 import org.bellwether.node.parts.NodeParts;
@@ -19,10 +19,11 @@ public final class LogApplier {
     private final RowStorage storage;
     private final LogWriter logWriter;
     private final NodeParts parts;
-    private final Consumer<Entry> apply;
+    private final Predicate<Entry> apply;
 
-    /// @param apply applies one entry, or throws [StorageCongestedException] and changes nothing
-    public LogApplier(NodeParts parts, LogWriter logWriter, Consumer<Entry> apply) {
+    /// @param apply applies one entry, or returns false if it needs another turn, or throws
+    ///              [StorageCongestedException] and changes nothing
+    public LogApplier(NodeParts parts, LogWriter logWriter, Predicate<Entry> apply) {
         this.parts = parts;
         this.storage = parts.storage();
         this.logWriter = logWriter;
@@ -57,12 +58,13 @@ public final class LogApplier {
         long end = parts.loop().nanoTime() + Limits.TURN_APPLY_TIME.toNanos();
         try {
             for (int i = 0; i < entries.size(); i++) {
-                if (i > 0 && parts.loop().nanoTime() - end >= 0) {
+                if (entries.get(i).index() > through.getAsLong()) break;
+                boolean isTurnOver = i > 0 && parts.loop().nanoTime() - end >= 0;
+                if (isTurnOver || !apply.test(entries.get(i))) {
                     var others = entries.subList(i, entries.size());
                     parts.loop().schedule(Duration.ZERO, () -> apply(others, through, done));
                     return;
                 }
-                if (entries.get(i).index() <= through.getAsLong()) apply.accept(entries.get(i));
             }
         } catch (StorageCongestedException congested) {
             retry(through, done);

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Answers reads that take too long for the event loop, such as `HGETALL` of a million fields. Each runs in the background, on
 /// a view of the moment at which it was due, so it is as atomic and as fresh as any other read.
 final class LongReads {
-    private static final int WAITING_MAX = 64;
+    private static final int VIEWS_MAX = 64;
+    private static final int WAITING_MAX = 4_096;
     /// A step allocates some bytes that stay in use until the read ends, so the heap limits the steps.
     private static final int HEAP_BYTES_PER_STEP = 24;
     /// A reply exists up to three times while it grows and is copied.
@@ -34,11 +35,16 @@ final class LongReads {
     private final long stepsMax;
     private final int replyBytesMax;
 
-    /// Their reads are not started yet. One runs at a time, so that only one reply is in the making.
-    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    /// The reads that are not started yet, and the view of the running one.
+    private final Deque<SharedView> views = new ArrayDeque<>();
+    private int waiting;
+    /// One read runs at a time, so that only one reply is in the making.
     private @Nullable Waiting running;
 
-    private record Waiting(Read.Plain read, PendingRead caller, View view) {}
+    private record Waiting(Read.Plain read, PendingRead caller) {}
+
+    /// Reads that were due in the same state, as those of a pipeline are.
+    private record SharedView(View view, Deque<Waiting> reads) {}
 
     LongReads(NodeParts parts, BackgroundThread background, long heapBytes) {
         this.storage = parts.storage();
@@ -49,36 +55,39 @@ final class LongReads {
     }
 
     void add(Read.Plain read, PendingRead caller) {
-        if (waiting.size() == WAITING_MAX) {
-            caller.answer(
-                    new Outcome.Overloaded(Busy.FULL, WAITING_MAX + " long reads are waiting"));
+        var last = views.peekLast();
+        boolean needsView = last == null || !last.view.metadata().equals(storage.metadata());
+        if (waiting == WAITING_MAX || needsView && views.size() > VIEWS_MAX) {
+            caller.answer(new Outcome.Overloaded(Busy.FULL, waiting + " long reads are waiting"));
             return;
         }
-        waiting.addLast(new Waiting(read, caller, storage.view()));
+        if (needsView) views.addLast(new SharedView(storage.view(), new ArrayDeque<>()));
+        views.getLast().reads.addLast(new Waiting(read, caller));
+        waiting++;
         startNext();
     }
 
     private void startNext() {
-        while (running == null && !waiting.isEmpty()) {
-            var next = waiting.removeFirst();
-            var caller = next.caller.readCaller();
-            var refusal = caller == null ? null : caller.refusal();
-            if (refusal != null) next.caller.answer(refusal);
-            if (next.caller.isAnswered()) {
-                next.view.close();
+        while (running == null && !views.isEmpty()) {
+            var first = views.getFirst();
+            var next = first.reads.pollFirst();
+            if (next == null) {
+                views.removeFirst().view.close();
             } else {
-                start(next);
+                waiting--;
+                start(next, first.view);
             }
         }
     }
 
-    private void start(Waiting next) {
+    private void start(Waiting next, View view) {
+        var caller = next.caller.readCaller();
+        var refusal = caller == null ? null : caller.refusal();
+        if (refusal != null) next.caller.answer(refusal);
+        if (next.caller.isAnswered()) return;
         running = next;
-        background.read(() -> {
-            try (var view = next.view) {
-                return machine.read(view, next.read, stepsMax, replyBytesMax);
-            }
-        }, outcome -> end(next, outcome),
+        background.read(() -> machine.read(view, next.read, stepsMax, replyBytesMax),
+                outcome -> end(next, outcome),
                 why -> end(next, new Outcome.Overloaded(Busy.NOT_READY, why)));
     }
 
@@ -93,15 +102,16 @@ final class LongReads {
     }
 
     private List<PendingRead> callers() {
-        return Stream.concat(Stream.ofNullable(running), waiting.stream()).map(Waiting::caller)
-                .toList();
+        var queued = views.stream().flatMap(each -> each.reads.stream());
+        return Stream.concat(Stream.ofNullable(running), queued).map(Waiting::caller).toList();
     }
 
     /// @param outcome for the callers that wait
     void close(Outcome outcome) {
         var callers = callers();
-        waiting.forEach(each -> each.view.close());
-        waiting.clear();
+        views.forEach(each -> each.view.close());
+        views.clear();
+        waiting = 0;
         PendingCall.answerAll(callers, outcome);
     }
 }

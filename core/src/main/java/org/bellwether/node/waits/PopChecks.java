@@ -75,7 +75,10 @@ final class PopChecks {
         if (pop.hasClaim || pop.isChecked) return;
         var outcome = parts.machine().dryRun()
                 .perform(CommandCodec.encode(pop.call.asCommand()));
-        if (outcome instanceof Outcome.Applied(var result, var _)) {
+        if (outcome == null) {
+            // It has so much work that only its entry can show the outcome.
+            pop.isChecked = true;
+        } else if (outcome instanceof Outcome.Applied(var result, var _)) {
             pop.isChecked = true;
             pop.foundNothing = result instanceof Result.Absent;
         } else {

@@ -62,11 +62,11 @@ final class ProgramTurn {
     private boolean run(PendingWrite write, Bytes code) {
         var state = dryRun == null ? machine.dryRun(stamp) : dryRun;
         dryRun = state;
-        if (state.isSpoiled()) return false;
         for (; performed < accepted.size(); performed++) {
             var earlier = accepted.get(performed);
             if (earlier.program == null) state.perform(earlier.command);
         }
+        if (state.isSpoiled()) return false;
         var run = state.run(runner, code, true);
         steps += run.steps();
         var effects = run.effects();

@@ -97,9 +97,10 @@ final class WorkEstimator {
         if (!CollectionRow.isIn(row))
             return (call.isBounded() ? 1L : SCAN_FACTOR) * row.value().length();
         var collection = CollectionRow.decode(row.value());
-        return call.isBounded()
-                ? Math.max(longest, 1L << collection.lengthBits()) * call.arguments()
-                : longest + SCAN_FACTOR * collection.estimatedBytes();
+        if (!call.isBounded()) return longest + SCAN_FACTOR * collection.estimatedBytes();
+        // In a large collection, each element may lie in another block.
+        long block = collection.root().isLeaf() ? 0 : Tree.BLOCK_BYTES_MAX / 2;
+        return (block + Math.max(longest, 1L << collection.lengthBits())) * call.arguments();
     }
 
     private long changedBytes(ValueUse use) {

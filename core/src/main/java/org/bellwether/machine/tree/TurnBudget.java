@@ -1,0 +1,53 @@
+package org.bellwether.machine.tree;
+
+import java.util.function.LongSupplier;
+
+/// Limits how long the commands of one entry, or one read, hold the event loop. Unlike the limit of [Work], it never decides an
+/// outcome, so it may differ between nodes: work that exceeds it is dropped, and done again on another thread.
+public final class TurnBudget {
+    /// Steps between two readings of the clock: some rows, which may come from a slow disk.
+    private static final int CLOCK_STEPS = 500;
+
+    private final LongSupplier nanoClock;
+    private final long nanosMax;
+    private long stepsMax;
+    private long steps;
+    private long nextCheck;
+    /// Time counts from the first check, so that a small command never reads the clock.
+    private boolean isTiming;
+    private long startNanos;
+
+    public TurnBudget(long stepsMax, LongSupplier nanoClock, long nanosMax) {
+        this.nanoClock = nanoClock;
+        this.nanosMax = nanosMax;
+        setStepsMax(stepsMax);
+    }
+
+    public static TurnBudget unlimited() {
+        return new TurnBudget(Long.MAX_VALUE, () -> 0, Long.MAX_VALUE);
+    }
+
+    /// @param stepsMax includes the [#steps] so far
+    public void setStepsMax(long stepsMax) {
+        this.stepsMax = stepsMax;
+        nextCheck = Math.min(stepsMax, steps + CLOCK_STEPS);
+    }
+
+    public long steps() {
+        return steps;
+    }
+
+    /// @throws TurnOverException if the steps or the time are used up
+    void add(long more) {
+        steps += more;
+        if (steps > nextCheck) check();
+    }
+
+    private void check() {
+        long now = nanoClock.getAsLong();
+        if (!isTiming) startNanos = now;
+        isTiming = true;
+        if (steps > stepsMax || now - startNanos > nanosMax) throw new TurnOverException();
+        setStepsMax(stepsMax);
+    }
+}
