@@ -67,6 +67,14 @@ start_bell() { # [OPTION OF bell dev …]
   leader="$(await bell_leader)"
 }
 
+# Starts a cluster of one node, which serves Redis clients on $bell_resp.
+start_one_node() { # [OPTION OF bell serve …]
+  "$bell_home/bell" serve --new --dir "$data/$bell_name" --http "127.0.0.1:$bell_http" --peer "127.0.0.1:$bell_peer" \
+    --resp "127.0.0.1:$bell_resp" "$@" >"$work/$bell_name.log" 2>&1 &
+  pids+=($!)
+  await curl -sf "http://127.0.0.1:$bell_http/readyz" >/dev/null
+}
+
 bell_leader() {
   sed -n 's/^ready: n\([1-3]\) leads.*/\1/p' "$work/$bell_name.log"
 }
