@@ -160,7 +160,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     /// Number of databases, which are numbered from 0.
     public static final int DATABASES = 16;
     /// Work of one [RedisCall] in an entry, in the unit of [Draft#addSteps], …
-    public static final int CALL_STEPS_MAX = 1_000_000;
+    public static final int CALL_STEPS_MAX = 5_000_000;
     /// … and this much more for each of its arguments. All nodes must agree on both.
     public static final int ARGUMENT_STEPS = 400;
     /// Work of all such calls in one transaction, beside [#TRANSACTION_CALL_STEPS] for each and that for their arguments.
@@ -170,7 +170,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int TRANSACTION_CALL_STEPS = 1_000;
     /// Blocks of collections that one call changes. After as many, a transaction's further writes to collections are refused. All
     /// nodes must agree on it.
-    public static final int CHANGED_BLOCK_BYTES_MAX = 32 * 1024 * 1024;
+    public static final int CHANGED_BLOCK_BYTES_MAX = 40 * 1024 * 1024;
     /// Work of a read that exceeds [#TURN_CALL_STEPS] and so runs in the background; less on a heap below 2.4 GB.
     public static final long LONG_READ_STEPS_MAX = 100_000_000;
     /// The reply to such a read, or a twelfth of the heap if that is less.

@@ -86,7 +86,7 @@ class ArchitectureTest {
                     .outside(JDK),
             module("transport").uses("fields", "raft", "storage", "api").outside(JDK, SLF4J),
             module("node.parts")
-                    .uses("transport", "machine", "machine.keyspace", "storage", "log", "disk",
+                    .uses("transport", "machine", "machine.keyspace", "machine.tree", "storage", "log", "disk",
                             "raft",
                             "api")
                     .outside(JDK, SLF4J),
@@ -100,7 +100,8 @@ class ArchitectureTest {
                             "raft", "api")
                     .outside(JDK, SLF4J),
             module("node.reads")
-                    .uses("node.parts", "machine", "machine.keyspace", "storage", "raft", "api")
+                    .uses("node.parts", "machine", "machine.keyspace", "machine.tree", "storage",
+                            "raft", "api")
                     .outside(JDK, SLF4J),
             module("node.writes")
                     .uses("node.parts", "node.membership", "transport", "machine",
@@ -111,6 +112,7 @@ class ArchitectureTest {
                     "machine.call", "machine.keyspace", "machine.tree", "api").outside(JDK),
             module("node").uses("node.parts", "node.state", "node.membership", "node.reads",
                     "node.writes", "node.waits", "transport", "machine", "machine.keyspace",
+                    "machine.tree",
                     "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
             // A front end uses only the api.

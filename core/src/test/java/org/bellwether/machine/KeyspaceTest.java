@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -21,6 +22,7 @@ import org.bellwether.api.RedisCall;
 import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.api.Step;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.RowKeys;
 import org.bellwether.storage.MemoryStorage;
@@ -36,6 +38,7 @@ class KeyspaceTest {
     private static final long NOW = 1_700_000_000_000L;
     private static final Bytes LIST = Bytes.utf8("list");
     private static final Bytes OTHER = Bytes.utf8("other");
+    private static final String BLOCK_BYTES = "bytes in the blocks that it changes";
     private static final int ELEMENTS = 2_000;
     private static final String ELEMENT = "e".repeat(200);
 
@@ -160,13 +163,80 @@ class KeyspaceTest {
 
     @Test
     void aCommandBeyondItsWorkChangesNothing() {
-        for (int i = 0; i < 100; i++)
+        for (int i = 0; i < 110; i++)
             apply(push("list"));
         var before = storage.metadata().checksum();
-        var refused = assertInstanceOf(Outcome.Refused.class,
-                apply(call(RedisCommand.COPY, "list", "other")));
-        assertEquals("steps", assertInstanceOf(Refusal.OverLimit.class, refused.why()).unit());
+        assertEquals("steps",
+                exceededUnit(apply(call(RedisCommand.SORT, "list", "ALPHA", "STORE", "other"))));
+        assertEquals(BLOCK_BYTES, exceededUnit(apply(call(RedisCommand.COPY, "list", "other"))));
         assertEquals(before, storage.metadata().checksum());
+    }
+
+    private static String exceededUnit(Outcome outcome) {
+        var refused = assertInstanceOf(Outcome.Refused.class, outcome);
+        return assertInstanceOf(Refusal.OverLimit.class, refused.why()).unit();
+    }
+
+    private List<Outcome> stepsOf(List<Step> steps) {
+        var outcome = apply(new Command.Transaction(List.of(), steps));
+        return ((Result.Steps) outcome.orThrow().result()).outcomes();
+    }
+
+    private static Command.Copy copy(int number) {
+        return new Command.Copy(LIST, Bytes.utf8("copy" + number), true);
+    }
+
+    @Test
+    void aTransactionStopsCopyingBeforeItFillsTheHeap_andItsPlainWritesGoOn() {
+        var steps = new ArrayList<Step>();
+        for (int i = 0; i < 1_000; i++)
+            steps.add(copy(i));
+        steps.add(new Command.Put(OTHER, OTHER));
+        var outcomes = stepsOf(steps);
+        long copies = outcomes.stream().takeWhile(Outcome.Applied.class::isInstance).count();
+        assertEquals(Limits.CHANGED_BLOCK_BYTES_MAX, copies * ELEMENTS * ELEMENT.length(), 5e6);
+        assertEquals(BLOCK_BYTES, exceededUnit(outcomes.get(999)));
+        assertInstanceOf(Outcome.Applied.class, outcomes.getLast());
+    }
+
+    @Test
+    void aBlockCountsOnce_howeverOftenATransactionChangesIt() {
+        // The long field has a block of 100 KB, which each command writes again.
+        var field = "x".repeat(100_000);
+        apply(call(RedisCommand.HSET, "hash", field, "0", "short", "0"));
+        stepsOf(Collections.nCopies(500, call(RedisCommand.HINCRBY, "hash", field, "1")))
+                .forEach(Outcome::orThrow);
+    }
+
+    @Test
+    void allEffectsOfAProgramThatCopiesUntilItIsRefusedAreApplied() {
+        apply(new Command.Delete(LIST));
+        var element = "e".repeat(900_000);
+        apply(call(RedisCommand.RPUSH, "list", element, element));
+        var run = machine.dryRun(now).run((_, draft) -> {
+            int copies = 0;
+            while (draft.perform(copy(copies)) instanceof Outcome.Applied)
+                copies++;
+            return Bytes.EMPTY;
+        }, Bytes.EMPTY, true);
+        var effects = Objects.requireNonNull(run.effects(), run.outcome().toString());
+        stepsOf(effects.steps()).forEach(Outcome::orThrow);
+    }
+
+    @Test
+    void aDryRunStopsAtWorkThatIsTooMuchForTheLoop() {
+        for (int i = 0; i < 20; i++)
+            apply(push("list"));
+        var sort = call(RedisCommand.SORT, "list", "ALPHA", "STORE", "other");
+        var earlier = machine.dryRun(now);
+        assertNull(earlier.perform(CommandCodec.encode(sort)));
+        assertTrue(earlier.isSpoiled());
+        var run = machine.dryRun(now).run((_, draft) -> {
+            draft.perform(sort);
+            return Bytes.EMPTY;
+        }, Bytes.EMPTY, true);
+        assertEquals("steps", exceededUnit(run.outcome()));
+        assertInstanceOf(Outcome.Applied.class, apply(sort));
     }
 
     @Test

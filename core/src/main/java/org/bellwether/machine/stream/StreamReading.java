@@ -39,7 +39,7 @@ final class StreamReading {
     /// Whether a write should deliver no further entry. `COUNT` is only a maximum, and a consumer that was refused for its
     /// long backlog could never reduce it.
     static boolean hasDeliveredEnough(Invocation call) {
-        return call.work().steps() > Limits.CALL_STEPS_MAX / 2
+        return call.work().steps() > Limits.CALL_STEPS_MAX / 10
                 || call.reply().mark() > Limits.ANSWER_BYTES_MAX / 2;
     }
 

@@ -162,7 +162,7 @@ class DumpDifferentialTest extends CollectionDifferential {
     @Tag("long")
     void payloadsThatExpandTooFarAreRefused() throws IOException {
         for (var commands : List.of("SETRANGE k 30000000 x", "SETRANGE k 40000000 x",
-                "RPUSH k " + "x".repeat(1_100_000), "RPUSH k" + " 1".repeat(500_000))) {
+                "RPUSH k " + "x".repeat(1_100_000), "RPUSH k" + " 1".repeat(1_000_000))) {
             fill(commands);
             var reply = String.valueOf(restore(ours, dump(theirs)));
             assertTrue(reply.contains("over the limit"), reply);
