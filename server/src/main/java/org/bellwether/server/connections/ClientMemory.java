@@ -13,17 +13,13 @@ public final class ClientMemory {
     /// The memory is nearly full if less than this part of it is free. That is one value at the
     /// smallest limit.
     private static final int RESERVE_PART = 32;
-    private static final long READ_ON_NANOS_MAX = 1_000_000_000L;
 
     private final long bytesMax;
     private final Iterable<? extends Client> clients;
+    private final ReadOnTurns turns = new ReadOnTurns();
     private SharedMemory shared = new SharedMemory(Long.MAX_VALUE);
     private long bytes;
     private long recountedNanos = System.nanoTime();
-
-    /// The client that may read on although half of the memory is used, and since when.
-    private @Nullable UnreadReplies readingOn;
-    private long readingOnSinceNanos;
 
     /// A connection that uses memory.
     public interface Client {
@@ -124,21 +120,15 @@ public final class ClientMemory {
     }
 
     /// Whether a connection may read more requests although its client does not read the replies. If
-    /// memory is scarce, only one such connection may, for a second, until it is the next one's turn. So
-    /// each can complete its pipeline, where otherwise all would hold a part of theirs.
-    boolean mayReadOn(UnreadReplies client) {
-        if (!isScarce()) return true;
-        long now = System.nanoTime();
-        if (readingOn == null
-                || readingOn != client && now - readingOnSinceNanos > READ_ON_NANOS_MAX) {
-            readingOn = client;
-            readingOnSinceNanos = now;
-        }
-        return readingOn == client;
+    /// memory is scarce, such connections [take turns][ReadOnTurns].
+    boolean mayReadOn(Client client) {
+        // Each connection can receive megabytes in one turn of the event loop, before the usual recount.
+        client.recount();
+        return !isScarce() || turns.tryTake(client, System.nanoTime());
     }
 
-    void endReadOn(UnreadReplies client) {
-        if (readingOn == client) readingOn = null;
+    void endReadOn(Client client) {
+        turns.onRepliesRead(client);
     }
 
     /// Whether so little memory is free that the reply to a read would probably not fit.

@@ -14,20 +14,22 @@ public final class UnreadReplies {
     private static final long PATIENCE_MILLIS = 100;
 
     private final ClientMemory memory;
+    private final ClientMemory.Client client;
     private final Runnable onIgnored;
     private boolean isWatching;
     private boolean ignored;
     private long lastState;
 
     /// @param onIgnored runs when the connection may be able to [read on][#letReadOn]
-    public UnreadReplies(ClientMemory memory, Runnable onIgnored) {
+    public UnreadReplies(ClientMemory memory, ClientMemory.Client client, Runnable onIgnored) {
         this.memory = memory;
+        this.client = client;
         this.onIgnored = onIgnored;
     }
 
     /// Whether the connection must read on, because the client takes no replies, although its socket is full of them.
     public boolean letReadOn() {
-        return ignored && memory.mayReadOn(this);
+        return ignored && memory.mayReadOn(client);
     }
 
     /// Called when the channel becomes writable, or stops being writable.
@@ -60,7 +62,7 @@ public final class UnreadReplies {
     }
 
     private void end() {
-        if (ignored) memory.endReadOn(this);
+        if (ignored) memory.endReadOn(client);
         ignored = false;
     }
 

@@ -98,7 +98,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         this.writes = new ClientWrites(server.writes(), this::startLater);
         this.longValues = new LongValueQuota(server.port().memory(), this);
         this.body = new BodyBuffer(server.limits(), longValues);
-        this.unreadReplies = new UnreadReplies(server.port().memory(),
+        this.unreadReplies = new UnreadReplies(server.port().memory(), this,
                 () -> resumeReading(channel()));
     }
 

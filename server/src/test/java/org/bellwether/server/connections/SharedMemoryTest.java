@@ -86,6 +86,15 @@ class SharedMemoryTest {
         assertTrue(redis.memory.isScarce());
     }
 
+    /// Connections are usually measured only at the end of a turn of the event loop.
+    @Test
+    void requestsCountWhileAConnectionReadsOn() {
+        var connection = redis.connect(10);
+        connection.bytes = 51;
+        assertTrue(redis.memory.mayReadOn(connection));
+        assertTrue(redis.memory.isScarce());
+    }
+
     @Test
     void portAboveItsOwnLimitClosesItsOwnConnection() {
         var large = http.connect(60);

@@ -87,7 +87,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         this.quota = new ClientQuota(server.memory(), server.bounds().unsentBytesMax());
         this.writes = new ClientWrites(server.writes(), this::activate);
         this.longValues = new LongValueQuota(server.memory(), this);
-        this.unreadReplies = new UnreadReplies(server.memory(), this::activate);
+        this.unreadReplies = new UnreadReplies(server.memory(), this, this::activate);
     }
 
     @Override
