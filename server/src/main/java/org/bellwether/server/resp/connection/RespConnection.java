@@ -1,24 +1,19 @@
 package org.bellwether.server.resp.connection;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.CompositeByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.bellwether.api.Limits;
 import org.bellwether.server.connections.ClientConnection;
 import org.bellwether.server.connections.ClientMemory;
 import org.bellwether.server.connections.ClientQuota;
 import org.bellwether.server.connections.ClientWrites;
 import org.bellwether.server.connections.GracefulClose;
 import org.bellwether.server.connections.LongValueQuota;
-import org.bellwether.server.connections.SlicedWrites;
 import org.bellwether.server.connections.UnreadReplies;
 import org.bellwether.server.resp.protocol.Parsed;
 import org.bellwether.server.resp.protocol.RequestLimits;
@@ -27,8 +22,8 @@ import org.bellwether.server.resp.pubsub.PushConnection;
 import org.bellwether.server.security.Login;
 import org.jspecify.annotations.Nullable;
 
-/// One connection of a Redis client. It passes the requests from [RequestReader] to [RequestDispatcher], and sends the
-/// replies in the order of the requests, with one write at the end of each turn of the event loop.
+/// One connection of a Redis client. It passes the requests from [RequestReader] to [RequestDispatcher], and lets
+/// [ReplySender] send the replies at the end of each turn of the event loop.
 ///
 /// [Action] defines which requests run at the same time. While too much is pending, or the store is busy with earlier
 /// writes, nothing is read from the socket, so the client's send buffer fills up.
@@ -42,9 +37,6 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         implements
             PushConnection,
             ClientConnection {
-    /// After a larger write has left, the memory of this connection is counted again.
-    private static final int RECOUNTED_BYTES = 64 * 1024;
-
     private final ServerState server;
     private final RequestReader reader;
     private final PendingRequests pending;
@@ -58,6 +50,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private @Nullable MessageOrder order;
     private @Nullable Session session;
     private @Nullable RequestDispatcher dispatcher;
+    private @Nullable ReplySender sender;
 
     /// Whether a request waited for a leader until its timeout. The requests behind it then fail at once, so that the
     /// timeouts do not add up.
@@ -66,19 +59,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private boolean active;
     /// Whether no request follows the pending ones.
     private boolean ending;
-    /// The error that is sent after the last reply, before the connection closes.
-    private @Nullable String finalError;
-    /// Whether a reply was left out. The client would take any later reply for that one.
-    private boolean isSilent;
-    private boolean lastReplyWritten;
     private boolean closed;
     private final GracefulClose gracefulClose = new GracefulClose();
     private final UnreadReplies unreadReplies;
-
-    private long lastReadNanos = System.nanoTime();
-    /// Whether the client does not read its replies, and since when.
-    private boolean stalled;
-    private long stalledSinceNanos;
+    private final ConnectionTimeouts timeouts;
 
     public RespConnection(ServerState server) {
         this.server = server;
@@ -88,6 +72,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         this.writes = new ClientWrites(server.writes(), this::activate);
         this.longValues = new LongValueQuota(server.memory(), this);
         this.unreadReplies = new UnreadReplies(server.memory(), this, this::activate);
+        this.timeouts = new ConnectionTimeouts(this, reader, pending, gracefulClose);
     }
 
     @Override
@@ -98,6 +83,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         order = new MessageOrder(out);
         session = new Session(server, this, server.nextId());
         dispatcher = new RequestDispatcher(session, pending, order);
+        sender = new ReplySender(session, pending, order, gracefulClose);
     }
 
     @Override
@@ -115,7 +101,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         ending = true;
         pending.dropWaiting();
         blocking.onClientGone();
-        release();
+        sender().release();
         reader.close();
         quota.close();
         writes.close();
@@ -130,8 +116,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         var bytes = (ByteBuf) message;
         server.counters().receivedBytes += bytes.readableBytes();
-        lastReadNanos = System.nanoTime();
-        server.turnLimit().begin(lastReadNanos);
+        timeouts.restartSilence();
+        server.turnLimit().begin(timeouts.lastReadNanos());
         if (pending.isEmpty()) foundNoLeader = false;
         reader.read(bytes);
         writes.received(reader.isReceivingLongValue() ? 0 : reader.heldBytes());
@@ -148,7 +134,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
             case Parsed.ProtocolError(var reply) -> {
                 ending = true;
                 gracefulClose.expectInput();
-                finalError = reply;
+                sender().setFinalError(reply);
             }
             case Parsed.CrossProtocol(var name) -> {
                 server.onCrossProtocol(channel(), name);
@@ -158,7 +144,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     }
 
     void onRequest(RespRequest request) {
-        request.setArrived(lastReadNanos);
+        request.setArrived(timeouts.lastReadNanos());
         celery.onRequest(request.arguments());
         pending.add(request);
         if (!pending.hasWaiting() && mayStart() && pending.mayStart(request)) {
@@ -175,10 +161,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public boolean isClogged() {
-        int unsentMax = session().isAuthenticated()
-                ? server.bounds().unsentBytesMax()
-                : Limits.RESP_STRANGER_UNSENT_BYTES_MAX;
-        return !channel().isWritable() || out().pendingBytes() >= unsentMax;
+        return sender().isClogged();
     }
 
     /// Whether an earlier request waited for a leader until its timeout, and there is still none.
@@ -186,6 +169,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         // After the next loss of the leader, a request waits again, even if requests were pending all the time.
         if (foundNoLeader && server.store().node().leaderServes()) foundNoLeader = false;
         return foundNoLeader;
+    }
+
+    void onNoLeaderFound() {
+        foundNoLeader = true;
     }
 
     // Memory.
@@ -205,7 +192,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     @Override
     public long recount() {
         return quota.count(reader.heldBytes() + pending.heldBytes() + session().heldBytes()
-                + unsentBytes());
+                + sender().unsentBytes());
     }
 
     @Override
@@ -219,17 +206,12 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         close();
     }
 
-    private long unsentBytes() {
-        var outbound = channel().unsafe().outboundBuffer();
-        return out().pendingBytes() + (outbound == null ? 0 : outbound.totalPendingWriteBytes());
-    }
-
     // Messages that reply to no request.
 
     @Override
     public boolean reserveMessage(long bytes) {
         if (closed) return false;
-        long unsent = unsentBytes();
+        long unsent = sender().unsentBytes();
         if (unsent <= 2L * server.bounds().unsentBytesMax()
                 && (unsent == 0 || server.memory().hasRoom(bytes))) {
             quota.add(bytes);
@@ -275,7 +257,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
             }
         } else {
             while (pending.isFirstAnswered())
-                finishWithoutClient(pending.removeFirst());
+                sender().finishWithoutClient(pending.removeFirst());
         }
         active = false;
         if (closed || !pending.mayStartNext()) return;
@@ -296,54 +278,14 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         return !session().isAuthenticated() && !pending.isEmpty();
     }
 
-    /// Writes the reply of a committed transaction or script although the client has disconnected, because commands such as
-    /// `PUBLISH` run while the reply is written.
-    private void finishWithoutClient(RespRequest request) {
-        if (!request.hasEffectsInReply()) return;
-        try {
-            request.writeReply(out());
-        } catch (RuntimeException broken) {
-            server.clientPort().logFailure(channel(), broken);
-        } finally {
-            release();
-        }
-    }
-
-    /// Removes the subscriptions and tracked keys, and frees unsent replies.
-    private void release() {
-        session().subscriptions().end();
-        session().tracking().end();
-        var unsent = out().take();
-        if (unsent != null) unsent.release();
-    }
-
     private void advance() {
         do {
-            writeReplies();
+            sender().writeReplies();
         } while (startWaiting());
     }
 
-    /// Writes replies until the first request that is not answered, or until the client must read.
-    private void writeReplies() {
-        session().tracking().sendInvalidations();
-        while (pending.isFirstAnswered() && !isClogged()) {
-            var first = pending.removeFirst();
-            quota.replyWritten(first.replyBytes());
-            if (hidesFailovers() && first.isInterrupted()) endSilently();
-            long errors = out().errorCount();
-            order().beginReply();
-            first.writeReply(out());
-            server.onAnswered(first, first.operation(), out().errorCount() - errors,
-                    server.turnNanos());
-            order().endReply(isSilent || first.isMute());
-            pending.onReplied(first);
-            if (first.foundNoLeader()) foundNoLeader = true;
-            session().tracking().sendInvalidations();
-        }
-    }
-
-    private void endSilently() {
-        isSilent = true;
+    /// Closes the connection without another reply.
+    void endSilently() {
         ending = true;
         pending.dropWaiting();
         gracefulClose.expectInput();
@@ -370,30 +312,12 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     private void send() {
         var ctx = context();
-        boolean last = ending && pending.isEmpty();
-        if (last && finalError != null) {
-            out().error(finalError);
-            finalError = null;
-        }
-        var replies = out().take();
-        if (replies != null) server.counters().sentBytes += replies.readableBytes();
-        if (replies instanceof CompositeByteBuf) SlicedWrites.addTo(channel());
-        if (lastReplyWritten) {
-            if (replies != null) replies.release();
-        } else if (last) {
-            lastReplyWritten = true;
-            ctx.writeAndFlush(replies == null ? Unpooled.EMPTY_BUFFER : replies)
-                    .addListener(sent -> gracefulClose.start(channel(), sent));
-        } else if (replies != null && replies.readableBytes() > RECOUNTED_BYTES) {
-            ctx.writeAndFlush(replies).addListener(_ -> activate());
-        } else if (replies != null) {
-            ctx.writeAndFlush(replies, ctx.voidPromise());
-        }
+        sender().send(ending && pending.isEmpty());
         longValues.onRepliesWritten();
         // An ending connection discards what it reads, so that a client that still sends can read the replies.
         if ((ending || !isFull()) && !ctx.channel().config().isAutoRead()
                 && ctx.channel().isActive()) {
-            lastReadNanos = System.nanoTime();
+            timeouts.restartSilence();
             ctx.channel().config().setAutoRead(true);
         }
     }
@@ -418,7 +342,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     /// Called when the client has closed its side. It may still read the pending replies.
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        boolean endsTls = event instanceof SslCloseCompletionEvent && !lastReplyWritten;
+        boolean endsTls = event instanceof SslCloseCompletionEvent && !sender().hasSentLast();
         if (!endsTls && !(event instanceof ChannelInputShutdownEvent)) return;
         blocking.onClientGone();
         if (gracefulClose.onInputEnd(ctx.channel())) return;
@@ -436,7 +360,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         unreadReplies.onWritabilityChanged(ctx.channel());
-        stalled = false;
+        timeouts.onWritabilityChanged();
         activate();
     }
 
@@ -485,25 +409,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     void closeIfStale(long nowNanos, Duration idleTimeout) {
         blocking.onSecond();
         if (blocking.isBlocked() && !channel().config().isAutoRead()) activate();
-        var bounds = server.bounds();
-        long silenceMax = bounds.silence().toNanos();
-        if (!gracefulClose.isDiscardingInput() && !channel().isWritable() && !stalled) {
-            stalled = true;
-            stalledSinceNanos = nowNanos;
-        }
-        long silence = nowNanos - lastReadNanos;
-        boolean partialRequest = reader.isUnderway() && channel().config().isAutoRead()
-                && silence > silenceMax;
-        boolean idle = !idleTimeout.isZero() && !hasSubscriptions() && pending.isEmpty()
-                && !writes.stopsReading()
-                && silence > idleTimeout.toNanos();
-        boolean ignoresReplies = stalled && nowNanos - stalledSinceNanos > silenceMax
-                && (ending || silence > silenceMax);
-        boolean unauthenticated = session().unauthenticatedNanos(nowNanos) > server
-                .loginTimeout(checksPassword()).toNanos();
-        boolean lingered = gracefulClose.isTimedOut(nowNanos, lastReadNanos, bounds.linger(),
-                bounds.silence());
-        if (partialRequest || idle || ignoresReplies || unauthenticated || lingered) close();
+        if (timeouts.isExceeded(nowNanos, idleTimeout)) close();
     }
 
     // State for commands and subscriptions.
@@ -558,8 +464,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     /// The time of a wait counts neither as idle nor as the latency of its request.
     void onWaitEnded(RespRequest request) {
-        lastReadNanos = System.nanoTime();
-        request.setArrived(lastReadNanos);
+        timeouts.restartSilence();
+        request.setArrived(timeouts.lastReadNanos());
         pending.onWaitEnded(request);
     }
 
@@ -575,6 +481,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     public RespWriter out() {
         return initialized(writer);
+    }
+
+    private ReplySender sender() {
+        return initialized(sender);
     }
 
     private MessageOrder order() {
@@ -594,18 +504,14 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     void setLimits(boolean authenticated) {
         reader.setLimits(server.requestLimits(authenticated));
-        int unsentMax = authenticated
-                ? server.bounds().unsentBytesMax()
-                : Limits.RESP_STRANGER_UNSENT_BYTES_MAX;
-        channel().config()
-                .setWriteBufferWaterMark(new WriteBufferWaterMark(unsentMax / 2, unsentMax));
+        sender().setLimits(authenticated);
     }
 
     public long idleSeconds(long nowNanos) {
-        return (nowNanos - lastReadNanos) / 1_000_000_000;
+        return (nowNanos - timeouts.lastReadNanos()) / 1_000_000_000;
     }
 
-    private ChannelHandlerContext context() {
+    ChannelHandlerContext context() {
         return initialized(context);
     }
 
