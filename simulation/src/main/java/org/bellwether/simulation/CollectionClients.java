@@ -24,7 +24,6 @@ import org.bellwether.simulation.collections.CollectionRequest;
 import org.bellwether.simulation.collections.CollectionRequest.Action;
 import org.bellwether.simulation.collections.CollectionRequest.Item;
 import org.bellwether.simulation.collections.DateRange;
-import org.bellwether.simulation.collections.ElementSize;
 import org.bellwether.simulation.collections.KeySquare;
 import org.bellwether.simulation.history.Verdict;
 
@@ -36,6 +35,7 @@ final class CollectionClients {
     private static final long THINK = 25 * World.MILLI;
     private static final Duration TIMEOUT = Duration.ofMillis(1_500);
     private static final int UNKNOWNS_MAX = 3;
+    private static final int MANY_ITEMS = 100;
     private static final int SHARED_DATABASE = Limits.DATABASES - 1;
 
     private final World world;
@@ -44,6 +44,8 @@ final class CollectionClients {
     private final TableRules tables;
     private final WallClocks wallClocks;
     private final List<UsedKeys> used = new ArrayList<>();
+    private Runnable onLargeWrite = () -> {
+    };
     private int unusedDatabase = 1;
     private int pending;
     private int unreadKeys;
@@ -65,7 +67,9 @@ final class CollectionClients {
         this.wallClocks = wallClocks;
     }
 
-    void start() {
+    /// @param listener is told when a client uploads a string, or sends a command that changes many blocks
+    void start(Runnable listener) {
+        onLargeWrite = listener;
         useNewKeys();
         for (int client = 0; client < CLIENTS + WAITING_CLIENTS; client++)
             thinkThenSend(client >= CLIENTS);
@@ -149,21 +153,23 @@ final class CollectionClients {
     private void perform(SimulatedNode node, UsedKeys keys, CollectionRequest request) {
         var called = calledNow();
         world.note(node.index(), "asked", request, request.place());
+        if (request.action() == Action.REPLACE || request.action() == Action.STORE
+                || request.items().size() >= MANY_ITEMS)
+            onLargeWrite.run();
         send(node, keys.square.step(request), outcome -> {
             record(keys, request, called, outcome);
-            countRareEvents(keys.square, request, outcome);
+            countRareEvents(request, outcome);
             thinkThenSend(false);
         });
     }
 
-    private void countRareEvents(KeySquare square, CollectionRequest request, Outcome outcome) {
+    private void countRareEvents(CollectionRequest request, Outcome outcome) {
         var counts = world.counts();
         if (outcome instanceof Outcome.Refused(Refusal.StorageFull _))
             counts.count(FaultCounts.Kind.COLLECTIONS_WITHOUT_SPACE);
         if (!(outcome instanceof Outcome.Applied)) return;
         if (request.action() == Action.STORE) counts.count(FaultCounts.Kind.STORED_RESULTS);
-        if (square.size() == ElementSize.SHORT && request.items().size() >= 100)
-            counts.count(FaultCounts.Kind.LONG_COMMANDS);
+        if (request.items().size() >= MANY_ITEMS) counts.count(FaultCounts.Kind.LONG_COMMANDS);
     }
 
     /// Some calls have no timeout. The client ends them, as a closed connection does.

@@ -149,14 +149,16 @@ final class CollectionRequests {
 
     private int itemCount(Action action, int place) {
         // Some strings have more than one piece of 16 KiB.
-        if (action == REPLACE) return chance.between(4, chance.percent(25) ? 60 : 15);
+        if (action == REPLACE) return chance.between(4, chance.percent(40) ? 60 : 15);
         boolean takesMany = action == ADD || action == PREPEND || action == SET_DATES
                 || action == REMOVE && !is(CollectionKind.LIST);
         if (!takesMany || place != 0 || is(CollectionKind.STREAM) || is(CollectionKind.STRING))
             return 1;
         return switch (square.size()) {
             case MIXED -> chance.between(1, 4);
-            case SHORT -> isFilling() || chance.percent(15) ? chance.between(100, 300) : 1;
+            case SHORT -> isFilling() || chance.percent(action == REMOVE ? 80 : 15)
+                    ? chance.between(100, 300)
+                    : 1;
             case LONG -> isFilling() ? 8 : chance.between(1, 4);
         };
     }

@@ -17,6 +17,8 @@ final class FaultInjector {
     private static final long DOWN_BEFORE_WIPE_MIN = 600 * World.MILLI;
 
     private static final int RESTORE_TRIES = 8;
+    private static final List<Fault> DURING_WRITE = List.of(Fault.KILL, Fault.POWER_LOSS,
+            Fault.CLOSE_LINK, Fault.FULL_DISK, Fault.FAIL_SYNC);
 
     private final World world;
     private final Chance chance;
@@ -24,6 +26,7 @@ final class FaultInjector {
     private final List<SimulatedNode> nodes;
     private final List<Fault> enabledFaults = new ArrayList<>();
     private final long meanNanosBetween;
+    private boolean started;
     private boolean over;
     private int votersToCrash;
     private boolean attackNextLeader;
@@ -73,6 +76,7 @@ final class FaultInjector {
     }
 
     void start() {
+        started = true;
         for (var node : nodes)
             node.afterDeath(() -> died(node));
         scheduleNext();
@@ -109,6 +113,15 @@ final class FaultInjector {
                 nodes.get(node).crash(chance.percent(50));
             else
                 partition(Fault.ISOLATE, node);
+        });
+    }
+
+    /// A write of many blocks or pieces takes only milliseconds, so a fault at a random time would rarely meet it.
+    void largeWriteBegins() {
+        if (!started || !chance.percent(10)) return;
+        var fault = DURING_WRITE.get(chance.below(DURING_WRITE.size()));
+        world.after(chance.between(0, 12 * World.MILLI), () -> {
+            if (!over) inject(fault);
         });
     }
 

@@ -138,7 +138,7 @@ public final class Simulation {
             accounts.start();
             pipelines.start();
         } else {
-            collectionClients.start();
+            collectionClients.start(faultInjector::largeWriteBegins);
         }
         if (programClients != null) programClients.start();
         world.runUntil(World.SECOND);

@@ -25,14 +25,14 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "for committed; it is synced on (1|2) of",
                         cores(BuggyCore::countsUnsyncedOwnCopy)),
 
-                new PlantedBug("learner counted for commit", 2, "for committed; it is synced on",
+                new PlantedBug("learner counted for commit", 3, "for committed; it is synced on",
                         cores(BuggyCore::countsLearners)),
 
                 new PlantedBug("membership changed before the last one is committed", 26,
                         "none of them committed|while that at .* was not committed",
                         cores(BuggyCore::changesMembershipTooEarly)),
 
-                new PlantedBug("learner campaigns", 67,
+                new PlantedBug("learner campaigns", 92,
                         "is no voter in its own membership", cores(BuggyCore::campaignsAsLearner)),
 
                 new PlantedBug("sync skipped", 1, "which its disk has not synced",
@@ -47,7 +47,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                 new PlantedBug("vote request before sync", 3, "forgot its (term|vote)",
                         cores(BuggyCore::requestsVotesBeforeSync)),
 
-                new PlantedBug("stale read", 1,
+                new PlantedBug("stale read", 2,
                         "is not linearizable|went back in time|was to stay for|is there, although|is gone, but|acknowledged before were",
                         cores(BuggyCore::readsWithoutRound)),
 
@@ -111,7 +111,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 .withStorages(Wiring.PerNode.each(StaleDurabilityStorage::new))
                                 .withScenario(Scenario.Kind.REPAIR_FROM_BEHIND)),
 
-                new PlantedBug("former leader forwards writes too late", 16,
+                new PlantedBug("former leader forwards writes too late", 20,
                         "took effect in another order",
                         Wiring.REAL.withOrders(MovingWrites::new)),
 

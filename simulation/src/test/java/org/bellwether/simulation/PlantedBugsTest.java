@@ -39,7 +39,7 @@ class PlantedBugsTest {
     ///
     /// @param first the first seed to try; like those of [PlantedBug], it changes with the core
     @ParameterizedTest
-    @CsvSource({"stale read, 75, is not linearizable", //
+    @CsvSource({"stale read, 91, is not linearizable", //
             "ack before commit, 7, is not linearizable|contradict each other|has lost entries|acknowledged before were", //
             "apply skipped on one node, 8, have equal tables|is not linearizable"})
     void bugIsFoundWithoutTheInvariants(String name, long first, String verdicts) {
