@@ -43,6 +43,7 @@ class ListTest {
     @Test
     void anyNodeContinuesAListing_untilItsNodeRestarts(@TempDir Path dir) throws Exception {
         try (var cluster = new TestCluster(dir)) {
+            cluster.nodes().forEach(cluster::awaitReady);
             var node = cluster.http(1).toString();
             for (var key : new String[]{"b/1", "a/2", "a/1", "a/3"})
                 Typed.run(Exit.OK, "put", key, "of " + key, "--node", node);
@@ -66,6 +67,6 @@ class ListTest {
     }
 
     private static String text(TestCluster cluster, int node, String target) throws Exception {
-        return new String(cluster.call(node, "GET", target, new byte[0]).body(), UTF_8);
+        return cluster.get(node, target + "&timeout=60s");
     }
 }

@@ -76,7 +76,10 @@ class RedisOptionsTest {
             try (var jedis = friend(nodes.resp(left))) {
                 assertEquals("local", reads(jedis));
                 Await.until("it to have the key", () -> "v".equals(jedis.get("k")));
-                nodes.others(left).forEach(nodes::kill);
+                // The leader dies last. Otherwise this node could win the election, and close its
+                // connections when it loses leadership again.
+                nodes.kill(nodes.others(leader).getLast());
+                nodes.kill(leader);
                 assertEquals("v", jedis.get("k"));
                 assertEquals("OK", reads(jedis, "LINEARIZABLE"));
                 assertRefused("CLUSTERDOWN ", () -> jedis.get("k"));

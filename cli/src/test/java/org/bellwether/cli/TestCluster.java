@@ -335,6 +335,13 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
+    /// Returns the body of the answer. Unlike [#call], this leaves the timeout to the node, which must run.
+    String get(int node, String target) throws IOException, InterruptedException {
+        var request = HttpRequest.newBuilder(request(node, "GET", target, new byte[0]),
+                (_, _) -> true).timeout(Duration.ofMinutes(2));
+        return http.send(request.build(), BodyHandlers.ofString()).body();
+    }
+
     CompletableFuture<HttpResponse<byte[]>> ask(int node, String target) {
         return http.sendAsync(request(node, "GET", target, new byte[0]),
                 BodyHandlers.ofByteArray());
