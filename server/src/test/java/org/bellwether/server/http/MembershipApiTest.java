@@ -326,6 +326,7 @@ class MembershipApiTest {
 
     @Test
     void theClusterStatusHasTheHealthOfEachNode() throws Exception {
+        removeNodesThatNeverStarted();
         for (var asked : new Server[]{leader(), replica()}) {
             await("all to be heard and level once", () -> members(asked).stream()
                     .filter(member -> Boolean.TRUE.equals(member.get("voter")))
@@ -338,6 +339,17 @@ class MembershipApiTest {
         var never = Objects.requireNonNull(member(leader(), name));
         assertTrue(number(never, "lag") > 0);
         assertEquals(-1, number(never, "lag_ms"), "it has never caught up");
+    }
+
+    /// Other tests leave such nodes in the cluster, which warns of them after some time.
+    private void removeNodesThatNeverStarted() {
+        for (var member : members(leader())) {
+            if (Boolean.TRUE.equals(member.get("voter"))) continue;
+            var removed = ask(leader(), "DELETE", "/v1/cluster/members/" + member.get("id"));
+            assertEquals(200, removed.statusCode(), removed::body);
+        }
+        for (var server : servers)
+            await("all to know", () -> members(server).size() == servers.size());
     }
 
     @Test
