@@ -32,8 +32,6 @@
   <properties>
     <tests.included/>
     <tests.excluded>convict</tests.excluded>
-    <!-- Thousands of similar runs: C2 pays off. -->
-    <tests.compiler/>
   </properties>
   <build>
     <plugins>
@@ -53,6 +51,8 @@
       <properties>
         <tests.included>convict</tests.included>
         <tests.excluded/>
+        <!-- Thousands of similar runs: C2 pays off. -->
+        <tests.compiler/>
       </properties>
     </profile>
   </profiles>
