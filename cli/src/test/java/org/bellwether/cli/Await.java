@@ -7,7 +7,9 @@ import java.util.function.Supplier;
 
 /// Waits for a condition, and fails the test after a minute.
 final class Await {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    /// Also for replies to Jedis, whose own timeout of 2 s is too short on a busy machine.
+    static final int TIMEOUT_MILLIS = 60_000;
+    private static final Duration TIMEOUT = Duration.ofMillis(TIMEOUT_MILLIS);
     /// Doubled after each look, because most conditions are true within milliseconds.
     private static final Duration FIRST_INTERVAL = Duration.ofMillis(1);
     private static final Duration INTERVAL_MAX = Duration.ofMillis(32);

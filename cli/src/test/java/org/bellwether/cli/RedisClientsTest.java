@@ -104,7 +104,7 @@ class RedisClientsTest {
     void clientOfAReplicaSeesItsOwnWrites() {
         int leader = cluster.awaitLeader(cluster.nodes());
         var replica = cluster.resp(cluster.others(leader).getFirst());
-        try (var jedis = new Jedis(replica.host(), replica.port())) {
+        try (var jedis = new Jedis(replica.host(), replica.port(), Await.TIMEOUT_MILLIS)) {
             assertEquals("OK", jedis.readonly());
             for (int i = 0; i < READS; i++) {
                 assertEquals("OK", jedis.set("own", "v" + i));

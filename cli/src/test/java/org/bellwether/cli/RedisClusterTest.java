@@ -109,7 +109,8 @@ class RedisClusterTest {
         var others = cluster.nodes().stream().filter(node -> node != leader).toList();
         cluster.kill(leader);
         for (int node : others) {
-            try (var client = new Jedis("127.0.0.1", cluster.respCluster(node).port())) {
+            try (var client = new Jedis("127.0.0.1", cluster.respCluster(node).port(),
+                    Await.TIMEOUT_MILLIS)) {
                 Await.until("another leader's slots", () -> {
                     var shards = (List<?>) client.sendCommand(Protocol.Command.CLUSTER, "SLOTS");
                     var master = (List<?>) ((List<?>) shards.getFirst()).get(2);

@@ -51,9 +51,13 @@ class ScriptClientsTest {
             this(name, most, new CopyOnWriteArrayList<>());
         }
 
+        /// Waits for each round by itself, because a round has hundreds of requests.
         void awaitMore() {
-            int enough = rounds.size() + ROUNDS;
-            Await.until(() -> name + " after " + rounds, () -> rounds.size() >= enough);
+            int before = rounds.size();
+            for (int round = 1; round <= ROUNDS; round++) {
+                int enough = before + round;
+                Await.until(() -> name + " after " + rounds, () -> rounds.size() >= enough);
+            }
         }
     }
 

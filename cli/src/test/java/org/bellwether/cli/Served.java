@@ -29,7 +29,7 @@ final class Served {
 
     private long total(int node) {
         var end = ends.apply(node);
-        try (var client = new Jedis(end.host(), end.port())) {
+        try (var client = new Jedis(end.host(), end.port(), Await.TIMEOUT_MILLIS)) {
             var stats = client.info("stats");
             int at = stats.indexOf(COUNTER) + COUNTER.length();
             return Long.parseLong(stats.substring(at, stats.indexOf('\r', at)));
