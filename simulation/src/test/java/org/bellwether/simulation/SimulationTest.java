@@ -82,6 +82,12 @@ class SimulationTest {
         assertTrue(once.digest() != Simulation.run(8).digest(), "another seed gives another run");
     }
 
+    /// Long entries run on real threads.
+    @Test
+    void seedWithCollectionsReplaysTheSameRun() {
+        assertEquals(Simulation.run(14).digest(), Simulation.run(14).digest());
+    }
+
     @Test
     void seedReplaysTheSameRunInAnotherJvm() throws IOException, InterruptedException {
         // Seed 10 is a short run: without its compiler, Java needs up to a minute for the others.
