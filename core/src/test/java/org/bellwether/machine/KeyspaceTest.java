@@ -194,7 +194,8 @@ class KeyspaceTest {
         steps.add(new Command.Put(OTHER, OTHER));
         var outcomes = stepsOf(steps);
         long copies = outcomes.stream().takeWhile(Outcome.Applied.class::isInstance).count();
-        assertEquals(Limits.CHANGED_BLOCK_BYTES_MAX, copies * ELEMENTS * ELEMENT.length(), 5e6);
+        assertEquals(Limits.CHANGED_BLOCK_BYTES_MAX, (double) copies * ELEMENTS * ELEMENT.length(),
+                5e6);
         assertEquals(BLOCK_BYTES, exceededUnit(outcomes.get(999)));
         assertInstanceOf(Outcome.Applied.class, outcomes.getLast());
     }
