@@ -26,7 +26,8 @@ import org.bellwether.api.Address;
 /// With credentials that the user has not asked for, a node without TLS is accepted on this machine, such as one of
 /// `bell dev`. It gets no login.
 final class NodeHttp {
-    private static final Duration CONNECT = Duration.ofSeconds(2);
+    private static final Duration CONNECT_MIN = Duration.ofSeconds(2);
+    private static final int CONNECT_PART = 4;
 
     private final Credentials credentials;
     private final Duration timeout;
@@ -39,9 +40,16 @@ final class NodeHttp {
         this.credentials = credentials;
         this.timeout = timeout;
         var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT);
+                .connectTimeout(connectTimeout(timeout));
         if (credentials.tls() != null) credentials.tls().configure(builder);
         this.client = builder.build();
+    }
+
+    /// Returns the limit for a connection with its TLS handshake, which can take seconds on a busy machine. It is only a
+    /// part of a long timeout, so that the next node is asked soon.
+    static Duration connectTimeout(Duration timeout) {
+        var part = timeout.dividedBy(CONNECT_PART);
+        return part.compareTo(CONNECT_MIN) > 0 ? part : CONNECT_MIN;
     }
 
     /// Returns the addresses to ask: one for each address of a name, unless TLS needs the name.

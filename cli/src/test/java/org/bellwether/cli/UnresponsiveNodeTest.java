@@ -82,6 +82,12 @@ class UnresponsiveNodeTest {
     }
 
     @Test
+    void longTimeoutAlsoExtendsTheTimeToConnect() {
+        assertEquals(Duration.ofSeconds(2), NodeHttp.connectTimeout(Duration.ofSeconds(7)));
+        assertEquals(Duration.ofSeconds(15), NodeHttp.connectTimeout(Duration.ofSeconds(60)));
+    }
+
+    @Test
     void backupFromASilentNodeTimesOut(@TempDir Path dir) throws IOException {
         try (var mute = Mute.after("")) {
             var file = dir.resolve("b.backup");
