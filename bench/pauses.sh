@@ -9,5 +9,6 @@ set -euo pipefail
 ulimit -n 16384
 bench_build
 make_folders "$root/data/bench" pauses
-BELLWETHER_NODE_FLAGS+=" -Xlog:safepoint:$work/safepoints:timenanos" start_one_node "$@"
-(BENCH_HEAP="-Xms2g -XX:+UseSerialGC" bench_exec org.bellwether.bench.PausesBench "$bell_resp" "$work/safepoints")
+start_one_node "$@"
+loop="$(dirname "$(grep -l '^node-' "/proc/${pids[0]}"/task/*/comm)")"
+(BENCH_HEAP="-Xms2g -XX:+UseSerialGC" bench_exec org.bellwether.bench.PausesBench "$bell_resp" "$loop/schedstat")

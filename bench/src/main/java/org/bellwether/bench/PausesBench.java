@@ -6,58 +6,49 @@ import static java.util.stream.Collectors.joining;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Measures how long heavy commands hold a node's event loop: another client sends a `PING` every millisecond, and notes its
-/// longest wait. Pauses of the JVM, as its safepoint log has them, are reported separately.
+/// longest wait, and the most processor time that the loop's thread used during one wait. Linux updates that time every few
+/// milliseconds, and a wait can span two turns.
 public final class PausesBench {
     private static final int MILLION = 1_000_000;
-    private static final Pattern SAFEPOINT = Pattern.compile("^\\[(\\d+)ns].* Total: (\\d+) ns");
 
     private final int port;
-    private final Path safepointLog;
+    private final RandomAccessFile loopStatistics;
     private final Client client;
-    private final Queue<Span> waits = new ConcurrentLinkedQueue<>();
-
-    /// In the time of [System#nanoTime], which all processes of a Linux machine share.
-    private record Span(long from, long to) {
-        long overlap(Span other) {
-            return Math.max(0, Math.min(to, other.to) - Math.max(from, other.from));
-        }
-    }
+    private final LongAccumulator longestWait = new LongAccumulator(Math::max, 0);
+    private final LongAccumulator longestWork = new LongAccumulator(Math::max, 0);
 
     private interface Load {
         void run() throws IOException, InterruptedException;
     }
 
-    private PausesBench(int port, Path safepointLog) throws IOException {
+    private PausesBench(int port, String loopStatistics) throws IOException {
         this.port = port;
-        this.safepointLog = safepointLog;
+        this.loopStatistics = new RandomAccessFile(loopStatistics, "r");
         this.client = new Client(port);
     }
 
-    /// @param arguments the node's port for Redis clients, and its log of `-Xlog:safepoint:FILE:timenanos`
+    /// @param arguments the node's port for Redis clients, and the file `schedstat` of its loop's thread
     public static void main(String[] arguments) throws Exception {
-        var bench = new PausesBench(Integer.parseInt(arguments[0]), Path.of(arguments[1]));
+        var bench = new PausesBench(Integer.parseInt(arguments[0]), arguments[1]);
         Thread.ofPlatform().daemon().start(bench::ping);
-        System.out.println("| load | ms in all | longest wait, ms | without pauses of the JVM |");
+        System.out.println("| load | ms in all | longest wait, ms | of which the loop computed |");
         System.out.println("|---|---:|---:|---:|");
         bench.measure("none", () -> Thread.sleep(1_000));
         bench.measureHash();
         bench.measureCombinations();
         bench.measureOthers();
+        bench.measureWaits();
     }
 
     private void measureHash() throws Exception {
@@ -78,13 +69,15 @@ public final class PausesBench {
     }
 
     private void measureCombinations() throws Exception {
-        for (var set : List.of("a", "b"))
-            client.call("SADD " + set + words(0, 40_000, " " + set + "#"));
-        client.call("ZADD scores" + words(0, 12_000, " # m#"));
-        client.call("RPUSH list" + words(0, 20_000, " #"));
-        measure("`SUNIONSTORE` of 80,000", "SUNIONSTORE union a b");
-        measure("`ZUNIONSTORE` of 12,000", "ZUNIONSTORE union 1 scores");
-        measure("`SORT … STORE` of 20,000", "SORT list ALPHA STORE sorted");
+        for (int i = 0; i < 100_000; i += 10_000) {
+            client.call("SADD a" + words(i, 10_000, " a# b#"));
+            client.call("SADD b" + words(i, 10_000, " c# d#"));
+            client.call("ZADD scores" + words(i / 2, 5_000, " # m#"));
+            client.call("RPUSH list" + words(i, 10_000, " #"));
+        }
+        measure("`SUNIONSTORE` of 400,000", "SUNIONSTORE union a b");
+        measure("`ZUNIONSTORE` of 50,000", "ZUNIONSTORE union 1 scores");
+        measure("`SORT … STORE` of 100,000", "SORT list ALPHA STORE sorted");
     }
 
     private void measureOthers() throws Exception {
@@ -93,17 +86,25 @@ public final class PausesBench {
         for (int i = 0; i < MILLION / 4; i += 1_000)
             client.call("MSET" + words(i, 1_000, " k# #"));
         measure("`KEYS *` of 250,000", "KEYS *");
-        measure("9,000 clients wait in `BLPOP`, and get an element", () -> {
-            var waiting = new ArrayList<Client>();
-            for (int i = 0; i < 9_000; i++) {
-                waiting.add(new Client(port));
-                waiting.getLast().send(Client.encode("BLPOP queue 0"));
-            }
+    }
+
+    private void measureWaits() throws Exception {
+        var waiting = new ArrayList<Client>();
+        for (int i = 0; i < 9_000; i++)
+            waiting.add(new Client(port));
+        var pop = Client.encode("BLPOP queue 0");
+        Load serve = () -> {
+            for (var each : waiting)
+                each.send(pop);
             client.call("RPUSH queue" + words(0, waiting.size(), " #"));
-            for (var each : waiting) {
+            for (var each : waiting)
                 each.skipReply();
+        };
+        serve.run();
+        measure("9,000 clients wait in `BLPOP`, and get an element", serve);
+        measure("they close their connections", () -> {
+            for (var each : waiting)
                 each.socket.close();
-            }
         });
     }
 
@@ -129,33 +130,21 @@ public final class PausesBench {
     private void measure(String name, Load load) throws Exception {
         System.gc();
         Thread.sleep(500);
-        waits.clear();
+        longestWait.reset();
+        longestWork.reset();
         long began = System.nanoTime();
         load.run();
         long took = System.nanoTime() - began;
         Thread.sleep(200);
-        var pauses = pauses();
-        long longest = 0;
-        long longestOwn = 0;
-        for (var wait : List.copyOf(waits)) {
-            long nanos = wait.to - wait.from;
-            longest = Math.max(longest, nanos);
-            longestOwn = Math.max(longestOwn,
-                    nanos - pauses.stream().mapToLong(wait::overlap).sum());
-        }
         System.out.printf(Locale.ROOT, "| %s | %,d | %d | %d |%n", name, took / MILLION,
-                longest / MILLION, longestOwn / MILLION);
+                longestWait.get() / MILLION, longestWork.get() / MILLION);
     }
 
-    private List<Span> pauses() throws IOException {
-        var pauses = new ArrayList<Span>();
-        for (var line : Files.readAllLines(safepointLog)) {
-            var found = SAFEPOINT.matcher(line);
-            if (!found.find()) continue;
-            long end = Long.parseLong(found.group(1));
-            pauses.add(new Span(end - Long.parseLong(found.group(2)), end));
-        }
-        return pauses;
+    private long loopNanos() throws IOException {
+        var line = new byte[64];
+        loopStatistics.seek(0);
+        var text = new String(line, 0, loopStatistics.read(line), UTF_8);
+        return Long.parseLong(text.substring(0, text.indexOf(' ')));
     }
 
     private void ping() {
@@ -163,11 +152,12 @@ public final class PausesBench {
             var pinger = new Client(port);
             var ping = Client.encode("PING");
             while (true) {
+                long worked = loopNanos();
                 long began = System.nanoTime();
                 pinger.send(ping);
                 pinger.skipReply();
-                long end = System.nanoTime();
-                if (end - began >= MILLION) waits.add(new Span(began, end));
+                longestWait.accumulate(System.nanoTime() - began);
+                longestWork.accumulate(loopNanos() - worked);
                 LockSupport.parkNanos(MILLION);
             }
         } catch (IOException failed) {
