@@ -11,9 +11,10 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.server.resp.protocol.ReplyFormats;
+import org.bellwether.server.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
 
-/// Lists or counts all keys that meet a condition, among those that the client may read. It reads one page of keys per turn of the event loop, so that other
+/// Lists or counts all keys that meet a condition, among those that the client may read. It reads and encodes one page of keys per turn of the event loop, so that other
 /// requests are not delayed.
 public final class KeyListing implements Consumer<Outcome> {
     private final RespRequest request;
@@ -21,7 +22,8 @@ public final class KeyListing implements Consumer<Outcome> {
     private final Predicate<byte[]> condition;
     private final int countMax;
     private final boolean countsOnly;
-    private final List<Bytes> found = new ArrayList<>();
+    private final RespWriter page = RespWriter.onHeap();
+    private final List<Result> encodedPages = new ArrayList<>();
     private long count;
     private long bytes;
 
@@ -32,25 +34,23 @@ public final class KeyListing implements Consumer<Outcome> {
         this.condition = condition;
         this.countMax = countMax;
         this.countsOnly = countsOnly;
+        request.setFormat(countsOnly ? ReplyFormats.NUMBER : this::writePages);
     }
 
     /// Replies with an array of keys.
     ///
     /// @param prefix of all keys that meet the condition; only keys with it are read
     public static void list(RespRequest request, Bytes prefix, Predicate<byte[]> condition) {
-        request.setFormat(ReplyFormats.KEYS);
         new KeyListing(request, prefix, condition, Integer.MAX_VALUE, false).readPage(null);
     }
 
     /// Replies with an array of at most `countMax` keys.
     public static void list(RespRequest request, Predicate<byte[]> condition, int countMax) {
-        request.setFormat(ReplyFormats.KEYS);
         new KeyListing(request, Bytes.EMPTY, condition, countMax, false).readPage(null);
     }
 
     /// Replies with the number of keys.
     public static void count(RespRequest request, Predicate<byte[]> condition) {
-        request.setFormat(ReplyFormats.NUMBER);
         new KeyListing(request, Bytes.EMPTY, condition, Integer.MAX_VALUE, true).readPage(null);
     }
 
@@ -69,6 +69,7 @@ public final class KeyListing implements Consumer<Outcome> {
             if (count == countMax) break;
             if (condition.test(key.array())) add(key);
         }
+        if (bytes > reserved) encodedPages.add(new Result.Output(Bytes.wrap(page.takeBytes())));
         if (bytes > Limits.RESP_REPLY_BYTES_MAX) {
             request.accept(new Outcome.Refused(new Refusal.OverLimit("reply", bytes,
                     Limits.RESP_REPLY_BYTES_MAX, "bytes of memory")));
@@ -77,7 +78,7 @@ public final class KeyListing implements Consumer<Outcome> {
         } else if (keys.size() < Limits.SCAN_KEYS_MAX || count == countMax
                 || !request.isWanted()) {
             request.accept(new Outcome.Applied(
-                    countsOnly ? new Result.Amount(count) : new Result.Page(found), at));
+                    countsOnly ? new Result.Amount(count) : new Result.Batch(encodedPages), at));
         } else {
             request.session().server().loop().execute(() -> readPage(keys.getLast()));
         }
@@ -86,7 +87,13 @@ public final class KeyListing implements Consumer<Outcome> {
     private void add(Bytes key) {
         count++;
         if (countsOnly) return;
-        found.add(key);
+        page.bulkString(key);
         bytes += key.length() + RespRequest.KEY_BYTES;
+    }
+
+    private void writePages(Result pages, RespWriter out) {
+        out.array((int) count);
+        for (var each : ((Result.Batch) pages).results())
+            out.encoded(((Result.Output) each).bytes().array());
     }
 }

@@ -413,7 +413,6 @@ public final class RespRequest implements ReadCaller {
     private static long bytes(Outcome result) {
         long bytes = result.valueBytes();
         if (!(result instanceof Outcome.Applied(var found, var _))) return bytes;
-        if (found instanceof Result.Page page) return bytes + (long) KEY_BYTES * page.keys().size();
         return found instanceof Result.TypedPage page
                 ? bytes + (long) KEY_BYTES * page.keys().size()
                 : bytes;

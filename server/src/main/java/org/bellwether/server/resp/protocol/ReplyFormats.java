@@ -53,13 +53,6 @@ public enum ReplyFormats implements ReplyFormat {
                 write(value(value), out);
         }
     },
-    /// A list of keys.
-    KEYS {
-        @Override
-        public void applied(Result result, RespWriter out) {
-            writeKeys(((Result.Page) result).keys(), out);
-        }
-    },
     NUMBER {
         @Override
         public void applied(Result result, RespWriter out) {
