@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class EntrySlicer {
     private final NodeParts parts;
     private @Nullable LongEntry running;
-    private int slices;
+    /// Of the running entry. The shortest has one slice and its commit.
+    private int turns;
     /// Long entries come in series, as in a bulk load. A try on the loop would be wasted for each.
     private boolean expectsLong;
 
@@ -38,14 +39,14 @@ final class EntrySlicer {
         }
         var executed = runSlice(entry);
         if (executed == null) return null;
-        expectsLong = slices > 1 && executed.hasCalls();
+        expectsLong = turns > 2 && executed.hasCalls();
         cancel();
         return parts.machine().commit(executed);
     }
 
     private @Nullable ExecutedEntry runSlice(Entry entry) {
         if (running == null) running = LongEntry.start(parts, entry);
-        slices++;
+        turns++;
         try {
             return running.runSlice();
         } catch (TurnOverException outdated) {
@@ -61,6 +62,6 @@ final class EntrySlicer {
     void cancel() {
         if (running != null) running.cancel();
         running = null;
-        slices = 0;
+        turns = 0;
     }
 }

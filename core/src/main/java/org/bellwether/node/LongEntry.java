@@ -55,13 +55,14 @@ final class LongEntry implements RowReader {
 
     /// Lends the tables to the thread for one slice.
     ///
-    /// @return null if the entry needs more slices
+    /// @return the result if an earlier slice has finished it, so that the commit gets a turn of its own; otherwise null
     /// @throws TurnOverException if the execution must start again, for example because a snapshot has replaced the tables
     @Nullable
     ExecutedEntry runSlice() {
         if (!tables.metadata().equals(before)) throw new TurnOverException();
         lock.lock();
         try {
+            if (result != null) return result;
             rowsLeft = slicing.sliceRows();
             changed.signalAll();
             await(() -> result != null || failure != null || isWaiting && rowsLeft == 0,
@@ -69,7 +70,7 @@ final class LongEntry implements RowReader {
             rowsLeft = 0;
             if (failure instanceof Error error) throw error;
             if (failure instanceof RuntimeException exception) throw exception;
-            return result;
+            return null;
         } finally {
             lock.unlock();
         }

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class StagedBlocks implements BlockStore {
     /// Finding a row, and for a changed one its checksum and its way into the tables.
     private static final int ROW_STEPS = 30;
+    /// The rest of a changed block's way, until the tables and their caches have it.
+    private static final int COMMIT_STEPS = 200;
+    /// Small commands of one entry often change the same few blocks, which are committed once.
+    private static final int SHARED_BLOCKS = 8;
     /// After so many bytes were read, the unchanged blocks are forgotten.
     private static final int KNOWN_BYTES_MAX = 32 << 20;
 
@@ -75,6 +79,7 @@ public final class StagedBlocks implements BlockStore {
         known.put(id, block);
         if (changed.put(id, block) != null) return;
         countRow(block);
+        if (changed.size() > SHARED_BLOCKS) work.addLater(COMMIT_STEPS);
         changedBytes += block.length();
         if (changedBytes > Limits.CHANGED_BLOCK_BYTES_MAX)
             throw tooManyChanges("command", changedBytes);

@@ -10,6 +10,7 @@ public final class TurnBudget {
 
     private final LongSupplier nanoClock;
     private final long nanosMax;
+    private final boolean countsLaterWork;
     private long stepsMax;
     private long steps;
     private long nextCheck;
@@ -18,13 +19,20 @@ public final class TurnBudget {
     private long startNanos;
 
     public TurnBudget(long stepsMax, LongSupplier nanoClock, long nanosMax) {
+        this(stepsMax, nanoClock, nanosMax, true);
+    }
+
+    private TurnBudget(long stepsMax, LongSupplier nanoClock, long nanosMax,
+            boolean countsLaterWork) {
+        this.countsLaterWork = countsLaterWork;
         this.nanoClock = nanoClock;
         this.nanosMax = nanosMax;
         setStepsMax(stepsMax);
     }
 
+    /// Returns a budget without a clock, whose [#steps] are exactly those of its commands.
     public static TurnBudget unlimited() {
-        return new TurnBudget(Long.MAX_VALUE, () -> 0, Long.MAX_VALUE);
+        return new TurnBudget(Long.MAX_VALUE, () -> 0, Long.MAX_VALUE, false);
     }
 
     /// @param stepsMax includes the [#steps] so far
@@ -41,6 +49,10 @@ public final class TurnBudget {
     void add(long more) {
         steps += more;
         if (steps > nextCheck) check();
+    }
+
+    void addLater(long more) {
+        if (countsLaterWork) add(more);
     }
 
     private void check() {

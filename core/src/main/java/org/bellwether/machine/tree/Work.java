@@ -32,6 +32,11 @@ public final class Work {
         add(1 + bytes / STEP_BYTES);
     }
 
+    /// Counts work that follows the command in the same turn, and is no part of its limit.
+    public void addLater(long more) {
+        budget.addLater(more);
+    }
+
     public long steps() {
         return steps;
     }
