@@ -77,12 +77,13 @@ public final class StagedBlocks implements BlockStore {
     @Override
     public void write(long id, Block block) {
         known.put(id, block);
-        if (changed.put(id, block) != null) return;
-        countRow(block);
-        if (changed.size() > SHARED_BLOCKS) work.addLater(COMMIT_STEPS);
-        changedBytes += block.length();
+        var before = changed.put(id, block);
+        changedBytes += block.length() - (before == null ? 0 : before.length());
         if (changedBytes > Limits.CHANGED_BLOCK_BYTES_MAX)
             throw tooManyChanges("command", changedBytes);
+        if (before != null) return;
+        countRow(block);
+        if (changed.size() > SHARED_BLOCKS) work.addLater(COMMIT_STEPS);
     }
 
     /// @param what has exceeded [Limits#CHANGED_BLOCK_BYTES_MAX]
@@ -94,11 +95,8 @@ public final class StagedBlocks implements BlockStore {
     @Override
     public void remove(long id) {
         known.remove(id);
-        if (id >= firstNewId) {
-            changed.remove(id);
-        } else {
-            changed.put(id, null);
-        }
+        var before = id >= firstNewId ? changed.remove(id) : changed.put(id, null);
+        if (before != null) changedBytes -= before.length();
     }
 
     @Override
