@@ -81,7 +81,8 @@ public final class CommandTable {
     private static Refusal excess(CommandInfo command, Parsed.TooLarge request, Limits limits) {
         int length = request.longArgumentBytes();
         if (request.longArgument() >= 0) {
-            if (command.keys().isEmpty() || command.is(CommandFlag.MOVABLEKEYS))
+            boolean isPayload = command.name().equals("restore") && request.longArgument() > 1;
+            if (command.keys().isEmpty() || command.is(CommandFlag.MOVABLEKEYS) || isPayload)
                 return new Refusal.OverLimit("argument", length, limits.respArgumentBytesMax(),
                         "bytes");
             if (RequestParser.canBeLongValue(request.names().get(0), request.longArgument())

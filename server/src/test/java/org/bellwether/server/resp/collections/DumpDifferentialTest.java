@@ -171,6 +171,12 @@ class DumpDifferentialTest extends CollectionDifferential {
     }
 
     @Test
+    void aPayloadThatIsTooLongIsRefusedWithItsOwnLimit() throws IOException {
+        var reply = String.valueOf(restore(ours, "x".repeat(2_100_000)));
+        assertTrue(reply.contains("2100000 bytes is over the limit of 2097152"), reply);
+    }
+
+    @Test
     void mutatedPayloadsAreRefusedOrYieldValidValues() throws IOException {
         mutatePayloads(100);
     }
