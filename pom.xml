@@ -35,8 +35,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
     <jdk.range>[25,26)</jdk.range>
-    <!-- Compiler checks in addition to its own lint. `./bell` builds without them, to start faster. -->
-    <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:OperatorPrecedence:OFF -Xep:AddressSelection:OFF -Xep:ImmutableEnumChecker:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:RemoveUnusedImports:WARN -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF</javac.checks>
+    <!-- Compiler checks in addition to its own lint. `./bell` builds without them, to start faster.
+         The path is relative to a module, because Error Prone would split an absolute one at its blanks. -->
+    <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:OperatorPrecedence:OFF -Xep:AddressSelection:OFF -Xep:ImmutableEnumChecker:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:RemoveUnusedImports:WARN -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF @../build/unused-checks.txt</javac.checks>
     <!-- Published libraries change both. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <java.module.name>org.bellwether</java.module.name>
