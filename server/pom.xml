@@ -188,6 +188,8 @@
           <systemPropertyVariables>
             <io.netty.leakDetection.level>simple</io.netty.leakDetection.level>
             <io.netty.leakDetection.samplingInterval>1</io.netty.leakDetection.samplingInterval>
+            <!-- The stack trace of each release would only add detail to an error. -->
+            <io.netty.leakDetection.trackClose>false</io.netty.leakDetection.trackClose>
             <io.netty.customResourceLeakDetector>org.bellwether.server.NoLeaks$Recorder</io.netty.customResourceLeakDetector>
           </systemPropertyVariables>
         </configuration>
