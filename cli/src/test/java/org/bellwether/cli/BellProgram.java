@@ -5,11 +5,13 @@ import static java.util.Objects.requireNonNull;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassFileVersion;
 import java.lang.classfile.ClassTransform;
 import java.lang.classfile.CodeBuilder;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystems;
@@ -25,6 +27,7 @@ import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
+import org.bellwether.api.Address;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
@@ -228,15 +231,17 @@ final class BellProgram {
     /// Creates the cache from a node that joins a cluster: it uses the classes of a client and of a node.
     private void train(List<String> how) throws IOException {
         var dir = Files.createTempDirectory("bell-training");
-        int port = Ports.row(4);
+        int port = Ports.row(5);
         try (var first = trainee(List.of(), dir, "first", port, "--new")) {
             first.awaitLine("serving");
             var made = dir.resolve("aot");
             var options = Stream.concat(Stream.of("-XX:AOTCacheOutput=" + made), how.stream())
                     .toList();
+            var resp = new Address("127.0.0.1", port + 4);
             try (var second = trainee(options, dir, "second", port + 2, "--join",
-                    "127.0.0.1:" + port)) {
+                    "127.0.0.1:" + port, "--resp", resp.toString())) {
                 second.awaitLine("n2 has caught up");
+                sendRequests(resp);
                 second.signal("TERM");
                 second.awaitExit();
                 if (!Files.exists(made))
@@ -248,6 +253,22 @@ final class BellProgram {
             Files.move(whole, cache, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             delete(dir);
+        }
+    }
+
+    /// Makes the node load the classes for Redis clients, whatever it replies.
+    private static void sendRequests(Address resp) throws IOException {
+        try (var socket = new Socket(resp.host(), resp.port())) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write("""
+                    HELLO 3
+                    SET a 1
+                    GET a
+                    EVAL "return 1" 0
+                    INFO
+                    QUIT
+                    """.getBytes(UTF_8));
+            socket.getInputStream().transferTo(OutputStream.nullOutputStream());
         }
     }
 
