@@ -35,6 +35,8 @@ final class LongEntry implements RowReader {
     private int rowsLeft;
     private boolean isWaiting;
     private boolean isCancelled;
+    /// Whether a slice has ended with the result. A look before the first slice would depend on the speed of the thread.
+    private boolean isFinished;
     private @Nullable ExecutedEntry result;
     private @Nullable Throwable failure;
 
@@ -62,12 +64,13 @@ final class LongEntry implements RowReader {
         if (!tables.metadata().equals(before)) throw new TurnOverException();
         lock.lock();
         try {
-            if (result != null) return result;
+            if (isFinished) return result;
             rowsLeft = slicing.sliceRows();
             changed.signalAll();
             await(() -> result != null || failure != null || isWaiting && rowsLeft == 0,
                     slicing.sliceTime());
             rowsLeft = 0;
+            isFinished = result != null;
             if (failure instanceof Error error) throw error;
             if (failure instanceof RuntimeException exception) throw exception;
             return null;
