@@ -181,7 +181,8 @@ public final class PausesBench {
             var words = command.split(" ", -1);
             var request = new StringBuilder().append('*').append(words.length).append("\r\n");
             for (var word : words)
-                request.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
+                request.append('$').append(word.length()).append("\r\n").append(word)
+                        .append("\r\n");
             return request.toString().getBytes(UTF_8);
         }
 

@@ -86,7 +86,8 @@ class ArchitectureTest {
                     .outside(JDK),
             module("transport").uses("fields", "raft", "storage", "api").outside(JDK, SLF4J),
             module("node.parts")
-                    .uses("transport", "machine", "machine.keyspace", "machine.tree", "storage", "log", "disk",
+                    .uses("transport", "machine", "machine.keyspace", "machine.tree", "storage",
+                            "log", "disk",
                             "raft",
                             "api")
                     .outside(JDK, SLF4J),

@@ -116,7 +116,8 @@ class SecureCommandsTest {
                 List.of(nodes.http(1)), Duration.ofSeconds(30))).missing().isEmpty());
         file("ca.pem", bell("ca show"));
         assertContains("optional", bell("status" + as("admin", "admin")));
-        try (var open = new Jedis(nodes.resp(3).host(), nodes.resp(3).port(), Await.TIMEOUT_MILLIS)) {
+        try (var open = new Jedis(nodes.resp(3).host(), nodes.resp(3).port(),
+                Await.TIMEOUT_MILLIS)) {
             assertEquals("OK", open.set("open", "client"));
             assertTrue(SecurityStatus.ask(new NodeClient(List.of(nodes.http(3)),
                     Duration.ofSeconds(30))).openClients() >= 2);

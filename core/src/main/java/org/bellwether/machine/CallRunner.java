@@ -153,7 +153,8 @@ final class CallRunner {
     private Invocation timerCall(ChangedKeyspace keyspace, Location key, RedisCommand similar) {
         var call = new RedisCall(similar, List.of(key.key(), Bytes.EMPTY), false);
         return new Invocation(call, keyspace, new Setting(key.database(),
-                keyspace.now().clockMillis(), 0, new Work(Long.MAX_VALUE, budget), replyBytesMax, limits));
+                keyspace.now().clockMillis(), 0, new Work(Long.MAX_VALUE, budget), replyBytesMax,
+                limits));
     }
 
     private static Handler handlerOf(RedisCall call) {

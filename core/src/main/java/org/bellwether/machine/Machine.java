@@ -267,7 +267,8 @@ public final class Machine implements ChangeFeed {
     /// @param stepsMax see [Limits#CALL_STEPS_MAX]
     public Outcome read(View view, Read.Plain read, long stepsMax, int replyBytesMax) {
         return new KeyReader(new ViewKeyspace(view),
-                new CallRunner(limits, stepsMax, replyBytesMax, TurnBudget.unlimited()), true).answer(0, read);
+                new CallRunner(limits, stepsMax, replyBytesMax, TurnBudget.unlimited()), true)
+                .answer(0, read);
     }
 
     /// Returns the size of the values in a response if it was refused only because one of them is a long string; otherwise 0. A

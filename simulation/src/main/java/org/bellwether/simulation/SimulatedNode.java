@@ -351,7 +351,8 @@ final class SimulatedNode {
                         dice::below, clock::wallMillis, this::halted,
                         (_, _) -> "nowhere",
                         new ReplaceableParts(wiring.cores(), wiring.checksumQuorums().get(),
-                                wiring.leases().get(), wiring.orders().get(), SLICINGS.get(index % 2)))));
+                                wiring.leases().get(), wiring.orders().get(),
+                                SLICINGS.get(index % 2)))));
         started.node.onEvent(this::countEvent);
         started.node.runPrograms(wiring.newProgramRunner(started.node));
         running = started;

@@ -59,7 +59,8 @@ public final class ChangedKeyspace implements Keyspace {
             long added = rows.addedBlocks();
             Garbage.remove(this, rows, added + (isTick ? GARBAGE_PER_TICK : GARBAGE_PER_ENTRY));
         }
-        return rows.finish(new CommitMetadata(applied, revision, nextVersion, now, TableChecksum.NONE));
+        return rows.finish(
+                new CommitMetadata(applied, revision, nextVersion, now, TableChecksum.NONE));
     }
 
     // Reading.
