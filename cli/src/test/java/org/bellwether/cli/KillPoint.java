@@ -23,7 +23,7 @@ enum KillPoint {
             "an entry has its majority, but only the leader knows it"),
 
     FOLLOWER_APPLIES(Scene.WRITING, Who.FOLLOWER, "storage.rocksdb.RocksStorage.commit",
-            "machine.keyspace.ChangedRows.commit",
+            "machine.keyspace.RowChanges.commitTo",
             "an entry is executed, but its changes are not in the tables"),
 
     LEADER_APPLIED_NOT_ANSWERED(Scene.WRITING, Who.LEADER, "node.writes.AppendedWrites.applied",
@@ -63,7 +63,7 @@ enum KillPoint {
             "the log is read, and its state is about to be stored"),
 
     STARTING_REPLAY(Scene.STARTING, Who.FOLLOWER, "storage.rocksdb.RocksStorage.commit",
-            "machine.keyspace.ChangedRows.commit", 10,
+            "machine.keyspace.RowChanges.commitTo", 10,
             "a part of the log is applied to tables that were behind"),
 
     STARTING_READY(Scene.STARTING, Who.FOLLOWER, "node.Node.takePart", "",
