@@ -139,7 +139,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final Duration TURN_REQUEST_TIME = Duration.ofMillis(5);
     /// For how long one turn of the event loop applies log entries. The other entries wait for the next turn.
     public static final Duration TURN_APPLY_TIME = Duration.ofMillis(5);
-    /// Work on collections that one entry or one read may do on the event loop, in the unit of [Draft#addSteps], …
+    /// Work on collections that one command or one read may do on the event loop, in the unit of [Draft#addSteps], …
     public static final int TURN_CALL_STEPS = 400_000;
     /// … and its time. Beyond either, it starts again on another thread.
     public static final Duration TURN_CALL_TIME = Duration.ofMillis(8);

@@ -168,33 +168,33 @@ public final class Machine implements ChangeFeed {
     /// @throws IllegalStateException    if this is not the next entry, or its version of the rules is not supported
     /// @throws IllegalArgumentException if the payload is malformed
     public List<Outcome> apply(long index, byte[] payload) {
-        return apply(index, payload, TurnBudget.unlimited());
+        var entry = begin(index, payload, storage, TurnBudget.unlimited()).get();
+        entry.proceed(_ -> false);
+        return commit(entry);
     }
 
-    /// Like [#apply(long, byte[])].
+    /// Starts what [#apply] does, for a caller that divides the work. The returned task can run on any thread.
     ///
-    /// @throws TurnOverException if the budget is not enough; then nothing has changed
-    public List<Outcome> apply(long index, byte[] payload, TurnBudget budget) {
+    /// @param rows   the entry's only access to the tables
+    /// @param budget for each of its commands
+    public Supplier<RunningEntry> begin(long index, byte[] payload, RowReader rows,
+            TurnBudget budget) {
         requireNext(index);
-        var start = new ExecutedEntry.Start(storage, catalog(), limits, !followers.isEmpty());
-        return commit(new ExecutedEntry(start, payload, versionMax, budget));
+        var start = new RunningEntry.Start(rows, catalog(), limits, !followers.isEmpty());
+        return () -> new RunningEntry(start, payload, versionMax, budget);
     }
 
-    /// Returns the first half of [#apply(long, byte[])] as a task for another thread. The second half is [#commit], and the
-    /// tables must not change in between.
-    ///
-    /// @param rows the task's only access to the tables
-    public Supplier<ExecutedEntry> execution(long index, byte[] payload, RowReader rows) {
-        requireNext(index);
-        // A follower may come while the task runs.
-        var start = new ExecutedEntry.Start(rows, catalog(), limits, true);
-        return () -> new ExecutedEntry(start, payload, versionMax, TurnBudget.unlimited());
+    /// Whether an entry must begin again, because the tables were replaced or it has noted no changes for a new follower.
+    public boolean isOutdated(RunningEntry entry) {
+        return !entry.before.equals(storage.metadata())
+                || !followers.isEmpty() && !entry.keyspace.notifier().isCollecting();
     }
 
-    /// Puts the changes of the next entry into the tables, and returns its outcomes.
-    public List<Outcome> commit(ExecutedEntry entry) {
-        boolean keepsRules = entry.changes.metadata().version() == version();
-        entry.changes.commitTo(storage);
+    /// Puts the changes of a finished entry, which is not [outdated][#isOutdated], into the tables, and returns its outcomes.
+    public List<Outcome> commit(RunningEntry entry) {
+        var changes = entry.changes();
+        boolean keepsRules = changes.metadata().version() == version();
+        changes.commitTo(storage);
         if (keepsRules) applied.committed(entry.keyspace.catalog());
         expiredKeys += entry.keyspace.expiredKeys();
         entry.keyspace.notifier().sendTo(List.copyOf(followers));
@@ -205,7 +205,7 @@ public final class Machine implements ChangeFeed {
     ///
     /// @param stamp of these entries
     public DryRun dryRun(Stamp stamp) {
-        return dryRunAt(ExecutedEntry.clocksAt(storage, stamp, version()));
+        return dryRunAt(RunningEntry.clocksAt(storage, stamp, version()));
     }
 
     /// Begins to run programs that read the current state.

@@ -1,25 +1,37 @@
 package org.bellwether.node;
 
 import java.util.List;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.machine.ExecutedEntry;
+import org.bellwether.machine.Machine;
+import org.bellwether.machine.RunningEntry;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.parts.Slicing;
 import org.bellwether.raft.Entry;
+import org.bellwether.storage.StorageCongestedException;
 import org.jspecify.annotations.Nullable;
 
-/// Applies entries with commands so that none holds the loop for long. An entry is tried on the loop first. If it exceeds its
-/// [TurnBudget], it starts again as a [LongEntry]. Both ways give the same state and the same outcomes.
+/// Applies entries with commands so that none holds the loop for long. An entry runs on the loop, and pauses between two commands
+/// when its turn is over. If a single command exceeds its [TurnBudget], the entry starts again as a [LongEntry]. All ways give
+/// the same state and the same outcomes.
 final class EntrySlicer {
+    private static final long TURN_NANOS = Limits.TURN_APPLY_TIME.toNanos();
+
     private final NodeParts parts;
-    private @Nullable LongEntry running;
-    /// Of the running entry. The shortest has one slice and its commit.
+    private final Machine machine;
+    private final Slicing slicing;
+    private @Nullable RunningEntry paused;
+    private @Nullable LongEntry onThread;
+    /// Of the entry on the thread. The shortest has one slice and its commit.
     private int turns;
     /// Long entries come in series, as in a bulk load. A try on the loop would be wasted for each.
     private boolean expectsLong;
 
     EntrySlicer(NodeParts parts) {
         this.parts = parts;
+        this.machine = parts.machine();
+        this.slicing = parts.replaceable().slicing();
     }
 
     /// Applies the next entry, or continues it.
@@ -28,40 +40,48 @@ final class EntrySlicer {
     /// @throws StorageCongestedException if the tables take nothing now; the entry changed nothing
     @Nullable
     List<Outcome> apply(Entry entry) {
-        if (running == null && !expectsLong) {
-            try {
-                return parts.machine().apply(entry.index(), entry.payload(),
-                        parts.replaceable().slicing().budget(parts.loop()));
-            } catch (TurnOverException tooLong) {
-                expectsLong = true;
-                return null;
-            }
+        try {
+            var finished = expectsLong ? runOnThread(entry) : runOnLoop(entry);
+            return finished == null ? null : machine.commit(finished);
+        } catch (TurnOverException startsAgain) {
+            cancel();
+            expectsLong = true;
+            return null;
+        } catch (StorageCongestedException congested) {
+            cancel();
+            throw congested;
         }
-        var executed = runSlice(entry);
-        if (executed == null) return null;
-        expectsLong = turns > 2 && executed.hasCalls();
-        cancel();
-        return parts.machine().commit(executed);
     }
 
-    private @Nullable ExecutedEntry runSlice(Entry entry) {
-        if (running == null) running = LongEntry.start(parts, entry);
+    private @Nullable RunningEntry runOnLoop(Entry entry) {
+        var loop = parts.loop();
+        long began = loop.nanoTime();
+        var running = paused == null || machine.isOutdated(paused)
+                ? machine.begin(entry.index(), entry.payload(), parts.storage(),
+                        slicing.budget(loop)).get()
+                : paused;
+        boolean isFinished = running.proceed(
+                steps -> steps >= slicing.loopSteps() || loop.nanoTime() - began >= TURN_NANOS);
+        paused = isFinished ? null : running;
+        return isFinished ? running : null;
+    }
+
+    private @Nullable RunningEntry runOnThread(Entry entry) {
+        if (onThread == null) onThread = LongEntry.start(parts, entry);
         turns++;
-        try {
-            return running.runSlice();
-        } catch (TurnOverException outdated) {
-            cancel();
-            return null;
-        } catch (RuntimeException failed) {
-            cancel();
-            throw failed;
-        }
+        var finished = onThread.runSlice();
+        if (finished == null) return null;
+        if (machine.isOutdated(finished)) throw new TurnOverException();
+        expectsLong = turns > 2 && finished.hasCalls();
+        cancel();
+        return finished;
     }
 
     /// Drops an entry that is not finished.
     void cancel() {
-        if (running != null) running.cancel();
-        running = null;
+        if (onThread != null) onThread.cancel();
+        onThread = null;
+        paused = null;
         turns = 0;
     }
 }

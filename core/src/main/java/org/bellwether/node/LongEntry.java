@@ -8,7 +8,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
-import org.bellwether.machine.ExecutedEntry;
+import org.bellwether.machine.RunningEntry;
+import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.parts.Slicing;
@@ -37,7 +38,7 @@ final class LongEntry implements RowReader {
     private boolean isCancelled;
     /// Whether a slice has ended with the result. A look before the first slice would depend on the speed of the thread.
     private boolean isFinished;
-    private @Nullable ExecutedEntry result;
+    private @Nullable RunningEntry result;
     private @Nullable Throwable failure;
 
     private LongEntry(NodeParts parts) {
@@ -48,7 +49,8 @@ final class LongEntry implements RowReader {
 
     static LongEntry start(NodeParts parts, Entry entry) {
         var started = new LongEntry(parts);
-        var execution = parts.machine().execution(entry.index(), entry.payload(), started);
+        var execution = parts.machine().begin(entry.index(), entry.payload(), started,
+                TurnBudget.unlimited());
         Thread.ofPlatform().name("long-entry").daemon().start(() -> started.run(execution));
         return started;
     }
@@ -60,7 +62,7 @@ final class LongEntry implements RowReader {
     /// @return the result if an earlier slice has finished it, so that the commit gets a turn of its own; otherwise null
     /// @throws TurnOverException if the execution must start again, for example because a snapshot has replaced the tables
     @Nullable
-    ExecutedEntry runSlice() {
+    RunningEntry runSlice() {
         if (!tables.metadata().equals(before)) throw new TurnOverException();
         lock.lock();
         try {
@@ -86,9 +88,10 @@ final class LongEntry implements RowReader {
 
     // On the thread.
 
-    private void run(Supplier<ExecutedEntry> execution) {
+    private void run(Supplier<RunningEntry> execution) {
         try {
             var executed = execution.get();
+            executed.proceed(_ -> false);
             update(() -> result = executed);
         } catch (RuntimeException | Error failed) {
             update(() -> failure = failed);

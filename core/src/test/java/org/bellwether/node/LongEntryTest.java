@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
@@ -104,6 +105,25 @@ class LongEntryTest {
         assertEquals(":" + (ELEMENTS + 1), reply(during.join()));
         assertEquals(":" + ELEMENTS, reply(removed));
         assertEquals(":2", reply(pushed));
+    }
+
+    @Test
+    void anEntryOfManyShortCommandsPausesBetweenThem_andStaysAtomic() {
+        var lengths = new ConcurrentLinkedQueue<Outcome>();
+        var length = new Read.Query(RedisCall.of(RedisCommand.LLEN, "list"), 0, 0);
+        var reads = new AtomicInteger();
+        node.storage.beforeRead = () -> {
+            LockSupport.parkNanos(READ_NANOS);
+            if (reads.incrementAndGet() != ELEMENTS / 8) return;
+            node.loop.execute(
+                    () -> node.node.read(length, Consistency.LOCAL, TIMEOUT, lengths::add));
+        };
+        var popped = Stream.generate(CompletableFuture<Outcome>::new).limit(ELEMENTS).toList();
+        node.loop.execute(() -> popped.forEach(each -> node.node
+                .write(call(RedisCommand.LPOP, "list"), TIMEOUT, each::complete)));
+        popped.forEach(each -> each.join().orThrow());
+        assertEquals(":" + (ELEMENTS + 1), reply(CompletableFuture.completedFuture(lengths.remove())));
+        assertEquals(":1", reply(read(RedisCommand.LLEN, "list")));
     }
 
     @Test

@@ -25,7 +25,7 @@ public final class ChangeNotifier {
         void sendTo(ChangeFeed.Follower follower);
     }
 
-    /// @param isCollecting false if there will be no follower; then it does nothing
+    /// @param isCollecting false if there is no follower; then it does nothing
     /// @param now          the cluster's clocks at this entry
     public ChangeNotifier(boolean isCollecting, Stamp now) {
         this.isCollecting = isCollecting;

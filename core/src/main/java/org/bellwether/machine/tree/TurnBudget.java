@@ -2,7 +2,7 @@ package org.bellwether.machine.tree;
 
 import java.util.function.LongSupplier;
 
-/// Limits how long the commands of one entry, or one read, hold the event loop. Unlike the limit of [Work], it never decides an
+/// Limits how long one command or one read holds the event loop. Unlike the limit of [Work], it never decides an
 /// outcome, so it may differ between nodes: work that exceeds it is dropped, and done again on another thread.
 public final class TurnBudget {
     /// Steps between two readings of the clock: some rows, which may come from a slow disk.
@@ -11,6 +11,7 @@ public final class TurnBudget {
     private final LongSupplier nanoClock;
     private final long nanosMax;
     private final boolean countsLaterWork;
+    private final long stepsPerCommand;
     private long stepsMax;
     private long steps;
     private long nextCheck;
@@ -27,12 +28,20 @@ public final class TurnBudget {
         this.countsLaterWork = countsLaterWork;
         this.nanoClock = nanoClock;
         this.nanosMax = nanosMax;
+        this.stepsPerCommand = stepsMax;
         setStepsMax(stepsMax);
     }
 
     /// Returns a budget without a clock, whose [#steps] are exactly those of its commands.
     public static TurnBudget unlimited() {
         return new TurnBudget(Long.MAX_VALUE, () -> 0, Long.MAX_VALUE, false);
+    }
+
+    /// Gives the next command the whole budget.
+    public void renew() {
+        steps = 0;
+        isTiming = false;
+        setStepsMax(stepsPerCommand);
     }
 
     /// @param stepsMax includes the [#steps] so far

@@ -13,7 +13,7 @@ public final class Work {
         this(stepsMax, TurnBudget.unlimited());
     }
 
-    /// @param budget shared with the other commands of the same turn
+    /// @param budget shared with the other steps of a transaction
     public Work(long stepsMax, TurnBudget budget) {
         this.stepsMax = stepsMax;
         this.budget = budget;

@@ -27,6 +27,8 @@ final class WorkEstimator {
     private static final int UNKNOWN_VALUE_BYTES = 64 * 1024;
     /// Finding or changing one element of a collection.
     private static final int ARGUMENT_WORK = 512;
+    /// The smallest work of a command includes the blocks for so many.
+    private static final int FEW_ARGUMENTS = 8;
     /// Going through a collection takes longer than copying its bytes.
     private static final int SCAN_FACTOR = 16;
     /// A collection may grow by writes that are not applied yet.
@@ -99,7 +101,8 @@ final class WorkEstimator {
         var collection = CollectionRow.decode(row.value());
         if (!call.isBounded()) return longest + SCAN_FACTOR * collection.estimatedBytes();
         // In a large collection, each element may lie in another block.
-        long block = collection.root().isLeaf() ? 0 : Tree.BLOCK_BYTES_MAX / 2;
+        boolean isSmall = call.arguments() <= FEW_ARGUMENTS || collection.root().isLeaf();
+        long block = isSmall ? 0 : Tree.BLOCK_BYTES_MAX / 2;
         return (block + Math.max(longest, 1L << collection.lengthBits())) * call.arguments();
     }
 
