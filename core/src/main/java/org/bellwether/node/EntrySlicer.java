@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// when its turn is over. If a single command exceeds its [TurnBudget], the entry starts again as a [LongEntry]. All ways give
 /// the same state and the same outcomes.
 final class EntrySlicer {
-    private static final long TURN_NANOS = Limits.TURN_APPLY_TIME.toNanos();
+    private static final long TURN_NANOS = Limits.TURN_CALL_TIME.toNanos();
 
     private final NodeParts parts;
     private final Machine machine;

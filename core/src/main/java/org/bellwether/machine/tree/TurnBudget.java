@@ -7,6 +7,8 @@ import java.util.function.LongSupplier;
 public final class TurnBudget {
     /// Steps between two readings of the clock: some rows, which may come from a slow disk.
     private static final int CLOCK_STEPS = 500;
+    /// A small command is not timed: a pause of the JVM within it would make its whole entry start again.
+    private static final int UNTIMED_STEPS = 2_000;
 
     private final LongSupplier nanoClock;
     private final long nanosMax;
@@ -15,7 +17,7 @@ public final class TurnBudget {
     private long stepsMax;
     private long steps;
     private long nextCheck;
-    /// Time counts from the first check, so that a small command never reads the clock.
+    /// Time counts from the first check.
     private boolean isTiming;
     private long startNanos;
 
@@ -47,7 +49,7 @@ public final class TurnBudget {
     /// @param stepsMax includes the [#steps] so far
     public void setStepsMax(long stepsMax) {
         this.stepsMax = stepsMax;
-        nextCheck = Math.min(stepsMax, steps + CLOCK_STEPS);
+        nextCheck = Math.min(stepsMax, Math.max(UNTIMED_STEPS, steps + CLOCK_STEPS));
     }
 
     public long steps() {
