@@ -122,7 +122,8 @@ class LongEntryTest {
         node.loop.execute(() -> popped.forEach(each -> node.node
                 .write(call(RedisCommand.LPOP, "list"), TIMEOUT, each::complete)));
         popped.forEach(each -> each.join().orThrow());
-        assertEquals(":" + (ELEMENTS + 1), reply(CompletableFuture.completedFuture(lengths.remove())));
+        assertEquals(":" + (ELEMENTS + 1),
+                reply(CompletableFuture.completedFuture(lengths.remove())));
         assertEquals(":1", reply(read(RedisCommand.LLEN, "list")));
     }
 
