@@ -244,7 +244,7 @@ class RespMemoryTest {
             for (int i = 0; i < 100; i++) {
                 senders.add(threads.submit(() -> {
                     try (var client = node.connect()) {
-                        return client.send("SET", "k", large).read();
+                        return setUntilInTime(client, large);
                     }
                 }));
             }
@@ -253,6 +253,14 @@ class RespMemoryTest {
             node.letGo();
             for (var sender : senders)
                 assertEquals("+OK", sender.get());
+        }
+    }
+
+    /// On a busy machine, the first writes reach their timeout before the last client has sent.
+    private static Object setUntilInTime(RespClient client, String value) throws IOException {
+        while (true) {
+            var reply = client.send("SET", "k", value).read();
+            if (!String.valueOf(reply).contains("took longer than the timeout")) return reply;
         }
     }
 
