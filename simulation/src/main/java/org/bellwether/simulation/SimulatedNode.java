@@ -32,7 +32,6 @@ import org.bellwether.node.parts.JoinRecord;
 import org.bellwether.node.parts.MaintenanceConfig;
 import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.parts.ReplaceableParts;
-import org.bellwether.node.parts.Slicing;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
@@ -45,11 +44,6 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedNode {
     /// Shorter than an election timeout.
     private static final long STARVED_PERIOD = 150 * World.MILLI;
-    /// Every second node divides nearly all entries on collections, so checksums compare both ways. Slices end by their rows,
-    /// because the real clock would make a run depend on more than its seed.
-    private static final List<Slicing> SLICINGS = List.of(
-            new Slicing(Limits.TURN_CALL_STEPS, 1_000, Duration.ofMinutes(1)),
-            new Slicing(150, 3, Duration.ofMinutes(1)));
 
     private final Environment environment;
     private final int index;
@@ -352,7 +346,7 @@ final class SimulatedNode {
                         (_, _) -> "nowhere",
                         new ReplaceableParts(wiring.cores(), wiring.checksumQuorums().get(),
                                 wiring.leases().get(), wiring.orders().get(),
-                                SLICINGS.get(index % 2)))));
+                                SimulationPlan.slicingOf(index)))));
         started.node.onEvent(this::countEvent);
         started.node.runPrograms(wiring.newProgramRunner(started.node));
         running = started;

@@ -6,6 +6,7 @@ import org.bellwether.disk.Disk;
 import org.bellwether.log.LogConfig;
 import org.bellwether.node.parts.ClusterConfig;
 import org.bellwether.node.parts.MaintenanceConfig;
+import org.bellwether.node.parts.Slicing;
 
 /// The settings that a seed chooses before a run begins. Times and sizes are small, so a short run
 /// reaches states that a real cluster reaches in weeks: every buffer overflows, and every file
@@ -46,6 +47,14 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
         return !plays && chance.percent(20)
                 ? plan.withUpgradeAfter(Duration.ofMillis(chance.between(100, 1_000)))
                 : plan;
+    }
+
+    /// Every second node divides nearly all entries on collections, so checksums compare both ways. Slices end by their rows,
+    /// because the real clock would make a run depend on more than its seed.
+    static Slicing slicingOf(int node) {
+        return node % 2 == 0
+                ? new Slicing(Limits.TURN_CALL_STEPS, 1_000, Duration.ofMinutes(1))
+                : new Slicing(150, 3, Duration.ofMinutes(1));
     }
 
     private SimulationPlan withUpgradeAfter(Duration delay) {

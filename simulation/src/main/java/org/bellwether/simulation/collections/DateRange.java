@@ -1,6 +1,6 @@
 package org.bellwether.simulation.collections;
 
-/// What the cluster's date says about the fields of a hash during one request.
+/// The bounds of the cluster's date during one request. They decide which fields of a hash have expired.
 ///
 /// @param reachedMillis the date was at least this all the time, so fields with such a date have expired
 /// @param latestMillis  the date has never been later, so fields with a later date have not expired
