@@ -16,10 +16,15 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.NullMarked;
@@ -322,6 +327,24 @@ class ArchitectureTest {
             var info = Class.forName(name + ".package-info");
             assertTrue(info.isAnnotationPresent(NullMarked.class), name + " is not null-marked");
         }
+    }
+
+    /// A name in a stack trace, a search or a review must lead to one file. Tests count too.
+    @Test
+    void noTwoSourceFilesHaveTheSameName() throws IOException {
+        var files = new ArrayList<Path>();
+        try (var modules = Files.newDirectoryStream(Path.of(".."),
+                module -> Files.isDirectory(module.resolve("src")))) {
+            for (var module : modules) {
+                try (var all = Files.walk(module.resolve("src"))) {
+                    all.filter(file -> file.toString().endsWith(".java")
+                            && !file.endsWith("package-info.java")).forEach(files::add);
+                }
+            }
+        }
+        assertTrue(files.size() > 100, "only " + files.size() + " files");
+        var byName = files.stream().collect(Collectors.groupingBy(Path::getFileName));
+        assertEquals(List.of(), byName.values().stream().filter(same -> same.size() > 1).toList());
     }
 
     private static Set<String> packages() {

@@ -45,7 +45,7 @@ public final class LogRecordTarget implements FuzzTarget {
     /// @param previous checksum of the record before the first one
     static void repairRecords(ByteBuffer file, int from, int previous) {
         var identity = ByteBuffer.allocate(32);
-        Block.put(identity, IDENTITY);
+        FileHeader.put(identity, IDENTITY);
         int checksum = previous;
         for (int at = from; at + RecordHeader.BYTES <= file.limit();) {
             int length = file.getInt(at + LENGTH);

@@ -100,16 +100,16 @@ public final class LogRecoveryTarget implements FuzzTarget {
         if (input.length < Long.BYTES) return;
         var name = selected(input).name;
         var file = ByteBuffer.wrap(content(input));
-        int blockBytes = switch (name) {
+        int headerBytes = switch (name) {
             case BallotFile.NAME -> BallotSlot.BYTES;
             case LogBase.NAME -> LogBase.BYTES;
             default -> SegmentHeader.BYTES;
         };
-        if (file.limit() < blockBytes) return;
+        if (file.limit() < headerBytes) return;
         if (name.equals(LogBase.NAME)) repairLengths(file);
-        Block.seal(file.slice(0, blockBytes));
+        FileHeader.seal(file.slice(0, headerBytes));
         if (SegmentHeader.isName(name))
-            LogRecordTarget.repairRecords(file, blockBytes, file.getInt(PREVIOUS_CHECKSUM));
+            LogRecordTarget.repairRecords(file, headerBytes, file.getInt(PREVIOUS_CHECKSUM));
         file.get(0, input, Long.BYTES, Math.min(file.limit(), input.length - Long.BYTES));
     }
 

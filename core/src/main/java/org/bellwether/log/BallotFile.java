@@ -1,8 +1,8 @@
 package org.bellwether.log;
 
-import org.bellwether.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.bellwether.disk.Disk;
 import org.bellwether.disk.Disk.DiskFile;
 import org.bellwether.raft.Ballot;
 import org.jspecify.annotations.Nullable;
@@ -74,16 +74,16 @@ final class BallotFile implements AutoCloseable {
     }
 
     private static @Nullable BallotSlot read(DiskFile file, int slot) throws IOException {
-        var block = ByteBuffer.allocate(Block.BYTES_MAX);
+        var header = ByteBuffer.allocate(FileHeader.BYTES_MAX);
         long at = (long) slot * SLOT_DISTANCE;
-        file.read(block, at);
-        block.flip();
-        int version = Block.version(block, BallotSlot.MAGIC);
-        if (version != 0 && version != Block.VERSION) {
+        file.read(header, at);
+        header.flip();
+        int version = FileHeader.version(header, BallotSlot.MAGIC);
+        if (version != 0 && version != FileHeader.VERSION) {
             throw new DamagedLogException(NAME, at, "format version " + version
-                    + "; this program reads version " + Block.VERSION);
+                    + "; this program reads version " + FileHeader.VERSION);
         }
-        return BallotSlot.decode(block);
+        return BallotSlot.decode(header);
     }
 
     private static long unexpectedByteAt(DiskFile file) throws IOException {

@@ -17,7 +17,7 @@ record BallotSlot(Identity identity, long sequence, Ballot ballot, long syncedOf
     static final int BYTES = 120;
     static final int MAGIC = 0x42576261; // "BWba"
 
-    private static final int SEQUENCE = Block.BODY;
+    private static final int SEQUENCE = FileHeader.BODY;
     private static final int TERM = 48;
     private static final int VOTED = 56;
     private static final int VOTE = 64;
@@ -47,26 +47,26 @@ record BallotSlot(Identity identity, long sequence, Ballot ballot, long syncedOf
     }
 
     ByteBuffer encode() {
-        var block = Block.start(MAGIC, BYTES, identity);
-        block.putLong(SEQUENCE, sequence).putLong(TERM, ballot.term());
+        var header = FileHeader.start(MAGIC, BYTES, identity);
+        header.putLong(SEQUENCE, sequence).putLong(TERM, ballot.term());
         NodeId vote = ballot.vote();
         if (vote != null) {
-            block.put(VOTED, (byte) 1);
-            Block.put(block.position(VOTE), vote.uuid());
+            header.put(VOTED, (byte) 1);
+            FileHeader.put(header.position(VOTE), vote.uuid());
         }
-        block.putLong(SYNCED, syncedOffset).putLong(COMMIT, commitIndex);
-        block.putLong(TRUNCATION_INDEX, truncation.index).putLong(TRUNCATION_OFFSET,
+        header.putLong(SYNCED, syncedOffset).putLong(COMMIT, commitIndex);
+        header.putLong(TRUNCATION_INDEX, truncation.index).putLong(TRUNCATION_OFFSET,
                 truncation.offset);
-        return Block.seal(block);
+        return FileHeader.seal(header);
     }
 
     /// @return null if these bytes are not a slot in the version that this program reads
-    static @Nullable BallotSlot decode(ByteBuffer block) {
-        if (Block.version(block, MAGIC) != Block.VERSION || block.getShort(6) != BYTES) return null;
-        NodeId vote = block.get(VOTED) == 1 ? new NodeId(Block.uuid(block, VOTE)) : null;
-        return new BallotSlot(Block.identity(block), block.getLong(SEQUENCE),
-                new Ballot(block.getLong(TERM), vote), block.getLong(SYNCED), block.getLong(COMMIT),
-                new PendingTruncation(block.getLong(TRUNCATION_INDEX),
-                        block.getLong(TRUNCATION_OFFSET)));
+    static @Nullable BallotSlot decode(ByteBuffer header) {
+        if (FileHeader.version(header, MAGIC) != FileHeader.VERSION || header.getShort(6) != BYTES) return null;
+        NodeId vote = header.get(VOTED) == 1 ? new NodeId(FileHeader.uuid(header, VOTE)) : null;
+        return new BallotSlot(FileHeader.identity(header), header.getLong(SEQUENCE),
+                new Ballot(header.getLong(TERM), vote), header.getLong(SYNCED), header.getLong(COMMIT),
+                new PendingTruncation(header.getLong(TRUNCATION_INDEX),
+                        header.getLong(TRUNCATION_OFFSET)));
     }
 }

@@ -1,9 +1,9 @@
 package org.bellwether.log;
 
-import org.bellwether.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.bellwether.disk.Disk;
 import org.bellwether.disk.Disk.DiskFile;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
@@ -29,7 +29,7 @@ record LogBase(Identity identity, Position position, long offset, int checksum, 
     static final int BYTES = 108;
 
     private static final int MAGIC = 0x42576273; // "BWbs"
-    private static final int INDEX = Block.BODY;
+    private static final int INDEX = FileHeader.BODY;
     private static final int TERM = 48;
     private static final int OFFSET = 56;
     private static final int CHECKSUM = 64;
@@ -60,8 +60,8 @@ record LogBase(Identity identity, Position position, long offset, int checksum, 
     }
 
     private ByteBuffer encode() {
-        var block = Block.start(MAGIC, BYTES, identity);
-        block.putLong(INDEX, position.index()).putLong(TERM, position.term())
+        var header = FileHeader.start(MAGIC, BYTES, identity);
+        header.putLong(INDEX, position.index()).putLong(TERM, position.term())
                 .putLong(OFFSET, offset).putInt(CHECKSUM, checksum)
                 .put(RESTARTING, (byte) (restarting ? 1 : 0))
                 .putLong(MEMBERSHIP_INDEX, membership.index())
@@ -70,7 +70,7 @@ record LogBase(Identity identity, Position position, long offset, int checksum, 
                 .putInt(MEMBERSHIP_CRC, membership.payloadCrc())
                 .putInt(BOOTSTRAP_LENGTH, bootstrap.bytes())
                 .putInt(BOOTSTRAP_CRC, bootstrap.payloadCrc());
-        return Block.seal(block);
+        return FileHeader.seal(header);
     }
 
     /// Reads the file and changes nothing.
@@ -79,39 +79,39 @@ record LogBase(Identity identity, Position position, long offset, int checksum, 
     static @Nullable LogBase read(Disk disk) throws IOException {
         if (!disk.names().contains(NAME)) return null;
         try (var file = disk.open(NAME)) {
-            var block = ByteBuffer.allocate(Block.BYTES_MAX);
-            file.read(block, 0);
-            block.flip();
-            int version = Block.version(block, MAGIC);
+            var header = ByteBuffer.allocate(FileHeader.BYTES_MAX);
+            file.read(header, 0);
+            header.flip();
+            int version = FileHeader.version(header, MAGIC);
             if (version == 0)
                 throw damaged(0, "the file, which says where the log begins, cannot be read");
-            if (version != Block.VERSION || block.getShort(6) != BYTES) {
+            if (version != FileHeader.VERSION || header.getShort(6) != BYTES) {
                 throw damaged(0, "format version " + version + "; this program reads version "
-                        + Block.VERSION);
+                        + FileHeader.VERSION);
             }
-            int membershipBytes = block.getInt(MEMBERSHIP_LENGTH);
-            int bootstrapBytes = block.getInt(BOOTSTRAP_LENGTH);
+            int membershipBytes = header.getInt(MEMBERSHIP_LENGTH);
+            int bootstrapBytes = header.getInt(BOOTSTRAP_LENGTH);
             // Checked before any memory is allocated.
             if (membershipBytes < 0 || bootstrapBytes < 0
                     || file.size() != (long) BYTES + membershipBytes + bootstrapBytes)
                 throw damaged(file.size(), "the file has the wrong size");
             var membership = entry(file, BYTES, membershipBytes,
-                    position(block, MEMBERSHIP_TERM, MEMBERSHIP_INDEX));
+                    position(header, MEMBERSHIP_TERM, MEMBERSHIP_INDEX));
             var bootstrap = entry(file, BYTES + membershipBytes, bootstrapBytes, BOOTSTRAP);
-            if (membership.payloadCrc() != block.getInt(MEMBERSHIP_CRC)
-                    || bootstrap.payloadCrc() != block.getInt(BOOTSTRAP_CRC))
+            if (membership.payloadCrc() != header.getInt(MEMBERSHIP_CRC)
+                    || bootstrap.payloadCrc() != header.getInt(BOOTSTRAP_CRC))
                 throw damaged(BYTES, "a membership cannot be read");
-            return new LogBase(Block.identity(block), position(block, TERM, INDEX),
-                    block.getLong(OFFSET), block.getInt(CHECKSUM), membership, bootstrap,
-                    block.get(RESTARTING) == 1);
+            return new LogBase(FileHeader.identity(header), position(header, TERM, INDEX),
+                    header.getLong(OFFSET), header.getInt(CHECKSUM), membership, bootstrap,
+                    header.get(RESTARTING) == 1);
         }
     }
 
-    private static Position position(ByteBuffer block, int termAt, int indexAt)
+    private static Position position(ByteBuffer header, int termAt, int indexAt)
             throws DamagedLogException {
-        if (block.getLong(termAt) < 0) throw damaged(termAt, "a term is negative");
-        if (block.getLong(indexAt) < 0) throw damaged(indexAt, "an index is negative");
-        return new Position(block.getLong(termAt), block.getLong(indexAt));
+        if (header.getLong(termAt) < 0) throw damaged(termAt, "a term is negative");
+        if (header.getLong(indexAt) < 0) throw damaged(indexAt, "an index is negative");
+        return new Position(header.getLong(termAt), header.getLong(indexAt));
     }
 
     private static Entry entry(DiskFile file, long at, int bytes, Position position)

@@ -99,9 +99,9 @@ public final class LogCheck {
     /// The bytes after the last valid record are a torn tail, or were never written.
     private void scan(String name, RecordCodec codec) throws IOException {
         try (var file = disk.open(name)) {
-            var block = ByteBuffer.allocate(Block.BYTES_MAX);
-            file.read(block, 0);
-            var segment = new Segment(SegmentHeader.decode(block.flip(), name));
+            var sector = ByteBuffer.allocate(FileHeader.BYTES_MAX);
+            file.read(sector, 0);
+            var segment = new Segment(SegmentHeader.decode(sector.flip(), name));
             var reader = new RecordReader(codec);
             long size = file.size();
             reader.select(file, segment, size);

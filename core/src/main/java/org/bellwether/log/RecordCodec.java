@@ -28,7 +28,7 @@ final class RecordCodec {
 
     RecordCodec(Identity identity) {
         var bytes = ByteBuffer.allocate(32);
-        Block.put(bytes, identity);
+        FileHeader.put(bytes, identity);
         this.identity = bytes.array();
     }
 

@@ -1,10 +1,10 @@
 package org.bellwether.log;
 
-import org.bellwether.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.bellwether.disk.Disk;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.jspecify.annotations.Nullable;
@@ -113,9 +113,9 @@ final class Recovery {
 
     private SegmentHeader readHeader(String name) throws IOException {
         try (var file = disk.open(name)) {
-            var block = ByteBuffer.allocate(Block.BYTES_MAX);
-            file.read(block, 0);
-            var header = SegmentHeader.decode(block.flip(), name);
+            var sector = ByteBuffer.allocate(FileHeader.BYTES_MAX);
+            file.read(sector, 0);
+            var header = SegmentHeader.decode(sector.flip(), name);
             requireExpected(name, header.identity());
             return header;
         }

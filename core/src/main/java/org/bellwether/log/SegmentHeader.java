@@ -17,7 +17,7 @@ record SegmentHeader(Identity identity, long baseOffset, Position previous, int 
     static final int BYTES = 80;
 
     private static final int MAGIC = 0x42577365; // "BWse"
-    private static final int FIRST_INDEX = Block.BODY;
+    private static final int FIRST_INDEX = FileHeader.BODY;
     private static final int BASE_OFFSET = 48;
     private static final int PREVIOUS_TERM = 56;
     private static final int PREVIOUS_CHECKSUM = 64;
@@ -48,30 +48,30 @@ record SegmentHeader(Identity identity, long baseOffset, Position previous, int 
     }
 
     ByteBuffer encode() {
-        var block = Block.start(MAGIC, BYTES, identity);
-        block.putLong(FIRST_INDEX, firstIndex()).putLong(BASE_OFFSET, baseOffset)
+        var header = FileHeader.start(MAGIC, BYTES, identity);
+        header.putLong(FIRST_INDEX, firstIndex()).putLong(BASE_OFFSET, baseOffset)
                 .putLong(PREVIOUS_TERM, previous.term())
                 .putInt(PREVIOUS_CHECKSUM, previousChecksum).putLong(FILE_BYTES, fileBytes);
-        return Block.seal(block);
+        return FileHeader.seal(header);
     }
 
-    static SegmentHeader decode(ByteBuffer block, String name) throws DamagedLogException {
-        int version = Block.version(block, MAGIC);
+    static SegmentHeader decode(ByteBuffer header, String name) throws DamagedLogException {
+        int version = FileHeader.version(header, MAGIC);
         if (version == 0)
             throw new DamagedLogException(name, 0, "the segment's header cannot be read");
-        if (version != Block.VERSION || block.getShort(6) != BYTES) {
+        if (version != FileHeader.VERSION || header.getShort(6) != BYTES) {
             throw new DamagedLogException(name, 0, "format version " + version
-                    + "; this program reads version " + Block.VERSION);
+                    + "; this program reads version " + FileHeader.VERSION);
         }
-        long firstIndex = block.getLong(FIRST_INDEX);
+        long firstIndex = header.getLong(FIRST_INDEX);
         if (firstIndex < 1 || firstIndex != firstIndex(name)) {
             throw new DamagedLogException(name, FIRST_INDEX,
                     "the header says that the first index is " + firstIndex);
         }
-        if (block.getLong(PREVIOUS_TERM) < 0)
+        if (header.getLong(PREVIOUS_TERM) < 0)
             throw new DamagedLogException(name, PREVIOUS_TERM, "a term is negative");
-        return new SegmentHeader(Block.identity(block), block.getLong(BASE_OFFSET),
-                new Position(block.getLong(PREVIOUS_TERM), firstIndex - 1),
-                block.getInt(PREVIOUS_CHECKSUM), block.getLong(FILE_BYTES));
+        return new SegmentHeader(FileHeader.identity(header), header.getLong(BASE_OFFSET),
+                new Position(header.getLong(PREVIOUS_TERM), firstIndex - 1),
+                header.getInt(PREVIOUS_CHECKSUM), header.getLong(FILE_BYTES));
     }
 }

@@ -476,7 +476,7 @@ class LogDamageTest {
             byte[] bytes = disk.bytes(name);
             byte[] header = Arrays.copyOf(bytes, sizes.get(name));
             header[5] = 2;
-            Block.seal(ByteBuffer.wrap(header));
+            FileHeader.seal(ByteBuffer.wrap(header));
             System.arraycopy(header, 0, bytes, 0, header.length);
             assertContains(refusal(disk, IDENTITY),
                     name + ", offset 0: format version 2; this program reads version 1");

@@ -24,14 +24,14 @@ class OutcomeFieldsTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void everyOutcomeSurvivesTheRoundTrip(long seed) {
-        for (var outcome : new Samples(seed, 300).outcomes())
+        for (var outcome : new RandomMessages(seed, 300).outcomes())
             assertEquals(outcome, decode(encode(outcome)));
     }
 
     @Test
     void samplesContainEveryKindOfOutcome() {
         Set<Class<?>> kinds = new HashSet<>();
-        for (var outcome : new Samples(1, 1).outcomes()) {
+        for (var outcome : new RandomMessages(1, 1).outcomes()) {
             kinds.add(outcome.getClass());
             if (outcome instanceof Outcome.Applied(var result, var _)) kinds.add(result.getClass());
             if (outcome instanceof Outcome.Refused(var why)) kinds.add(why.getClass());
@@ -44,7 +44,7 @@ class OutcomeFieldsTest {
 
     @Test
     void outcomeOfTheWrongLengthIsRefused() {
-        for (var outcome : new Samples(9, 40).outcomes()) {
+        for (var outcome : new RandomMessages(9, 40).outcomes()) {
             byte[] encoded = encode(outcome);
             for (int length = 0; length < encoded.length; length++) {
                 byte[] cut = Arrays.copyOf(encoded, length);
@@ -60,7 +60,7 @@ class OutcomeFieldsTest {
     void randomBytesAreDecodedOrRefused(long seed) {
         var random = new SplittableRandom(seed);
         for (int round = 0; round < 500; round++) {
-            for (var outcome : new Samples(seed + round, 40).outcomes()) {
+            for (var outcome : new RandomMessages(seed + round, 40).outcomes()) {
                 byte[] encoded = encode(outcome);
                 int at = random.nextInt(encoded.length);
                 encoded[at] = (byte) random.nextInt(256);

@@ -23,7 +23,7 @@ class PeerCodecTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void everyMessageSurvivesTheRoundTrip(long seed) throws BadFrameException {
-        for (var message : new Samples(seed, 3000).peerMessages()) {
+        for (var message : new RandomMessages(seed, 3000).peerMessages()) {
             var back = decode(PeerCodec.encode(message).toBytes());
             assertTrue(DeepEquality.equal(message, back),
                     () -> "seed " + seed + ": " + message + " came back as " + back);
@@ -33,7 +33,7 @@ class PeerCodecTest {
     @Test
     void samplesContainEveryKindOfMessage() {
         Set<Class<?>> kinds = new HashSet<>();
-        for (var message : new Samples(1, 1).peerMessages()) {
+        for (var message : new RandomMessages(1, 1).peerMessages()) {
             kinds.add(message.getClass());
             if (message instanceof PeerMessage.Consensus(var inner)) kinds.add(inner.getClass());
         }
@@ -70,7 +70,7 @@ class PeerCodecTest {
 
     @Test
     void truncatedFrameIsRefused() {
-        for (var message : new Samples(11, 40).peerMessages()) {
+        for (var message : new RandomMessages(11, 40).peerMessages()) {
             byte[] frame = PeerCodec.encode(message).toBytes();
             for (int length = 0; length < frame.length; length++)
                 assertRefused(Arrays.copyOf(frame, length));
@@ -80,7 +80,7 @@ class PeerCodecTest {
     /// The length field and its checksum are adjusted.
     @Test
     void truncatedFrameWithMatchingLengthIsRefused() {
-        for (var message : new Samples(12, 40).peerMessages()) {
+        for (var message : new RandomMessages(12, 40).peerMessages()) {
             byte[] frame = PeerCodec.encode(message).toBytes();
             for (int length = PeerCodec.PREFIX_BYTES; length < frame.length; length++)
                 assertRefused(sealed(Arrays.copyOf(frame, length)));
@@ -89,7 +89,7 @@ class PeerCodecTest {
 
     @Test
     void everyFlippedBitIsDetected() {
-        for (var message : new Samples(13, 40).peerMessages()) {
+        for (var message : new RandomMessages(13, 40).peerMessages()) {
             byte[] frame = PeerCodec.encode(message).toBytes();
             for (int bit = 0; bit < frame.length * 8; bit++) {
                 frame[bit / 8] ^= (byte) (1 << bit % 8);
@@ -101,7 +101,7 @@ class PeerCodecTest {
 
     @Test
     void extraBytesAreRefused() {
-        for (var message : new Samples(14, 40).peerMessages()) {
+        for (var message : new RandomMessages(14, 40).peerMessages()) {
             byte[] frame = PeerCodec.encode(message).toBytes();
             assertRefused(Arrays.copyOf(frame, frame.length + 1));
             assertRefused(sealed(Arrays.copyOf(frame, frame.length + 1)));
@@ -115,7 +115,7 @@ class PeerCodecTest {
     void randomHeaderIsDecodedOrRefused(long seed) {
         var random = new SplittableRandom(seed);
         for (int round = 0; round < 200; round++) {
-            for (var message : new Samples(seed + round, 40).peerMessages()) {
+            for (var message : new RandomMessages(seed + round, 40).peerMessages()) {
                 byte[] frame = PeerCodec.encode(message).toBytes();
                 int at = PeerCodec.PREFIX_BYTES
                         + random.nextInt(frame.length - PeerCodec.PREFIX_BYTES);

@@ -18,7 +18,7 @@ class LuaBoundsTest {
     private static final LuaLimits SMALL = new LuaLimits(200_000, 4 << 20);
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    private final ScriptRunner runner = new ScriptRunner();
+    private final LuaTestHost runner = new LuaTestHost();
 
     private void assertExceeds(LuaLimitException.Resource resource, LuaLimits limits,
             String scripts) {
@@ -120,7 +120,7 @@ class LuaBoundsTest {
                 } catch (LuaLimitException _) {
                     // The script was stopped, which is as good as an end.
                 } catch (RuntimeException foreign) {
-                    throw new AssertionError(ScriptRunner.quote(program), foreign);
+                    throw new AssertionError(LuaTestHost.quote(program), foreign);
                 }
             }
         });
@@ -128,12 +128,12 @@ class LuaBoundsTest {
 
     @Test
     void damagedSourceEndsWithAResultOrALuaError() {
-        Random random = ScriptRunner.seededRandom("damaged source");
+        Random random = LuaTestHost.seededRandom("damaged source");
         List<String> programs = new ArrayList<>(new TextGrammar(random, LuaGrammars.LANGUAGE)
-                .generate(LuaGrammars.PROGRAM, ScriptRunner.PROGRAMS));
+                .generate(LuaGrammars.PROGRAM, LuaTestHost.PROGRAMS));
         for (String rules : List.of(LuaGrammars.STANDARD_CALLS, LuaGrammars.REDIS_CALLS)) {
             programs.addAll(new TextGrammar(random, rules).generate(LuaGrammars.CALL_PROGRAM,
-                    5 * ScriptRunner.PROGRAMS));
+                    5 * LuaTestHost.PROGRAMS));
         }
         runAll(programs.stream().map(source -> LuaGrammars.damage(source, random)).toList());
     }
@@ -149,7 +149,7 @@ class LuaBoundsTest {
                   end
                 end
                 return table.concat(names, ' | ')""");
-        var grammar = new TextGrammar(ScriptRunner.seededRandom("library arguments"),
+        var grammar = new TextGrammar(LuaTestHost.seededRandom("library arguments"),
                 """
                         ARGUMENTS = <V> | <V>, <V> | <V>, <V>, <V> | <V>, <V>, <V>, <V> | <S>, <S>, <N> | <T>, <N>, <N> | <S>, <N>, <N>
                         V = nil | true | <N> | <N> | <S> | <S> | <T> | log | error | cjson.null
@@ -159,6 +159,6 @@ class LuaBoundsTest {
                         T = {} | {<V>, <V>, <V>} | {[2^31 - 1] = 1, [2^31] = 1} | _G | setmetatable({}, {__index = log, __call = log})
                         """
                         + "FUNCTION = " + functions);
-        runAll(grammar.generate("return <FUNCTION>(<ARGUMENTS>)", 30 * ScriptRunner.PROGRAMS));
+        runAll(grammar.generate("return <FUNCTION>(<ARGUMENTS>)", 30 * LuaTestHost.PROGRAMS));
     }
 }

@@ -16,7 +16,7 @@ import org.bellwether.lua.value.LuaTable;
 import org.junit.jupiter.api.Test;
 
 class LuaEngineTest {
-    private final ScriptRunner runner = new ScriptRunner();
+    private final LuaTestHost runner = new LuaTestHost();
     private final LuaEngine engine = runner.engine;
 
     @Test
@@ -31,15 +31,15 @@ class LuaEngineTest {
         runner.run("cjson.encode_number_precision(2) math.randomseed(9) KEYS[1] = {} error()");
         assertEquals(first, runner.run(script));
         assertEquals(steps, runner.state.stepsUsed());
-        assertEquals(first, new ScriptRunner().run(script));
-        engine.begin(runner.globals, ScriptRunner.LIMITS, 0);
-        assertNull(engine.run(ScriptRunner.compile("return rawget(_G, 'KEYS')")));
+        assertEquals(first, new LuaTestHost().run(script));
+        engine.begin(runner.globals, LuaTestHost.LIMITS, 0);
+        assertNull(engine.run(LuaTestHost.compile("return rawget(_G, 'KEYS')")));
     }
 
     @Test
     void uncaughtErrorCarriesItsValueAndLine() {
-        engine.begin(runner.globals, ScriptRunner.LIMITS, 0);
-        LuaChunk chunk = ScriptRunner.compile("local function f()\nhost.raise({7})\nend\nf()");
+        engine.begin(runner.globals, LuaTestHost.LIMITS, 0);
+        LuaChunk chunk = LuaTestHost.compile("local function f()\nhost.raise({7})\nend\nf()");
         LuaError error = assertThrows(LuaError.class, () -> engine.run(chunk));
         assertEquals(7.0, assertInstanceOf(LuaTable.class, error.value()).get(1));
         assertEquals("@user_script:2", error.chunkName() + ":" + error.line());
@@ -60,13 +60,13 @@ class LuaEngineTest {
         LuaTable table = runner.state.newTable();
         runner.state.define(table, "register", arguments -> registered.add(arguments.function(1)));
         LuaGlobals loading = engine.seal(table);
-        engine.begin(loading, ScriptRunner.LIMITS, 0);
-        engine.run(ScriptRunner.compile("register(function(x) return type(x) end)"));
+        engine.begin(loading, LuaTestHost.LIMITS, 0);
+        engine.run(LuaTestHost.compile("register(function(x) return type(x) end)"));
         LuaFunction function = registered.getFirst();
         assertThrows(LuaError.class, () -> engine.call(function, 1.0));
         engine.switchGlobals(runner.globals);
         assertEquals(LuaString.of("number"), engine.call(function, 1.0));
-        engine.begin(runner.globals, ScriptRunner.LIMITS, 0);
+        engine.begin(runner.globals, LuaTestHost.LIMITS, 0);
         assertEquals(LuaString.of("boolean"), engine.call(function, true));
     }
 }

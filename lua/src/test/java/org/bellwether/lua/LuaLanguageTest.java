@@ -6,7 +6,7 @@ import org.bellwether.lua.value.LuaNumbers;
 import org.junit.jupiter.api.Test;
 
 class LuaLanguageTest {
-    private final ScriptRunner runner = new ScriptRunner();
+    private final LuaTestHost runner = new LuaTestHost();
 
     @Test
     void operatorsFollowTheirPrecedenceAndConvertStrings() {

@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LuaLibrariesTest {
-    private final ScriptRunner runner = new ScriptRunner();
+    private final LuaTestHost runner = new LuaTestHost();
 
     @Test
     void stringsAreBytes() {

@@ -18,17 +18,17 @@ import org.junit.jupiter.api.io.TempDir;
 class RedisLibrariesTest {
     @Test
     void generatedCallsGiveTheSameResults(@TempDir Path folder) throws Exception {
-        assumeTrue(ScriptRunner.isInstalled("redis-server"), "redis-server is not installed");
-        List<String> programs = new TextGrammar(ScriptRunner.seededRandom("Redis's libraries"),
+        assumeTrue(LuaTestHost.isInstalled("redis-server"), "redis-server is not installed");
+        List<String> programs = new TextGrammar(LuaTestHost.seededRandom("Redis's libraries"),
                 LuaGrammars.REDIS_CALLS)
-                .generate(LuaGrammars.CALL_PROGRAM, 10 * ScriptRunner.PROGRAMS);
+                .generate(LuaGrammars.CALL_PROGRAM, 10 * LuaTestHost.PROGRAMS);
         int port = freePort();
         Process redis = new ProcessBuilder("redis-server", "--bind", "127.0.0.1", "--port",
                 Integer.toString(port), "--save", "", "--dir", folder.toString()).start();
         try (var log = redis.inputReader(ISO_8859_1)) {
             assertTrue(log.lines().anyMatch(line -> line.contains("Ready to accept")));
-            new ScriptRunner().compare(programs,
-                    evaluate(port, ScriptRunner.batch(programs) + "return results"));
+            new LuaTestHost().compare(programs,
+                    evaluate(port, LuaTestHost.batch(programs) + "return results"));
         } finally {
             redis.destroyForcibly().waitFor();
         }

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 /// Compares generated programs with the program `lua5.1`, where it is installed.
 class ReferenceLuaTest {
     private static void compare(List<String> programs, Path folder) throws Exception {
-        assumeTrue(ScriptRunner.isInstalled("lua5.1"), "lua5.1 is not installed");
+        assumeTrue(LuaTestHost.isInstalled("lua5.1"), "lua5.1 is not installed");
         Path file = Files.writeString(folder.resolve("programs.lua"),
-                ScriptRunner.batch(programs) + "io.write(results)", ISO_8859_1);
+                LuaTestHost.batch(programs) + "io.write(results)", ISO_8859_1);
         Process lua = new ProcessBuilder("lua5.1", file.toString()).redirectErrorStream(true)
                 .start();
         try (InputStream output = lua.getInputStream()) {
-            new ScriptRunner().compare(programs, new String(output.readAllBytes(), ISO_8859_1));
+            new LuaTestHost().compare(programs, new String(output.readAllBytes(), ISO_8859_1));
         } finally {
             lua.destroy();
         }
@@ -28,23 +28,23 @@ class ReferenceLuaTest {
 
     @Test
     void programsGiveTheSameOutput(@TempDir Path folder) throws Exception {
-        var grammar = new TextGrammar(ScriptRunner.seededRandom("programs"), LuaGrammars.LANGUAGE);
-        compare(grammar.generate(LuaGrammars.PROGRAM, ScriptRunner.PROGRAMS), folder);
+        var grammar = new TextGrammar(LuaTestHost.seededRandom("programs"), LuaGrammars.LANGUAGE);
+        compare(grammar.generate(LuaGrammars.PROGRAM, LuaTestHost.PROGRAMS), folder);
     }
 
     @Test
     void libraryCallsGiveTheSameResults(@TempDir Path folder) throws Exception {
-        var grammar = new TextGrammar(ScriptRunner.seededRandom("library calls"),
+        var grammar = new TextGrammar(LuaTestHost.seededRandom("library calls"),
                 LuaGrammars.STANDARD_CALLS);
-        compare(grammar.generate(LuaGrammars.CALL_PROGRAM, 10 * ScriptRunner.PROGRAMS), folder);
+        compare(grammar.generate(LuaGrammars.CALL_PROGRAM, 10 * LuaTestHost.PROGRAMS), folder);
     }
 
     @Test
     void damagedSourceGivesTheSameSyntaxError(@TempDir Path folder) throws Exception {
-        Random random = ScriptRunner.seededRandom("syntax errors");
+        Random random = LuaTestHost.seededRandom("syntax errors");
         List<String> programs = new TextGrammar(random, LuaGrammars.LANGUAGE)
-                .generate("<GUARDED>", 3 * ScriptRunner.PROGRAMS).stream()
-                .map(source -> ScriptRunner.quote(LuaGrammars.damage(source, random)))
+                .generate("<GUARDED>", 3 * LuaTestHost.PROGRAMS).stream()
+                .map(source -> LuaTestHost.quote(LuaGrammars.damage(source, random)))
                 .map(source -> "return loadstring(" + source + ")").toList();
         compare(programs, folder);
     }

@@ -33,14 +33,15 @@ import org.bellwether.raft.Position;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
+import org.bellwether.transport.PeerMessage.MajorityChecksum;
 import org.jspecify.annotations.Nullable;
 
 /// Random messages and outcomes of every kind, determined by one seed.
-final class Samples {
+final class RandomMessages {
     private final SplittableRandom random;
     private final int payloadBytesMax;
 
-    Samples(long seed, int payloadBytesMax) {
+    RandomMessages(long seed, int payloadBytesMax) {
         this.random = new SplittableRandom(seed);
         this.payloadBytesMax = payloadBytesMax;
     }

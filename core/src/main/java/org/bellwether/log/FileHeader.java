@@ -6,10 +6,11 @@ import java.util.zip.CRC32C;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.NodeId;
 
-/// The frame of a ballot slot, a segment header and the file `base`: magic, version, length, the
-/// node's identity, the content, and a CRC32C of all that in the last four bytes. It is the same in
-/// every version of the format, so an old program can tell a newer file from a damaged one.
-final class Block {
+/// The common layout of a ballot slot, a segment header and the start of the file `base`: magic,
+/// version, length, the node's identity, the content, and a CRC32C of all that in the last four
+/// bytes. It is the same in every version of the format, so an old program can tell a newer file
+/// from a damaged one.
+final class FileHeader {
     static final int VERSION = 1;
     /// The maximum length in any version: one sector of any disk.
     static final int BYTES_MAX = 512;
@@ -18,24 +19,24 @@ final class Block {
 
     private static final int IDENTITY = 8;
 
-    private Block() {}
+    private FileHeader() {}
 
-    /// Creates a block with its frame and no content.
+    /// Creates a header with the common fields and no content.
     static ByteBuffer start(int magic, int bytes, Identity identity) {
-        var block = ByteBuffer.allocate(bytes);
-        block.putInt(magic).putShort((short) VERSION).putShort((short) bytes);
-        put(block, identity);
-        return block;
+        var header = ByteBuffer.allocate(bytes);
+        header.putInt(magic).putShort((short) VERSION).putShort((short) bytes);
+        put(header, identity);
+        return header;
     }
 
-    /// Adds the checksum and prepares the block for writing.
-    static ByteBuffer seal(ByteBuffer block) {
-        int end = block.capacity() - Integer.BYTES;
-        block.putInt(end, crc(block, end));
-        return block.clear();
+    /// Adds the checksum and prepares the header for writing.
+    static ByteBuffer seal(ByteBuffer header) {
+        int end = header.capacity() - Integer.BYTES;
+        header.putInt(end, crc(header, end));
+        return header.clear();
     }
 
-    /// The version of the block at the start of the buffer; 0 if there is no block, or a damaged
+    /// The version of the header at the start of the buffer; 0 if there is no header, or a damaged
     /// one.
     static int version(ByteBuffer from, int magic) {
         if (from.limit() < BODY || from.getInt(0) != magic) return 0;
@@ -45,9 +46,9 @@ final class Block {
         return from.getInt(end) == crc(from, end) ? from.getShort(4) : 0;
     }
 
-    static Identity identity(ByteBuffer block) {
-        return new Identity(new NodeId(uuid(block, IDENTITY)),
-                new ClusterId(uuid(block, IDENTITY + 16)));
+    static Identity identity(ByteBuffer header) {
+        return new Identity(new NodeId(uuid(header, IDENTITY)),
+                new ClusterId(uuid(header, IDENTITY + 16)));
     }
 
     static void put(ByteBuffer into, Identity identity) {
@@ -63,9 +64,9 @@ final class Block {
         return new UUID(from.getLong(at), from.getLong(at + Long.BYTES));
     }
 
-    private static int crc(ByteBuffer block, int bytes) {
+    private static int crc(ByteBuffer header, int bytes) {
         var crc = new CRC32C();
-        crc.update(block.slice(0, bytes));
+        crc.update(header.slice(0, bytes));
         return (int) crc.getValue();
     }
 }

@@ -20,7 +20,7 @@ import org.bellwether.lua.value.LuaTable;
 import org.bellwether.lua.value.LuaValues;
 
 /// A small host: an engine with the standard globals, `KEYS`, and the table `host`.
-final class ScriptRunner {
+final class LuaTestHost {
     static final LuaLimits LIMITS = new LuaLimits(20_000_000, 64 << 20);
     static final LuaString KEYS = LuaString.of("KEYS");
     static final long SEED = Long.getLong("bellwether.seed", 20_261_225);
@@ -61,7 +61,7 @@ final class ScriptRunner {
     final LuaState state = engine.state();
     final LuaGlobals globals;
 
-    ScriptRunner() {
+    LuaTestHost() {
         LuaTable host = state.newTable();
         state.define(host, "raise", arguments -> {
             throw state.raise(arguments.get(1));
