@@ -7,6 +7,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
 import org.bellwether.simulation.FaultCounts;
 import org.bellwether.simulation.Report;
 import org.bellwether.simulation.Simulation;

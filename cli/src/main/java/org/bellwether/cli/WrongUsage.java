@@ -1,6 +1,8 @@
 package org.bellwether.cli;
 
 import java.util.ArrayList;
+import org.bellwether.cli.terminal.ClosestName;
+import org.bellwether.cli.terminal.Exit;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;

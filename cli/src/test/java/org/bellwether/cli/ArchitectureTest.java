@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bellwether.storage.RowStorage;
@@ -38,6 +39,9 @@ class ArchitectureTest {
     private static final JavaClasses OURS = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages(ROOT);
+
+    private static final Pattern OUR_IMPORT = Pattern
+            .compile("(?m)^import (?:static )?(org\\.bellwether[a-z.]*)\\.[A-Z]");
 
     private static final String JDK = "java..";
     private static final String SLF4J = "org.slf4j..";
@@ -129,8 +133,16 @@ class ArchitectureTest {
                     "io.avaje.."),
             module("server.tls").uses("server.security", "api").outside(JDK, JDK_SECURITY, NETTY,
                     SLF4J, "org.bouncycastle.."),
-            module("server.http").uses("server.connections", "server.security", "server.tls", "api")
-                    .outside(JDK, SLF4J, NETTY, "io.avaje.."),
+            module("server.http.exchange").uses("server.connections", "server.security", "api")
+                    .outside(JDK, NETTY, "io.avaje.."),
+            module("server.http.routes")
+                    .uses("server.http.exchange", "server.connections", "server.security",
+                            "server.tls", "api")
+                    .outside(JDK, NETTY, "io.avaje.."),
+            module("server.http")
+                    .uses("server.http.routes", "server.http.exchange", "server.connections",
+                            "server.security", "server.tls", "api")
+                    .outside(JDK, NETTY),
             module("server.resp.protocol").uses("api").outside(JDK, NETTY),
             module("server.resp.pubsub")
                     .uses("server.resp.protocol", "server.security", "glob", "api")
@@ -169,7 +181,8 @@ class ArchitectureTest {
             module("server.transport").uses("server.tls", "server.loop", "transport", "log", "api")
                     .outside(JDK, JDK_SECURITY, SLF4J, NETTY),
             module("server")
-                    .uses("server.http", "server.resp", "server.resp.connection",
+                    .uses("server.http", "server.http.routes", "server.resp",
+                            "server.resp.connection",
                             "server.connections", "server.security", "server.tls",
                             "server.metrics", "server.loop",
                             "server.transport", "node",
@@ -186,9 +199,23 @@ class ArchitectureTest {
                     "node.parts", "node.state",
                     "transport", "machine", "machine.keyspace", "machine.tree",
                     "storage", "log", "disk", "raft", "api").outside(JDK, SLF4J),
-            module("cli")
-                    .uses("server", "server.security", "server.tls", "simulation", "disk", "api")
-                    .outside(JDK, JDK_SECURITY, SLF4J, "picocli..", "io.avaje.."));
+            module("cli.terminal").uses("server").outside(JDK),
+            cliPart("cli.options").uses("server", "server.security", "server.tls"),
+            cliPart("cli.client").uses("server", "server.security", "server.tls")
+                    .outside(JDK_SECURITY, "io.avaje.."),
+            cliPart("cli.dev").uses("cli.client", "cli.options", "server", "disk"),
+            cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server",
+                    "server.tls"),
+            commands("cli.serve").uses("server", "server.security", "server.tls").outside(SLF4J),
+            commands("cli.keys").outside("io.avaje.."),
+            commands("cli.monitoring"),
+            commands("cli.membership"),
+            commands("cli.security").uses("cli.serve", "server", "server.security", "server.tls",
+                    "disk"),
+            commands("cli.backup").uses("server"),
+            cliPart("cli").uses("cli.serve", "cli.dev", "cli.keys", "cli.monitoring",
+                    "cli.membership", "cli.security", "cli.backup", "cli.options", "server",
+                    "simulation"));
 
     /// One package, without those below it, and the packages its classes may depend on.
     record Module(String name, List<String> allowed) {
@@ -218,6 +245,15 @@ class ArchitectureTest {
         return module(name)
                 .uses("machine.call", "machine.keyspace", "machine.tree", "storage", "api")
                 .outside(JDK);
+    }
+
+    private static Module cliPart(String name) {
+        return module(name).uses("cli.terminal", "api").outside(JDK, "picocli..");
+    }
+
+    /// A family of `bell` commands that contact nodes.
+    private static Module commands(String name) {
+        return cliPart(name).uses("cli.login", "cli.client", "cli.options");
     }
 
     private static Module module(String name) {
@@ -332,19 +368,43 @@ class ArchitectureTest {
     /// A name in a stack trace, a search or a review must lead to one file. Tests count too.
     @Test
     void noTwoSourceFilesHaveTheSameName() throws IOException {
+        var byName = sourceFiles("src").stream().collect(Collectors.groupingBy(Path::getFileName));
+        assertEquals(List.of(), byName.values().stream().filter(same -> same.size() > 1).toList());
+    }
+
+    /// The compiler copies constants into the classes that use them, so only the sources show these dependencies.
+    @Test
+    void importsFollowTheTable() throws IOException {
+        var forbidden = new TreeSet<String>();
+        for (var file : sourceFiles("src/main")) {
+            // Benchmarks are no part of the product, and wire its parts by themselves.
+            if (file.startsWith(Path.of("..", "bench"))) continue;
+            var source = Files.readString(file);
+            for (var module : MODULES) {
+                if (!source.startsWith("package " + Module.packageOf(module.name()) + ";"))
+                    continue;
+                OUR_IMPORT.matcher(source).results().map(found -> found.group(1))
+                        .filter(used -> !module.allowed().contains(used))
+                        .forEach(used -> forbidden.add(file.getFileName() + " imports " + used));
+            }
+        }
+        assertEquals(Set.of(), forbidden);
+    }
+
+    /// @param folder of each Maven module
+    private static List<Path> sourceFiles(String folder) throws IOException {
         var files = new ArrayList<Path>();
         try (var modules = Files.newDirectoryStream(Path.of(".."),
-                module -> Files.isDirectory(module.resolve("src")))) {
+                module -> Files.isDirectory(module.resolve(folder)))) {
             for (var module : modules) {
-                try (var all = Files.walk(module.resolve("src"))) {
+                try (var all = Files.walk(module.resolve(folder))) {
                     all.filter(file -> file.toString().endsWith(".java")
                             && !file.endsWith("package-info.java")).forEach(files::add);
                 }
             }
         }
         assertTrue(files.size() > 100, "only " + files.size() + " files");
-        var byName = files.stream().collect(Collectors.groupingBy(Path::getFileName));
-        assertEquals(List.of(), byName.values().stream().filter(same -> same.size() > 1).toList());
+        return files;
     }
 
     private static Set<String> packages() {

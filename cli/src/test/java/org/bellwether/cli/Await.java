@@ -6,9 +6,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// Waits for a condition, and fails the test after a minute.
-final class Await {
+public final class Await {
     /// Also for replies to Jedis, whose own timeout of 2 s is too short on a busy machine.
-    static final int TIMEOUT_MILLIS = 60_000;
+    public static final int TIMEOUT_MILLIS = 60_000;
     private static final Duration TIMEOUT = Duration.ofMillis(TIMEOUT_MILLIS);
     /// Doubled after each look, because most conditions are true within milliseconds.
     private static final Duration FIRST_INTERVAL = Duration.ofMillis(1);
@@ -16,7 +16,7 @@ final class Await {
 
     private Await() {}
 
-    static void until(Supplier<String> what, BooleanSupplier condition) {
+    public static void until(Supplier<String> what, BooleanSupplier condition) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         long interval = FIRST_INTERVAL.toNanos();
         while (!condition.getAsBoolean()) {
@@ -27,7 +27,7 @@ final class Await {
         }
     }
 
-    static void until(String what, BooleanSupplier condition) {
+    public static void until(String what, BooleanSupplier condition) {
         until(() -> what, condition);
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// A `bell` process and its output, standard output and error together.
-final class BellProcess implements AutoCloseable {
+public final class BellProcess implements AutoCloseable {
     private final Process process;
     private final List<String> lines = new ArrayList<>();
     private final Thread reader;
@@ -19,27 +19,27 @@ final class BellProcess implements AutoCloseable {
         this.reader = Thread.ofPlatform().daemon().start(this::read);
     }
 
-    static BellProcess start(String... args) {
+    public static BellProcess start(String... args) {
         return startWith(List.of(), args);
     }
 
     /// @param jvm additional JVM options
-    static BellProcess startWith(List<String> jvm, String... args) {
+    public static BellProcess startWith(List<String> jvm, String... args) {
         return start(java(List.of(), jvm), BellProgram.flagsOfNodes(), args);
     }
 
     /// @param command a `bell` that is installed somewhere, or `java` and its options
-    static BellProcess startAs(List<String> command, String... args) {
+    public static BellProcess startAs(List<String> command, String... args) {
         return start(new ArrayList<>(command), "", args);
     }
 
     /// @param before a program with its arguments that then executes `bell` in its place, such as `env`
-    static BellProcess startIn(List<String> before, String... args) {
+    public static BellProcess startIn(List<String> before, String... args) {
         return start(java(before, List.of()), BellProgram.flagsOfNodes(), args);
     }
 
     /// Like [#startIn], with exactly these arguments, for a machine whose default ports are free.
-    static BellProcess startAsTyped(List<String> before, List<String> args) {
+    public static BellProcess startAsTyped(List<String> before, List<String> args) {
         var command = java(before, List.of());
         command.addAll(args);
         return start(command, BellProgram.flagsOfNodes());
@@ -85,18 +85,18 @@ final class BellProcess implements AutoCloseable {
         }
     }
 
-    List<String> lines() {
+    public List<String> lines() {
         synchronized (lines) {
             return List.copyOf(lines);
         }
     }
 
-    String text() {
+    public String text() {
         return String.join("\n", lines());
     }
 
     /// Waits for a line with this beginning, and returns the first one.
-    String awaitLine(String beginning) {
+    public String awaitLine(String beginning) {
         Await.until(() -> "'" + beginning + "' in:\n" + text(), () -> {
             if (!process.isAlive() && !reader.isAlive() && find(beginning).isEmpty())
                 throw new AssertionError("ended without '" + beginning + "':\n" + text());
@@ -110,7 +110,7 @@ final class BellProcess implements AutoCloseable {
     }
 
     /// Waits until the process has ended and all its output is read, and returns the exit code.
-    int awaitExit() {
+    public int awaitExit() {
         try {
             if (!process.waitFor(60, TimeUnit.SECONDS))
                 throw new AssertionError("still running:\n" + text());
@@ -123,7 +123,7 @@ final class BellProcess implements AutoCloseable {
     }
 
     /// Writes a line to the standard input.
-    void type(String line) {
+    public void type(String line) {
         try {
             process.outputWriter(UTF_8).append(line).append('\n').flush();
         } catch (IOException ended) {
@@ -131,11 +131,11 @@ final class BellProcess implements AutoCloseable {
         }
     }
 
-    void signal(String name) {
+    public void signal(String name) {
         signal(process.pid(), name);
     }
 
-    static void signal(long pid, String name) {
+    public static void signal(long pid, String name) {
         try {
             int code = new ProcessBuilder("kill", "-" + name, Long.toString(pid)).inheritIO()
                     .start().waitFor();
@@ -149,15 +149,15 @@ final class BellProcess implements AutoCloseable {
         }
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return process.isAlive();
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 
-    List<ProcessHandle> children() {
+    public List<ProcessHandle> children() {
         return process.children().toList();
     }
 

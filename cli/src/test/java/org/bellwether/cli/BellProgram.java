@@ -37,8 +37,9 @@ import org.rocksdb.util.Environment;
 /// native library of RocksDB, and a JVM cache of loaded classes. The first test that needs it trains the cache with a
 /// node. The JVM caches only classes from jars, so each folder of classes is packed into one. It caches no class that was
 /// compiled for Java 5, so those of picocli are converted; that saves a third of the processor time of a short command.
-final class BellProgram {
-    static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+public final class BellProgram {
+    public static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java")
+            .toString();
 
     private static final List<String> QUICK = List.of("-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC", "-Xmx256m", "--enable-native-access=ALL-UNNAMED",

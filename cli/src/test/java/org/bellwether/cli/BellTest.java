@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.bellwether.cli.terminal.Exit;
 import org.junit.jupiter.api.Test;
 
 /// The commands and the help of `bell`.

@@ -2,13 +2,14 @@ package org.bellwether.cli;
 
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.bellwether.cli.terminal.Exit;
 import picocli.CommandLine;
 
 /// The commands of `bell`, their options and parameters, and the exit codes.
-final class CommandLineSurface {
+public final class CommandLineSurface {
     private CommandLineSurface() {}
 
-    static SortedSet<String> lines() throws IllegalAccessException {
+    public static SortedSet<String> lines() throws IllegalAccessException {
         var lines = new TreeSet<String>();
         var bell = new CommandLine(new Bell());
         Bell.COMMANDS.forEach(bell::addSubcommand);

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// A debugger that suspends the JVM of a node at a [KillPoint]. The program therefore needs no hooks for tests.
-final class Debugger implements AutoCloseable {
+public final class Debugger implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String ATTACH = "com.sun.jdi.SocketAttach";
     private static final String LISTENING = "Listening for transport dt_socket at address: ";
@@ -150,7 +150,7 @@ final class Debugger implements AutoCloseable {
     }
 
     /// Waits until the process is suspended at the point.
-    void awaitThere() {
+    public void awaitThere() {
         if (isThereWithin(PATIENCE)) return;
         throw new AssertionError(point + " was not reached within " + PATIENCE + ": "
                 + point.text() + "; was there " + passed + " times of " + point.times + "\n"
@@ -158,7 +158,7 @@ final class Debugger implements AutoCloseable {
     }
 
     /// @throws AssertionError if the process ended before
-    boolean isThereWithin(Duration patience) {
+    public boolean isThereWithin(Duration patience) {
         try {
             return reached.get(patience.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException notYet) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /// The program of the first release, compiled from the history of this repository against today's libraries.
-final class FirstRelease {
+public final class FirstRelease {
     private static final String COMMIT = "0092221";
     private static final List<String> MODULES = List.of("api", "core", "storage-rocksdb", "server",
             "simulation", "cli");
@@ -29,7 +29,7 @@ final class FirstRelease {
     }
 
     /// Compiles the program into an empty folder. Skips the test if the checkout lacks the commit.
-    static FirstRelease compile(Path into) throws IOException, InterruptedException {
+    public static FirstRelease compile(Path into) throws IOException, InterruptedException {
         var archive = into.resolve("sources.zip");
         var git = new ProcessBuilder("git", "-C", "..", "archive", "--output",
                 archive.toString(), COMMIT).inheritIO().start();
@@ -76,7 +76,7 @@ final class FirstRelease {
         return jar.substring(jar.lastIndexOf(File.separatorChar) + 1).startsWith("bellwether-");
     }
 
-    BellProcess start(String... args) {
+    public BellProcess start(String... args) {
         return BellProcess.startAs(List.of(BellProgram.JAVA, "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC", "-Xmx256m", "--enable-native-access=ALL-UNNAMED", "-cp",
                 classes + File.pathSeparator + libraries(), Bell.class.getName()), args);

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /// Places in the program where tests kill a process. Each is between two steps that should happen together. The
 /// process stops at the *beginning* of the method, at the n-th call from the given caller (from any, if empty)
 /// after the debugger was armed.
-enum KillPoint {
+public enum KillPoint {
     LOG_WRITTEN_NOT_SYNCED(Scene.WRITING, Who.FOLLOWER, "log.SegmentedLog.sync", "",
             "a batch is in the log file, but not synced"),
 
@@ -134,7 +134,7 @@ enum KillPoint {
             "the log is empty, but its restart is not marked as finished");
 
     /// The action that leads a node to the point.
-    enum Scene {
+    public enum Scene {
         /// Clients write.
         WRITING,
         /// Leadership is transferred.
@@ -151,13 +151,13 @@ enum KillPoint {
         /// The node was down for too long, and gets a snapshot. Tested one after the other on the same node.
         SNAPSHOT;
 
-        List<KillPoint> points() {
+        public List<KillPoint> points() {
             return Arrays.stream(KillPoint.values()).filter(each -> each.scene == this).toList();
         }
     }
 
     /// The node that is killed.
-    enum Who {
+    public enum Who {
         LEADER, FOLLOWER,
         /// A follower that becomes the next leader.
         SUCCESSOR,
@@ -167,8 +167,8 @@ enum KillPoint {
 
     private static final String PACKAGE = "org.bellwether.";
 
-    final Scene scene;
-    final Who who;
+    public final Scene scene;
+    public final Who who;
     final String type;
     final String method;
     /// Class and method; empty for any caller.
@@ -203,13 +203,13 @@ enum KillPoint {
                 + meaning;
     }
 
-    String whyItCannotBeReached() {
+    public String whyItCannotBeReached() {
         return "the program has no " + text() + "; if the method was renamed or moved,"
                 + " correct KillPoint." + this;
     }
 
     /// Whether the program has methods of these names.
-    boolean isInTheProgram() {
+    public boolean isInTheProgram() {
         return has(type, method) && (caller.isEmpty() || has(
                 caller.substring(0, caller.lastIndexOf('.')), methodOf(caller)));
     }

@@ -14,7 +14,7 @@ import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.csc.CacheConfig;
 
 /// A Redis client that is connected to one server.
-interface PlainClient extends AutoCloseable {
+public interface PlainClient extends AutoCloseable {
     /// Longer than the 5 s after which a node answers that it found no leader.
     int PATIENCE_MILLIS = 6_000;
 
@@ -89,12 +89,12 @@ interface PlainClient extends AutoCloseable {
         private int use;
 
         /// @param first index of the first server to use
-        Roaming(List<PlainClient> clients, int first) {
+        public Roaming(List<PlainClient> clients, int first) {
             this.clients = clients;
             this.use = first;
         }
 
-        <T> T ask(Function<PlainClient, T> question) {
+        public <T> T ask(Function<PlainClient, T> question) {
             try {
                 return question.apply(clients.get(use % clients.size()));
             } catch (RuntimeException unsure) {

@@ -13,7 +13,7 @@ import java.nio.file.StandardOpenOption;
 /// Free ports for servers that must know them before they start. Each test process locks a block of ports of its
 /// own, so that tests that run at the same time never take the port of a node that is just restarting. The blocks
 /// are below the range from which the kernel serves outgoing connections.
-final class Ports {
+public final class Ports {
     private static final int LOWEST = 12_000;
     private static final int BLOCKS = 38;
     private static final int BLOCK_PORTS = 500;
@@ -25,7 +25,7 @@ final class Ports {
     private Ports() {}
 
     /// Returns the first of `count` free ports in a row.
-    static synchronized int row(int count) {
+    public static synchronized int row(int count) {
         for (int i = 0; i < 2 * BLOCK_PORTS; i++) {
             if (next + count > BLOCK_PORTS) next = 0;
             int first = LOWEST + (int) BLOCK.position() * BLOCK_PORTS + next++;

@@ -33,7 +33,7 @@ import org.bellwether.api.Versioned;
 import org.jspecify.annotations.Nullable;
 
 /// A store that keeps nothing, and answers every request with all optional parts. A key is its own value.
-final class SampleStore implements KeyValueStore {
+public final class SampleStore implements KeyValueStore {
     private static final Revision ONE = new Revision(1);
     private static final Address SOMEWHERE = new Address("127.0.0.1", 1);
     private static final NodeId NODE = new NodeId(new UUID(0, 1));

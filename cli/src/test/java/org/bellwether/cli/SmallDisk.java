@@ -14,20 +14,20 @@ import java.util.concurrent.TimeUnit;
 
 /// A small file system, mounted on a folder. Each process that starts with [#before] gets its own, which other processes
 /// do not see.
-record SmallDisk(Path dir) {
+public record SmallDisk(Path dir) {
     /// The command that mounts it and then executes a program, see [BellProcess#startIn].
-    List<String> before() {
+    public List<String> before() {
         return before(300);
     }
 
-    List<String> before(int mebibytes) {
+    public List<String> before(int mebibytes) {
         return List.of("unshare", "-Urm", "sh", "-c",
                 "mount -t tmpfs -o size=" + mebibytes + "m none \"$0\" && exec \"$@\"",
                 dir.toString());
     }
 
     /// Skips the test if mounting is not allowed.
-    void require() throws IOException, InterruptedException {
+    public void require() throws IOException, InterruptedException {
         Process trial;
         try {
             var command = new ArrayList<>(before());
@@ -46,7 +46,7 @@ record SmallDisk(Path dir) {
     }
 
     /// Fills it to the last byte.
-    void fill(BellProcess node) throws IOException {
+    public void fill(BellProcess node) throws IOException {
         try (var out = FileChannel.open(filler(node), StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE)) {
             var zeros = ByteBuffer.allocate(1 << 20);
@@ -58,7 +58,7 @@ record SmallDisk(Path dir) {
         }
     }
 
-    void makeRoom(BellProcess node) throws IOException {
+    public void makeRoom(BellProcess node) throws IOException {
         Files.delete(filler(node));
     }
 }

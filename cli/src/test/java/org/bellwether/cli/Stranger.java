@@ -9,12 +9,12 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 
 /// A web server that is no node, and answers every request in the same way.
-record Stranger(HttpServer server) implements AutoCloseable {
-    static Stranger saying(int status, String text) throws IOException {
+public record Stranger(HttpServer server) implements AutoCloseable {
+    public static Stranger saying(int status, String text) throws IOException {
         return saying(status, text, Map.of());
     }
 
-    static Stranger saying(int status, String text, Map<String, String> headers)
+    public static Stranger saying(int status, String text, Map<String, String> headers)
             throws IOException {
         var server = HttpServer.create(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -29,7 +29,7 @@ record Stranger(HttpServer server) implements AutoCloseable {
         return new Stranger(server);
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + server.getAddress().getPort();
     }
 

@@ -13,13 +13,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.bellwether.api.Address;
+import org.bellwether.cli.dev.DevCommand;
 
 /// A shell in a folder where `./bell` works as in a checkout. `bell serve` and `bell dev` run until
 /// [#stopNodes], as in a terminal of their own.
 ///
 /// All ports are free ones: those that a command names are replaced, and the default ones are added as
 /// options.
-final class Terminal implements AutoCloseable {
+public final class Terminal implements AutoCloseable {
     private static final int PORTS_PER_KIND = 9;
     private static final Pattern PORT = Pattern.compile("\\b(74|75|64)([01])([1-9])\\b");
     private static final Pattern NODE = Pattern
@@ -64,7 +65,7 @@ final class Terminal implements AutoCloseable {
         Thread.ofPlatform().daemon().start(this::read);
     }
 
-    static boolean has(String program) {
+    public static boolean has(String program) {
         return Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }

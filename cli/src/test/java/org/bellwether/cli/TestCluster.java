@@ -23,7 +23,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bellwether.api.Address;
 import org.bellwether.api.RespAddresses;
-import org.bellwether.cli.NodeClient.Answer;
+import org.bellwether.cli.client.ClusterStatus;
+import org.bellwether.cli.client.NodeClient.Answer;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
 import org.bellwether.server.Bootstrap;
 import org.bellwether.server.Bootstrap.Founder;
 import org.bellwether.server.StartException;
@@ -32,8 +35,8 @@ import org.bellwether.server.tls.InitialSecurity;
 
 /// A cluster of node processes on loopback, numbered from 1. By default there are three; more can join, and any can
 /// leave.
-final class TestCluster implements AutoCloseable {
-    static final String ADMIN_PASSWORD = "password-of-admin";
+public final class TestCluster implements AutoCloseable {
+    public static final String ADMIN_PASSWORD = "password-of-admin";
     private static final Duration PATIENCE = Duration.ofMillis(2_500);
 
     private final Path dir;
@@ -55,29 +58,29 @@ final class TestCluster implements AutoCloseable {
         HTTP, REDIS, SECURE_REDIS
     }
 
-    TestCluster(Path dir) throws StartException {
+    public TestCluster(Path dir) throws StartException {
         this(dir, 3, 3);
     }
 
     /// @param room    the maximum number of nodes
     /// @param options additional options for every node
-    TestCluster(Path dir, int founding, int room, String... options) throws StartException {
+    public TestCluster(Path dir, int founding, int room, String... options) throws StartException {
         this(dir, founding, room, false, options);
     }
 
     /// @param debuggable whether the nodes accept a [Debugger]
-    TestCluster(Path dir, int founding, int room, boolean debuggable, String... options)
+    public TestCluster(Path dir, int founding, int room, boolean debuggable, String... options)
             throws StartException {
         this(dir, founding, room, debuggable, Service.HTTP, List.of(options));
     }
 
     /// Starts three nodes that listen for Redis clients.
-    static TestCluster withRedis(Path dir, String... options) throws StartException {
+    public static TestCluster withRedis(Path dir, String... options) throws StartException {
         return new TestCluster(dir, 3, 3, false, Service.REDIS, List.of(options));
     }
 
     /// Like [#withRedis], with TLS and the user `admin`, whose password is [#ADMIN_PASSWORD].
-    static TestCluster secureWithRedis(Path dir) throws StartException {
+    public static TestCluster secureWithRedis(Path dir) throws StartException {
         return new TestCluster(dir, 3, 3, false, Service.SECURE_REDIS, List.of());
     }
 
@@ -112,7 +115,7 @@ final class TestCluster implements AutoCloseable {
         startAll();
     }
 
-    List<Integer> nodes() {
+    public List<Integer> nodes() {
         return nodes;
     }
 
@@ -121,43 +124,43 @@ final class TestCluster implements AutoCloseable {
         return room;
     }
 
-    List<Integer> others(int node) {
+    public List<Integer> others(int node) {
         return nodes().stream().filter(each -> each != node).toList();
     }
 
-    Path folder(int node) {
+    public Path folder(int node) {
         return dir.resolve("n" + node);
     }
 
-    Address http(int node) {
+    public Address http(int node) {
         return new Address("127.0.0.1", firstPort + node - 1);
     }
 
-    Address peer(int node) {
+    public Address peer(int node) {
         return new Address("127.0.0.1", firstPort + room + node - 1);
     }
 
-    Address resp(int node) {
+    public Address resp(int node) {
         return new Address("127.0.0.1", firstPort + 2 * room + node - 1);
     }
 
     /// Returns the address for Redis Cluster clients.
-    Address respCluster(int node) {
+    public Address respCluster(int node) {
         return new Address("127.0.0.1", firstPort + 3 * room + node - 1);
     }
 
-    void start(int node) {
+    public void start(int node) {
         run(node, List.of()).awaitLine("serving");
     }
 
     /// Starts a node that is suspended from its first instruction until the debugger is armed.
-    Debugger startArmed(int node, KillPoint point) {
+    public Debugger startArmed(int node, KillPoint point) {
         var process = run(node, List.of(Debugger.agent(true)), List.of());
         return Debugger.arm(process, point);
     }
 
     /// Arms a debugger that suspends this node at the point.
-    Debugger arm(int node, KillPoint point) {
+    public Debugger arm(int node, KillPoint point) {
         return Debugger.arm(process(node), point);
     }
 
@@ -179,12 +182,12 @@ final class TestCluster implements AutoCloseable {
     }
 
     /// Starts a new node that joins the others.
-    BellProcess join(int node, String name) {
+    public BellProcess join(int node, String name) {
         return run(node, joining(node, name));
     }
 
     /// Like [#startArmed], for a new node.
-    Debugger joinArmed(int node, String name, KillPoint point) {
+    public Debugger joinArmed(int node, String name, KillPoint point) {
         return Debugger.arm(run(node, List.of(Debugger.agent(true)), joining(node, name)), point);
     }
 
@@ -196,7 +199,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /// Clients use this node, too. It must be ready.
-    void admit(int node) {
+    public void admit(int node) {
         awaitReady(node);
         var all = new ArrayList<>(nodes);
         all.add(node);
@@ -204,11 +207,11 @@ final class TestCluster implements AutoCloseable {
     }
 
     /// Clients stop using this node.
-    void dismiss(int node) {
+    public void dismiss(int node) {
         nodes = others(node);
     }
 
-    void awaitReady(int node) {
+    public void awaitReady(int node) {
         Await.until("n" + node + " to be ready", () -> {
             try {
                 return call(node, "GET", "/readyz", new byte[0]).statusCode() == 200;
@@ -219,14 +222,14 @@ final class TestCluster implements AutoCloseable {
     }
 
     /// Returns the exit code of a node that ends by itself.
-    int awaitExit(int node) {
+    public int awaitExit(int node) {
         int code = process(node).awaitExit();
         running.remove(node);
         return code;
     }
 
     /// Starts the nodes that do not run.
-    void startAll() {
+    public void startAll() {
         for (int node : nodes()) {
             if (!isRunning(node)) run(node, List.of());
         }
@@ -234,19 +237,19 @@ final class TestCluster implements AutoCloseable {
     }
 
     /// `kill -9`. The process has ended when this returns.
-    void kill(int node) {
+    public void kill(int node) {
         process(node).close();
         running.remove(node);
     }
 
     /// Stops a node cleanly, with SIGTERM.
-    void stop(int node) {
+    public void stop(int node) {
         process(node).signal("TERM");
         awaitExit(node);
     }
 
     /// Kills all nodes at once, so that none notices the end of another.
-    void killAll() {
+    public void killAll() {
         for (var process : running.values()) {
             process.signal("KILL");
         }
@@ -258,21 +261,21 @@ final class TestCluster implements AutoCloseable {
         return Objects.requireNonNull(running.get(node), "n" + node + " does not run");
     }
 
-    boolean isRunning(int node) {
+    public boolean isRunning(int node) {
         return running.containsKey(node);
     }
 
     /// Returns the output of a node since its last start.
-    String text(int node) {
+    public String text(int node) {
         return process(node).text();
     }
 
-    void signal(int node, String name) {
+    public void signal(int node, String name) {
         process(node).signal(name);
     }
 
     /// Waits until the given nodes agree on a leader among them, and returns it.
-    int awaitLeader(List<Integer> among) {
+    public int awaitLeader(List<Integer> among) {
         var found = new int[1];
         Await.until("a leader among " + among, () -> {
             var names = among.stream().map(this::leaderAsSeenBy).distinct().toList();
@@ -291,14 +294,14 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    ClusterStatus status(int node) throws IOException {
+    public ClusterStatus status(int node) throws IOException {
         var response = call(node, "GET", "/v1/cluster", new byte[0]);
         return ClusterStatus.of(
                 new Answer(http(node), response.statusCode(), response.headers(), response.body()));
     }
 
     /// Waits until every node has applied the newest entry.
-    void awaitLevel() {
+    public void awaitLevel() {
         Await.until("all nodes to catch up", () -> {
             try {
                 var applied = new ArrayList<Long>();
@@ -315,7 +318,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /// Compares the tables with `bell verify`, also while clients write. All members must run.
-    void expectEqualTables() {
+    public void expectEqualTables() {
         Await.until("tables to be compared", () -> {
             int code = Bell.execute("verify", "--node",
                     http(nodes().getFirst()).toString());
@@ -325,7 +328,7 @@ final class TestCluster implements AutoCloseable {
         });
     }
 
-    HttpResponse<byte[]> call(int node, String method, String target, byte[] body)
+    public HttpResponse<byte[]> call(int node, String method, String target, byte[] body)
             throws IOException {
         try {
             return http.send(request(node, method, target, body), BodyHandlers.ofByteArray());
@@ -336,19 +339,19 @@ final class TestCluster implements AutoCloseable {
     }
 
     /// Returns the body of the answer. Unlike [#call], this leaves the timeout to the node, which must run.
-    String get(int node, String target) throws IOException, InterruptedException {
+    public String get(int node, String target) throws IOException, InterruptedException {
         var request = HttpRequest.newBuilder(request(node, "GET", target, new byte[0]),
                 (_, _) -> true).timeout(Duration.ofMinutes(2));
         return http.send(request.build(), BodyHandlers.ofString()).body();
     }
 
-    CompletableFuture<HttpResponse<byte[]>> ask(int node, String target) {
+    public CompletableFuture<HttpResponse<byte[]>> ask(int node, String target) {
         return http.sendAsync(request(node, "GET", target, new byte[0]),
                 BodyHandlers.ofByteArray());
     }
 
     /// Sends a request without waiting for the answer.
-    void begin(int node, String method, String target) {
+    public void begin(int node, String method, String target) {
         http.sendAsync(request(node, method, target, new byte[0]), BodyHandlers.discarding());
     }
 

@@ -29,7 +29,7 @@ import org.bellwether.simulation.history.Verdict;
 ///
 /// After a while they all switch to new keys, so that the history of each key stays short enough for the checker. Every key
 /// is read once more at the end. The seed is part of each key, so tests with different seeds can share a cluster.
-final class Traffic implements AutoCloseable {
+public final class Traffic implements AutoCloseable {
     private static final int CLIENTS = 6;
     private static final int ROOM = 8;
     private static final int KEYS = 4;
@@ -38,7 +38,7 @@ final class Traffic implements AutoCloseable {
     private static final int VALUE_STEP = 1_000;
     private static final Duration SILENCE = Duration.ofMillis(200);
     /// Pause between two requests of a client. Otherwise the clients would take the processors from starting nodes.
-    static final Duration PACE = Duration.ofMillis(20);
+    public static final Duration PACE = Duration.ofMillis(20);
 
     private final TestCluster cluster;
     private final long seed;
@@ -51,16 +51,16 @@ final class Traffic implements AutoCloseable {
     private final List<Thread> clients = new ArrayList<>();
     private volatile boolean ended;
 
-    Traffic(TestCluster cluster, long seed) {
+    public Traffic(TestCluster cluster, long seed) {
         this(cluster, seed, CLIENTS);
     }
 
-    Traffic(TestCluster cluster, long seed, int count) {
+    public Traffic(TestCluster cluster, long seed, int count) {
         this(cluster, seed, count, () -> new HttpDoor(cluster));
     }
 
     /// Uses the port for Redis clients.
-    static Traffic overRedis(TestCluster cluster, long seed) {
+    public static Traffic overRedis(TestCluster cluster, long seed) {
         return new Traffic(cluster, seed, CLIENTS, () -> new RedisDoor(cluster));
     }
 
@@ -151,7 +151,7 @@ final class Traffic implements AutoCloseable {
     }
 
     /// Waits until each of these nodes has acknowledged `count` more writes.
-    void awaitAcknowledged(int count, List<Integer> nodes) {
+    public void awaitAcknowledged(int count, List<Integer> nodes) {
         var goals = new TreeMap<Integer, Integer>();
         for (int node : nodes)
             goals.put(node, acknowledged.get(node) + count);
@@ -162,11 +162,11 @@ final class Traffic implements AutoCloseable {
     }
 
     /// Ends the traffic, reads every key, and checks that the history is linearizable.
-    void expectOneStory() {
+    public void expectOneStory() {
         expectOneStoryThrough(cluster.nodes());
     }
 
-    void expectOneStoryThrough(List<Integer> nodes) {
+    public void expectOneStoryThrough(List<Integer> nodes) {
         close();
         assertTrue(failures.isEmpty(), () -> "clients failed: " + failures);
         try (var door = doors.get()) {

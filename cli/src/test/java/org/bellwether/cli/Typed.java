@@ -8,11 +8,11 @@ import java.io.PrintStream;
 
 /// Runs short `bell` commands in this process, because the start of a JVM takes a hundred times as long as the command.
 /// [BellProcess] runs `bell` as a program.
-final class Typed {
+public final class Typed {
     private Typed() {}
 
     /// Runs a command that must end with this exit code, and returns its output, standard output and error together.
-    static String run(int exit, String... args) {
+    public static String run(int exit, String... args) {
         var said = new ByteArrayOutputStream();
         int code = runInto(said, args);
         assertEquals(exit, code, () -> String.join(" ", args) + ":\n" + said.toString(UTF_8));
@@ -20,7 +20,7 @@ final class Typed {
     }
 
     /// Runs a command, and accepts any exit code.
-    static String run(String... args) {
+    public static String run(String... args) {
         var said = new ByteArrayOutputStream();
         runInto(said, args);
         return said.toString(UTF_8).stripTrailing();

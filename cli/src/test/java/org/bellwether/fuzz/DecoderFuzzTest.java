@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
-import org.bellwether.cli.OptionsFileTarget;
+import org.bellwether.cli.serve.OptionsFileTarget;
 import org.bellwether.log.LogRecordTarget;
 import org.bellwether.log.LogRecoveryTarget;
 import org.bellwether.server.http.HttpRequestTarget;

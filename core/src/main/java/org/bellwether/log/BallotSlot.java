@@ -62,10 +62,12 @@ record BallotSlot(Identity identity, long sequence, Ballot ballot, long syncedOf
 
     /// @return null if these bytes are not a slot in the version that this program reads
     static @Nullable BallotSlot decode(ByteBuffer header) {
-        if (FileHeader.version(header, MAGIC) != FileHeader.VERSION || header.getShort(6) != BYTES) return null;
+        if (FileHeader.version(header, MAGIC) != FileHeader.VERSION || header.getShort(6) != BYTES)
+            return null;
         NodeId vote = header.get(VOTED) == 1 ? new NodeId(FileHeader.uuid(header, VOTE)) : null;
         return new BallotSlot(FileHeader.identity(header), header.getLong(SEQUENCE),
-                new Ballot(header.getLong(TERM), vote), header.getLong(SYNCED), header.getLong(COMMIT),
+                new Ballot(header.getLong(TERM), vote), header.getLong(SYNCED),
+                header.getLong(COMMIT),
                 new PendingTruncation(header.getLong(TRUNCATION_INDEX),
                         header.getLong(TRUNCATION_OFFSET)));
     }

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// Creates the data folders of new nodes. For a new cluster it writes the bootstrap entry as the
 /// first log entry of every initial node; a node that joins later begins with the same entry.
 public final class Bootstrap {
+    /// The number of voters that a new cluster keeps, unless the operator chooses another.
+    public static final int VOTERS_TARGET = Membership.VOTERS_TARGET;
+
     private static final NoArgGenerator IDS = Generators.timeBasedEpochGenerator();
 
     private Bootstrap() {}

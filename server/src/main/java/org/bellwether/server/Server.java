@@ -31,7 +31,7 @@ import org.bellwether.server.connections.ClientDescriptors;
 import org.bellwether.server.connections.ClientPort;
 import org.bellwether.server.connections.SharedMemory;
 import org.bellwether.server.http.HttpServer;
-import org.bellwether.server.http.NodeSecurity;
+import org.bellwether.server.http.routes.NodeSecurity;
 import org.bellwether.server.loop.EventLoops;
 import org.bellwether.server.loop.NettyLoop;
 import org.bellwether.server.metrics.Metrics;

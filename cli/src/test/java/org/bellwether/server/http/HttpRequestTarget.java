@@ -21,6 +21,13 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.fuzz.FuzzTarget;
+import org.bellwether.server.http.exchange.BadRequest;
+import org.bellwether.server.http.exchange.Exchange;
+import org.bellwether.server.http.exchange.Options;
+import org.bellwether.server.http.exchange.Parameters;
+import org.bellwether.server.http.exchange.Preconditions;
+import org.bellwether.server.http.exchange.Target;
+import org.bellwether.server.http.routes.KeyValueRoutes;
 
 /// The way of an HTTP request from bytes to its key, options and conditions. The accepted requests must not depend on
 /// how the bytes are split.

@@ -12,6 +12,9 @@ import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Member;
+import org.bellwether.server.http.exchange.ProblemResponse;
+import org.bellwether.server.http.exchange.Reply;
+import org.bellwether.server.http.exchange.Target;
 import org.jspecify.annotations.Nullable;
 
 /// Protects a node from the web pages that a person opens on a machine that can reach it.

@@ -17,8 +17,11 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import org.bellwether.api.AsciiNumbers;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
+import org.bellwether.server.http.exchange.BadRequest;
+import org.bellwether.server.http.exchange.ProblemResponse;
+import org.bellwether.server.http.exchange.Reply;
+import org.bellwether.server.http.routes.KeyValueRoutes;
 import org.jspecify.annotations.Nullable;
 
 /// Refuses requests whose end is ambiguous, and closes the connection.
@@ -152,13 +155,6 @@ final class Framing {
     private static boolean isPutOfValue(HttpRequest request) {
         return request.method().equals(HttpMethod.PUT)
                 && KeyValueRoutes.isPathOfKeys(request.uri());
-    }
-
-    /// The memory for all clients is full.
-    static Reply memoryFull(long memoryBytesMax) {
-        return ProblemResponse.of(new Outcome.Overloaded(Outcome.Busy.FULL,
-                "the requests and replies of all HTTP clients exceed "
-                        + memoryBytesMax + " bytes of memory"));
     }
 
     static Reply incompleteRequest() {

@@ -5,10 +5,13 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import org.bellwether.api.Bytes;
+import org.bellwether.server.connections.LongValueQuota;
 import org.bellwether.server.connections.LongValueQuota.Reservation;
 import org.bellwether.server.connections.RequestStatistics;
 import org.bellwether.server.connections.RequestStatistics.Ending;
 import org.bellwether.server.connections.RequestStatistics.Operation;
+import org.bellwether.server.http.exchange.Reply;
+import org.bellwether.server.http.routes.KeyValueRoutes;
 import org.jspecify.annotations.Nullable;
 
 /// A request from its arrival to its reply.
@@ -47,6 +50,12 @@ final class HttpCall {
             bytes += header.getKey().length() + header.getValue().length() + HEADER_OVERHEAD_BYTES;
         }
         return bytes;
+    }
+
+    /// Returns the reservation, and creates it at the first call.
+    Reservation reservationIn(LongValueQuota longValues) {
+        if (reservation == null) reservation = longValues.newReservation();
+        return reservation;
     }
 
     boolean isWrite() {

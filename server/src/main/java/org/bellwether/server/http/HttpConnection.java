@@ -31,7 +31,15 @@ import org.bellwether.server.connections.GracefulClose;
 import org.bellwether.server.connections.LongValueQuota;
 import org.bellwether.server.connections.SlicedWrites;
 import org.bellwether.server.connections.UnreadReplies;
-import org.bellwether.server.http.Reply.Stream;
+import org.bellwether.server.http.exchange.BadRequest;
+import org.bellwether.server.http.exchange.ConnectionLogin;
+import org.bellwether.server.http.exchange.Exchange;
+import org.bellwether.server.http.exchange.ProblemResponse;
+import org.bellwether.server.http.exchange.Reply;
+import org.bellwether.server.http.exchange.Reply.Stream;
+import org.bellwether.server.http.exchange.ReplyMemory;
+import org.bellwether.server.http.exchange.RouteAccess;
+import org.bellwether.server.http.exchange.Target;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes the requests of one connection, starts them, and sends the replies in the order of the
@@ -188,7 +196,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         int more = content.content().readableBytes();
         // The client could not read a refusal before it reads the replies to its earlier requests.
         if (more > 0 && channel().isWritable() && !server.port().memory().hasRoom(more)) {
-            refuse(Framing.memoryFull(server.port().memory().bytesMax()));
+            refuse(ProblemResponse.memoryFull(server.port().memory().bytesMax()));
             return;
         }
         quota.add(more);
@@ -410,7 +418,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private ReplyMemory memoryFor(HttpCall request) {
-        return new ReplyMemory(server.port().memory(), longValues, request);
+        return new ReplyMemory(server.port().memory(), () -> request.reservationIn(longValues));
     }
 
     private void sendReady(ChannelHandlerContext ctx) {

@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.server.http.exchange.BadRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Netty's decoder, with the times at which the current request began and its last bytes arrived.

@@ -1,5 +1,5 @@
-/// Serves the HTTP API. Each connection has Netty's codec and one handler; the routes use only the
-/// package `api`. `docs/http.md` describes the protocol.
+/// Serves the HTTP API. Each connection has Netty's codec and one handler, which passes the requests to
+/// the routes. `docs/http.md` describes the protocol.
 @NullMarked
 package org.bellwether.server.http;
 

@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import org.bellwether.api.Limits;
+import org.bellwether.server.http.exchange.BadRequest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

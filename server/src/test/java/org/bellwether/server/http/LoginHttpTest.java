@@ -14,6 +14,7 @@ import java.util.UUID;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.server.http.RawClient.Response;
+import org.bellwether.server.http.routes.ListingCursor;
 import org.bellwether.server.security.ClusterSecurity;
 import org.bellwether.server.security.Invitation;
 import org.bellwether.server.security.PasswordHash;

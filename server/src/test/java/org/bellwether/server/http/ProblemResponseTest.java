@@ -18,6 +18,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
+import org.bellwether.server.http.exchange.ProblemResponse;
 import org.junit.jupiter.api.Test;
 
 /// Checks the HTTP response for each outcome.

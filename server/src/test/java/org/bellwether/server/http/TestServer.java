@@ -43,6 +43,8 @@ import org.bellwether.node.parts.MaintenanceConfig;
 import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.parts.ReplaceableParts;
 import org.bellwether.raft.Membership;
+import org.bellwether.server.http.exchange.Routes;
+import org.bellwether.server.http.routes.NodeSecurity;
 import org.bellwether.server.loop.EventLoops;
 import org.bellwether.server.loop.NettyLoop;
 import org.bellwether.server.security.ClusterSecurity;

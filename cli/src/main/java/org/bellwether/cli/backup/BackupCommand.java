@@ -1,0 +1,141 @@
+package org.bellwether.cli.backup;
+
+import java.io.EOFException;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.bellwether.api.Address;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.cli.terminal.ProgressBar;
+import org.bellwether.server.BackupFile;
+import org.bellwether.server.StartException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "backup", description = {
+        "Writes a consistent backup of all keys and values to a file, while the cluster serves.",
+        "With --check, it verifies an existing backup and prints a summary."})
+public final class BackupCommand implements Runnable {
+    @Parameters(paramLabel = "FILE",
+            description = "The backup file. It must not exist, except with --check.")
+    private Path file = Path.of("");
+
+    @Option(names = "--check", description = "Verify the backup in FILE. No node is contacted.")
+    private boolean check;
+
+    @Option(names = "--dir", paramLabel = "DIR",
+            description = "Back up the stopped node with this data folder; no node is contacted. If the node was killed, the backup may lack its last writes: those that it did not yet know to be committed.")
+    private @Nullable Path dir;
+
+    @Mixin
+    private NodeOptions nodes = new NodeOptions();
+
+    @Override
+    public void run() {
+        try {
+            if (check) {
+                if (dir != null) {
+                    throw new Failure(Exit.USAGE,
+                            "--check verifies a backup, and --dir makes one; use only one of them");
+                }
+                requireFile(file);
+                System.out.println(describe(verify(file)));
+                return;
+            }
+            if (Files.exists(file))
+                throw new Failure(Exit.USAGE, file + " already exists; nothing was changed");
+            if (dir == null) {
+                receiveBackup();
+            } else {
+                System.out.println(describe(BackupFile.fromFolder(dir, file)));
+            }
+        } catch (StartException refused) {
+            throw new Failure(Exit.USAGE, FailureReason.of(refused));
+        } catch (IOException failed) {
+            // A wrong file name is a usage error. A full disk or a damaged file is not.
+            throw new Failure(FailureReason.isWrongName(failed)
+                    ? Exit.USAGE
+                    : Exit.UNAVAILABLE,
+                    (check ? "cannot read " + file : "no backup") + ": "
+                            + FailureReason.of(failed));
+        }
+    }
+
+    private static BackupFile.Summary verify(Path file) throws IOException {
+        try {
+            return BackupFile.check(file);
+        } catch (BackupFile.DamagedException damaged) {
+            throw new Failure(Exit.NO, "damaged backup " + file + ": " + damaged.what());
+        }
+    }
+
+    static void requireFile(Path file) {
+        if (!Files.isRegularFile(file)) throw new Failure(Exit.USAGE, "there is no file " + file);
+    }
+
+    private void receiveBackup() throws IOException {
+        var stream = nodes.client().open(Call.get("/v1/backup"));
+        try (var body = new NodeBody(stream)) {
+            var progress = new ProgressBar("backup", stream.number("KV-Backup-Keys"), "keys");
+            var summary = BackupFile.receive(body, file, progress::at);
+            progress.done();
+            System.out.println(describe(summary) + ", from " + stream.node());
+        } catch (BackupFile.DamagedException damaged) {
+            throw new Failure(Exit.UNAVAILABLE, "no backup: the data from " + stream.node()
+                    + " is damaged: " + damaged.what());
+        }
+    }
+
+    /// Names the node in read errors, so that they differ from errors of the local disk.
+    private static final class NodeBody extends FilterInputStream {
+        private final Address node;
+
+        NodeBody(NodeClient.Stream stream) {
+            super(stream.body());
+            node = stream.node();
+        }
+
+        @Override
+        public int read() throws IOException {
+            try {
+                return in.read();
+            } catch (IOException broken) {
+                throw withNode(broken);
+            }
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            try {
+                return in.read(bytes, offset, length);
+            } catch (IOException broken) {
+                throw withNode(broken);
+            }
+        }
+
+        /// The HTTP client describes a closed connection in terms of its parser; users need plain words.
+        private IOException withNode(IOException broken) {
+            String why = String.valueOf(broken.getMessage());
+            boolean closed = broken instanceof EOFException || why.equals("closed")
+                    || why.contains("reset") || why.contains("EOF") || why.startsWith("chunked")
+                    || why.startsWith("fixed content-length");
+            return new IOException(node + (closed
+                    ? " closed the connection before the end of the backup"
+                    : " failed: " + why), broken);
+        }
+    }
+
+    private String describe(BackupFile.Summary summary) {
+        return "%s: revision %d, %d keys, %d bytes, of cluster %s".formatted(file,
+                summary.revision(), summary.keys(), summary.bytes(), summary.cluster());
+    }
+}

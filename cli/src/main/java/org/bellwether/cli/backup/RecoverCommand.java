@@ -1,0 +1,54 @@
+package org.bellwether.cli.backup;
+
+import java.nio.file.Path;
+import org.bellwether.cli.options.StorageKinds;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.server.ClusterRecovery;
+import org.bellwether.server.StartException;
+import org.bellwether.server.StorageKind;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(name = "recover", description = {
+        "Creates a new one-node cluster from this node's data. Use it only if a majority of voters is lost for good.",
+        "Acknowledged writes that this node does not have are lost. Writes that were never acknowledged may be"
+                + " applied. Never start the other nodes of the old cluster again."})
+public final class RecoverCommand implements Runnable {
+    @Option(names = "--dir", required = true, paramLabel = "DIR",
+            description = "The data folder of the surviving node, which must be stopped. The old log is kept there under another name.")
+    private Path dir = Path.of("");
+
+    @Option(names = "--storage", paramLabel = "KIND", converter = StorageKinds.class,
+            description = "Kind of the tables if the node has not saved any yet: rocksdb or memory (default: the kind that it had).")
+    private @Nullable StorageKind storage;
+
+    @Option(names = "--force", description = "Required, because the old cluster is given up.")
+    private boolean force;
+
+    @Override
+    public void run() {
+        if (!force) {
+            throw new Failure(Exit.USAGE, "this gives up the cluster that " + dir + " belongs to,"
+                    + " and all data that only its other nodes have. Use --force if a majority"
+                    + " of voters is lost for good. Nothing was changed");
+        }
+        try {
+            var done = ClusterRecovery.recover(dir, storage);
+            System.out.println("%s is now node %s of a new cluster, %s, of one node (before: %s)"
+                    .formatted(dir, done.self().name(), done.fresh(), done.old()));
+            System.out.println("kept: %d keys at revision %d, log entries up to %d".formatted(
+                    done.keys(), done.revision(), done.last()));
+            System.out.println("known to be committed: up to %d; %d later ones may never have been"
+                    .formatted(done.committed(), done.last() - done.committed())
+                    + " acknowledged");
+            System.out.println("lost: all later entries that only the other nodes had, after entry "
+                    + done.last());
+            System.out.println("start it with: bell serve --dir " + dir);
+        } catch (StartException refused) {
+            throw new Failure(Exit.USAGE, FailureReason.of(refused));
+        }
+    }
+}

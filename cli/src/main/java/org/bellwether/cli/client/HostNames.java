@@ -1,0 +1,38 @@
+package org.bellwether.cli.client;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.api.Address;
+
+/// Looks up host names for the HTTP client.
+public final class HostNames {
+    private HostNames() {}
+
+    /// Replaces each name that has several addresses, such as that of a headless service, by these
+    /// addresses. All else stays as it is, also a name that is unknown at the moment.
+    public static List<Address> expand(List<Address> nodes) {
+        var all = new ArrayList<Address>();
+        for (var node : nodes) {
+            var found = addresses(node.host());
+            if (found.size() > 1) {
+                found.forEach(host -> all.add(new Address(host, node.port())));
+            } else {
+                all.add(node);
+            }
+        }
+        return all;
+    }
+
+    /// Returns addresses of one kind, because a machine with an IPv4 and an IPv6 address is one node.
+    private static List<String> addresses(String host) {
+        try {
+            var all = InetAddress.getAllByName(host);
+            return List.of(all).stream().filter(each -> each.getClass().equals(all[0].getClass()))
+                    .map(InetAddress::getHostAddress).distinct().toList();
+        } catch (UnknownHostException unknown) {
+            return List.of();
+        }
+    }
+}

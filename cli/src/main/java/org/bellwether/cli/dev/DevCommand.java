@@ -1,0 +1,131 @@
+package org.bellwether.cli.dev;
+
+import java.nio.file.Path;
+import org.bellwether.api.Consistency;
+import org.bellwether.cli.options.RespReads;
+import org.bellwether.cli.options.StorageKinds;
+import org.bellwether.cli.options.Voters;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.server.StartException;
+import org.bellwether.server.StorageKind;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(name = "dev", subcommands = {DevAddCommand.class, DevRestartCommand.class}, description = {
+        "Runs a cluster on this machine, each node in its own process, and prints leader changes.",
+        "Ctrl-C stops it. The data is kept for the next start."})
+public final class DevCommand implements Runnable {
+    public static final String DIR = "data/dev";
+    private static final int NODES = 3;
+
+    @Option(names = "--nodes", paramLabel = "N",
+            description = "Number of nodes, 1 to 7 (default: 3, or as many as the folder has).")
+    private @Nullable Integer nodes;
+
+    @Option(names = "--voters", paramLabel = "N", converter = Voters.class,
+            description = "For a new cluster: number of voters (default: 3, or --nodes if that is less).")
+    private @Nullable Integer voters;
+
+    @Option(names = "--dir", paramLabel = "DIR",
+            description = "Where the nodes keep their data (default: ./data/dev).")
+    private Path dir = Path.of(DIR);
+
+    @Option(names = "--fresh",
+            description = "Delete the data of an earlier `bell dev` in this folder first.")
+    private boolean fresh;
+
+    @Option(names = "--http-port", paramLabel = "PORT",
+            description = "HTTP port of the first node; the others use the next ports (default: 7401).")
+    private @Nullable Integer httpPort;
+
+    @Option(names = "--resp-port", paramLabel = "PORT",
+            description = "The same for Redis clients (default: 6401).")
+    private @Nullable Integer respPort;
+
+    @Option(names = "--peer-port", paramLabel = "PORT",
+            description = "The same for connections between nodes (default: 7501).")
+    private @Nullable Integer peerPort;
+
+    @Option(names = "--storage", paramLabel = "KIND", converter = StorageKinds.class,
+            description = "Where the nodes keep their tables: rocksdb (on disk, the default) or memory. It cannot change later.")
+    private @Nullable StorageKind storage;
+
+    @Option(names = "--resp-reads", paramLabel = "HOW", converter = RespReads.class,
+            description = "Consistency of reads of Redis clients: linearizable (the default), lease (faster on the leader while `bell lease` is on), or local (answered by any node alone, possibly stale).")
+    private @Nullable Consistency respReads;
+
+    @Override
+    public void run() {
+        requireEnoughNodes();
+        try (var folder = DevFolder.claim(dir)) {
+            if (fresh) folder.empty();
+            var layout = layout(folder);
+            refuseIfRunning(layout);
+            DevFolder.record(dir, layout);
+            DevAddCommand.deleteRequest(dir);
+            new DevCluster(dir, layout, DevFolder.foreignNodes(dir, layout)).run();
+        } catch (StartException refused) {
+            throw new Failure(Exit.USAGE, FailureReason.of(refused));
+        }
+    }
+
+    /// Called before anything is deleted or created.
+    private void requireEnoughNodes() {
+        int count = nodes == null ? NODES : nodes;
+        if (voters != null && voters > count) {
+            throw new Failure(Exit.USAGE, "--voters " + voters + " is more than the " + count
+                    + " nodes of --nodes");
+        }
+    }
+
+    private DevLayout layout(DevFolder folder) throws StartException {
+        var found = DevFolder.found(dir);
+        var base = found == null
+                ? new DevLayout(NODES, 7401, 6401, 7501)
+                : found;
+        var wanted = new DevLayout(nodes == null ? base.nodes() : nodes,
+                httpPort == null ? base.httpPort() : httpPort,
+                respPort == null ? base.respPort() : respPort,
+                peerPort == null ? base.peerPort() : peerPort,
+                storage == null ? base.storage() : storage,
+                respReads == null ? base.respReads() : respReads);
+        if (found == null) {
+            refuseTakenPorts(wanted);
+            folder.found(wanted, voters);
+        } else if (voters != null) {
+            throw new Failure(Exit.USAGE, "--voters is for a new cluster, but " + dir
+                    + " contains one; `bell voters N` changes its target");
+        } else if (!found.isLaidOutAs(wanted)) {
+            throw new Failure(Exit.USAGE,
+                    ("%s contains a cluster of %d nodes with ports from %d (HTTP),"
+                            + " %d (Redis) and %d (peers), and storage %s. `./bell dev add` adds a node while it"
+                            + " runs; --fresh deletes it and starts a new one")
+                            .formatted(dir, found.nodes(), found.httpPort(), found.respPort(),
+                                    found.peerPort(), found.storage().label()));
+        }
+        return wanted;
+    }
+
+    private void refuseIfRunning(DevLayout layout) {
+        for (int i : layout.numbers()) {
+            var running = NodeProcess.running(DevLayout.folder(dir, i));
+            if (running.isPresent())
+                throw new Failure(Exit.USAGE,
+                        "%s of %s is still running as process %d; stop it first"
+                                .formatted(DevLayout.name(i), dir, running.get().pid()));
+        }
+        refuseTakenPorts(layout);
+    }
+
+    private static void refuseTakenPorts(DevLayout layout) {
+        try {
+            layout.numbers().forEach(layout::refuseTakenPorts);
+        } catch (Failure taken) {
+            throw new Failure(taken.exitCode(), taken.getMessage()
+                    + "; choose other ports with --http-port, --resp-port and --peer-port");
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package org.bellwether.cli.dev;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.bellwether.api.Address;
+import org.bellwether.api.Consistency;
+import org.bellwether.cli.options.RespReads;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.ListenCheck;
+import org.bellwether.server.StorageKind;
+
+/// The ports and folders of a development cluster. Node *i* uses port base + i − 1 of each kind. Its port for Redis
+/// Cluster clients is [#CLUSTER_PORT_OFFSET] above its port for other Redis clients.
+///
+/// @param storage   of every node; it cannot change later
+/// @param respReads as in `bell serve --resp-reads`
+record DevLayout(int nodes, int httpPort, int respPort, int peerPort, StorageKind storage,
+        Consistency respReads) {
+    static final int NODES_MAX = 7;
+    private static final int CLUSTER_PORT_OFFSET = 10;
+    private static final String HOST = "127.0.0.1";
+
+    DevLayout {
+        if (nodes < 1 || nodes > NODES_MAX)
+            throw new Failure(Exit.USAGE, "--nodes must be from 1 to " + NODES_MAX + ", got "
+                    + nodes);
+        int[] bases = {httpPort, respPort, respPort + CLUSTER_PORT_OFFSET, peerPort};
+        for (int base : bases) {
+            if (base < 1 || base + nodes - 1 > 65_535)
+                throw new Failure(Exit.USAGE, base + " leaves no space for " + nodes
+                        + " ports up to 65535");
+        }
+        Arrays.sort(bases);
+        for (int i = 1; i < bases.length; i++) {
+            if (bases[i] - bases[i - 1] < nodes)
+                throw new Failure(Exit.USAGE, "the port ranges from %d and %d overlap for %d nodes"
+                        .formatted(bases[i - 1], bases[i], nodes));
+        }
+    }
+
+    /// With the default storage and reads.
+    DevLayout(int nodes, int httpPort, int respPort, int peerPort) {
+        this(nodes, httpPort, respPort, peerPort, StorageKind.ROCKSDB, Consistency.LINEARIZABLE);
+    }
+
+    /// Returns this layout with one more node.
+    DevLayout larger() {
+        if (nodes == NODES_MAX)
+            throw new Failure(Exit.USAGE, "it has " + nodes
+                    + " nodes, the maximum of a development cluster");
+        return new DevLayout(nodes + 1, httpPort, respPort, peerPort, storage, respReads);
+    }
+
+    /// Compares everything except the reads, which may change at each start.
+    boolean isLaidOutAs(DevLayout other) {
+        return equals(new DevLayout(other.nodes, other.httpPort, other.respPort, other.peerPort,
+                other.storage, respReads));
+    }
+
+    List<Integer> numbers() {
+        return IntStream.rangeClosed(1, nodes).boxed().toList();
+    }
+
+    static String name(int number) {
+        return "n" + number;
+    }
+
+    /// Says why a node in the folder does not run with the others.
+    static String foreign(Path dir, int number, String cluster) {
+        return "%s belongs to another cluster (%s), so it is not started; its folder is %s"
+                .formatted(name(number), cluster, folder(dir, number));
+    }
+
+    static Path folder(Path dir, int number) {
+        return dir.resolve(name(number));
+    }
+
+    Address http(int number) {
+        return new Address(HOST, httpPort + number - 1);
+    }
+
+    Address resp(int number) {
+        return new Address(HOST, respPort + number - 1);
+    }
+
+    Address respCluster(int number) {
+        return new Address(HOST, respPort + CLUSTER_PORT_OFFSET + number - 1);
+    }
+
+    Address peer(int number) {
+        return new Address(HOST, peerPort + number - 1);
+    }
+
+    /// Returns the options of `bell serve` for a node that exists.
+    List<String> serving(int number) {
+        return List.of("--resp", resp(number).toString(), "--resp-cluster",
+                respCluster(number).toString(), "--resp-reads", RespReads.text(respReads),
+                "--resp-cluster-reads", RespReads.text(respReads), "--resp-flush", "--storage",
+                storage.label(), "--drain", "0s");
+    }
+
+    /// Returns the options of `bell serve` with which the node of the highest number joins the others.
+    ///
+    /// @param contacts numbers of nodes that are known to run; another cluster may use the other ports
+    List<String> joining(Collection<Integer> contacts) {
+        var others = contacts.stream().map(i -> http(i).toString());
+        var options = new ArrayList<>(serving(nodes));
+        options.addAll(List.of("--join", others.collect(Collectors.joining(",")), "--name",
+                name(nodes), "--http", http(nodes).toString(), "--peer", peer(nodes).toString()));
+        return options;
+    }
+
+    /// Checked before the node starts, because the node itself could report it only in its log.
+    void refuseTakenPorts(int number) {
+        requireFree(http(number), "HTTP", number);
+        requireFree(resp(number), "RESP", number);
+        requireFree(respCluster(number), "RESP cluster", number);
+        requireFree(peer(number), "peer", number);
+    }
+
+    private static void requireFree(Address address, String what, int number) {
+        try {
+            ListenCheck.requireFree(address);
+        } catch (IOException taken) {
+            throw new Failure(Exit.USAGE, "port %d (%s of %s) is in use"
+                    .formatted(address.port(), what, name(number)));
+        }
+    }
+}

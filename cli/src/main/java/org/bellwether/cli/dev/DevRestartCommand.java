@@ -1,0 +1,155 @@
+package org.bellwether.cli.dev;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.bellwether.api.Address;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.FailureReason;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// If `bell dev` runs on the folder, this command asks it to start the node, with a request file. The node is then a
+/// child process of `bell dev` and ends with it. Otherwise this command starts the node itself.
+@Command(name = "restart",
+        description = "Starts a node of a development cluster again, after it has ended.")
+final class DevRestartCommand implements Runnable {
+    private static final Pattern NAME = Pattern.compile("n([1-7])");
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    @Parameters(paramLabel = "NODE", description = "Name of the node, for example n2.")
+    private String node = "";
+
+    @Option(names = "--dir", paramLabel = "DIR",
+            description = "The cluster's folder (default: ./data/dev).")
+    private Path dir = Path.of(DevCommand.DIR);
+
+    @Override
+    public void run() {
+        var match = NAME.matcher(node);
+        if (!match.matches())
+            throw new Failure(Exit.USAGE, "expected a node name from n1 to n7, got '" + node + "'");
+        int number = Integer.parseInt(match.group(1));
+        var layout = DevFolder.layout(dir);
+        if (layout == null || number > layout.nodes())
+            throw new Failure(Exit.USAGE, "there is no " + node + " in " + dir);
+        var folder = DevLayout.folder(dir, number);
+        NodeProcess.running(folder).ifPresent(running -> {
+            throw new Failure(Exit.USAGE, node + " is running as process " + running.pid());
+        });
+        var cluster = DevFolder.clusterOfNode(dir, number);
+        if (cluster != null && !cluster.equals(DevFolder.cluster(dir)))
+            throw new Failure(Exit.USAGE, DevLayout.foreign(dir, number, cluster));
+        if (DevFolder.isHeld(dir)) {
+            ask(folder);
+            awaitStart(folder, layout.http(number), () -> storedExitCode(folder));
+        } else {
+            var process = NodeProcess.startFree(folder, layout.serving(number));
+            awaitStart(folder, layout.http(number), () -> process.isAlive()
+                    ? OptionalInt.empty()
+                    : OptionalInt.of(process.exitValue()));
+        }
+    }
+
+    // Between this command and a running `bell dev`.
+
+    /// The request file, which `bell dev` deletes when it starts the node.
+    private static Path request(Path folder) {
+        return folder.resolve("restart.request");
+    }
+
+    /// The file with the exit code of a node that has ended.
+    private static Path end(Path folder) {
+        return folder.resolve("node.end");
+    }
+
+    private static void ask(Path folder) {
+        try {
+            Files.write(request(folder), new byte[0]);
+        } catch (IOException broken) {
+            throw new Failure(Exit.USAGE,
+                    "cannot write into " + folder + ": " + FailureReason.of(broken));
+        }
+    }
+
+    /// Takes the request to start this node, if there is one. The old exit code is deleted first, so that the waiting
+    /// command cannot read it.
+    static boolean takeRequest(Path folder) {
+        try {
+            if (!Files.exists(request(folder))) return false;
+            Files.deleteIfExists(end(folder));
+            return Files.deleteIfExists(request(folder));
+        } catch (IOException broken) {
+            throw new Failure(Exit.USAGE, "cannot use " + folder + ": " + FailureReason.of(broken));
+        }
+    }
+
+    /// Stores the exit code for a waiting `bell dev restart`.
+    static void storeExitCode(Path folder, int exitCode) {
+        try {
+            Files.writeString(end(folder), Integer.toString(exitCode), US_ASCII);
+        } catch (IOException broken) {
+            // The user may have deleted the folder of a removed node. A waiting command then ends by its timeout.
+        }
+    }
+
+    private static OptionalInt storedExitCode(Path folder) {
+        try {
+            if (Files.exists(request(folder))) return OptionalInt.empty();
+            return OptionalInt.of(Integer.parseInt(Files.readString(end(folder), US_ASCII)));
+        } catch (IOException | NumberFormatException notYet) {
+            return OptionalInt.empty();
+        }
+    }
+
+    /// @param end returns the exit code once the node has ended
+    private void awaitStart(Path folder, Address http, Supplier<OptionalInt> end) {
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+        var client = new NodeClient(List.of(http), Duration.ofSeconds(1));
+        while (System.nanoTime() < deadline) {
+            var running = NodeProcess.running(folder);
+            if (running.isPresent() && answers(client)) {
+                System.out.println(node + " is back as process " + running.get().pid());
+                return;
+            }
+            end.get().ifPresent(code -> {
+                throw ended(folder, code);
+            });
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+        throw new Failure(Exit.UNAVAILABLE,
+                node + " did not start within " + START_TIMEOUT.toSeconds()
+                        + " s; its log ends with: " + NodeProcess.lastWords(folder));
+    }
+
+    private Failure ended(Path folder, int code) {
+        if (code == Exit.REMOVED) {
+            return new Failure(code, node + " was removed from the cluster; its folder "
+                    + folder + " is not used again");
+        }
+        return new Failure(code == Exit.HALTED ? code : Exit.USAGE, node
+                + " did not start, it ended with exit code " + code + "; its log ends with: "
+                + NodeProcess.lastWords(folder));
+    }
+
+    private static boolean answers(NodeClient client) {
+        try {
+            return client.ask(Call.get("/livez")).status() == 200;
+        } catch (Failure notYet) {
+            return false;
+        }
+    }
+}

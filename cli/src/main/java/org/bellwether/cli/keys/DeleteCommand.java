@@ -1,0 +1,35 @@
+package org.bellwether.cli.keys;
+
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.NodeJson;
+import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "delete",
+        description = "Deletes a key. Exits with 1 if the key does not exist.")
+public final class DeleteCommand implements Runnable {
+    @Parameters(paramLabel = "KEY", description = "The key.")
+    private String key = "";
+
+    @Mixin
+    private ConditionOptions condition = new ConditionOptions();
+
+    @Mixin
+    private NodeOptions nodes = new NodeOptions();
+
+    @Override
+    public void run() {
+        var answer = nodes.client().ask(
+                new Call("DELETE", NodeClient.pathOf(key), condition.headers(), new byte[0]));
+        if (answer.status() != 200) throw condition.failure(key, answer);
+        var result = NodeJson.object(answer);
+        if (NodeJson.number(result, "deleted") == 0)
+            throw new Failure(Exit.NO, "no such key: " + KeyPage.printable(key));
+        System.out.println("deleted at revision " + NodeJson.number(result, "revision"));
+    }
+}

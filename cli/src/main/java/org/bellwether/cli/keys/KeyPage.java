@@ -1,0 +1,121 @@
+package org.bellwether.cli.keys;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.avaje.json.JsonException;
+import io.avaje.json.JsonReader;
+import io.avaje.json.stream.JsonStream;
+import java.util.Base64;
+import org.bellwether.cli.client.NodeJson;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+
+/// One page of keys as `bell list` prints it.
+///
+/// The JSON library refuses strings of more than 50,000 characters. So keys and values are read as they are in the
+/// text, and decoded here.
+///
+/// @param next cursor of the next page; empty for the last one
+record KeyPage(String lines, int keys, String next) {
+    private static final JsonStream JSON = JsonStream.builder().build();
+
+    /// @param asJson whether to print the objects of the answer
+    static KeyPage parse(byte[] answer, boolean asJson) {
+        var lines = new StringBuilder();
+        int keys = 0;
+        String next = "";
+        try (var in = JSON.reader(answer)) {
+            in.beginObject();
+            while (in.hasNextField()) {
+                switch (in.nextField()) {
+                    case "items" -> {
+                        in.beginArray();
+                        for (; in.hasNextElement(); keys++) {
+                            if (asJson)
+                                lines.append(in.readRaw());
+                            else
+                                appendLine(lines, in);
+                            lines.append('\n');
+                        }
+                        in.endArray();
+                    }
+                    case "next" -> next = in.readString();
+                    default -> in.skipValue();
+                }
+            }
+            in.endObject();
+            return new KeyPage(lines.toString(), keys, next);
+        } catch (JsonException | IllegalArgumentException | IllegalStateException garbled) {
+            throw new Failure(Exit.UNAVAILABLE,
+                    "not the answer of a Bellwether node: " + garbled.getMessage());
+        }
+    }
+
+    /// Appends the key, and the value if there is one.
+    private static void appendLine(StringBuilder line, JsonReader in) {
+        in.beginObject();
+        while (in.hasNextField()) {
+            var name = in.nextField();
+            switch (name) {
+                case "key", "value", "key_b64", "value_b64" -> {
+                    if (name.startsWith("value")) line.append('\t');
+                    var quoted = in.readRaw();
+                    var text = quoted.substring(1, quoted.length() - 1);
+                    if (name.endsWith("_b64"))
+                        appendBytes(line, Base64.getDecoder().decode(text));
+                    else
+                        appendText(line, text);
+                }
+                default -> in.skipValue();
+            }
+        }
+        in.endObject();
+    }
+
+    /// @param json the content of a JSON string
+    private static void appendText(StringBuilder line, String json) {
+        for (int i = 0; i < json.length(); i++) {
+            char c = json.charAt(i);
+            if (c == '\\') {
+                c = json.charAt(++i);
+                if (c == 'u') {
+                    c = (char) Integer.parseInt(json, i + 1, i + 5, 16);
+                    i += 4;
+                } else {
+                    c = switch (c) {
+                        case 'b' -> '\b';
+                        case 'f' -> '\f';
+                        case 'n' -> '\n';
+                        case 'r' -> '\r';
+                        case 't' -> '\t';
+                        default -> c;
+                    };
+                }
+            }
+            if (Character.isISOControl(c))
+                appendBytes(line, Character.toString(c).getBytes(UTF_8));
+            else
+                line.append(c);
+        }
+    }
+
+    /// Returns a key as a listing prints it.
+    static String printable(String key) {
+        var json = NodeJson.quote(key);
+        var line = new StringBuilder();
+        appendText(line, json.substring(1, json.length() - 1));
+        return line.toString();
+    }
+
+    /// Escapes everything except printable ASCII. Control characters would break lines, and could change the terminal.
+    private static void appendBytes(StringBuilder line, byte[] bytes) {
+        for (byte each : bytes) {
+            if (each >= ' ' && each < 0x7f) {
+                line.append((char) each);
+            } else {
+                line.append("\\x").append(Character.forDigit(each >> 4 & 0xf, 16))
+                        .append(Character.forDigit(each & 0xf, 16));
+            }
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package org.bellwether.cli.login;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.bellwether.api.Address;
+import org.bellwether.cli.client.Credentials;
+import org.bellwether.cli.login.LocalNodes.LocalNode;
+import org.bellwether.cli.options.Addresses;
+import org.bellwether.cli.options.PasswordFile;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.server.AccessFiles;
+import org.bellwether.server.tls.ClientTls;
+import org.bellwether.server.tls.Pem;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// How a command logs in to a secure cluster: as a user, or as the node on this machine.
+public final class LoginOptions {
+    @Option(names = "--ca", paramLabel = "FILE",
+            description = "Certificates by which the cluster is recognised: a copy of ca.pem from the folder of a node (default: $BELLWETHER_CA, or that file on the machine of a node).")
+    private @Nullable Path ca;
+
+    @Option(names = "--user", paramLabel = "NAME",
+            description = "Log in as this user (default: $BELLWETHER_USER; on the machine of a node, none is needed).")
+    private @Nullable String user;
+
+    @Option(names = "--password-file", paramLabel = "FILE",
+            description = "The first line of this file is the user's password (default: $BELLWETHER_PASSWORD_FILE, or ask on the terminal).")
+    private @Nullable Path passwordFile;
+
+    /// The result of the options.
+    ///
+    /// @param node        is asked unless the user names others
+    /// @param authorities the file by which the cluster is recognised; null if there is none
+    /// @param user        empty if there is none
+    public record ClientLogin(Address node, Credentials credentials, @Nullable Path authorities,
+            String user) {}
+
+    /// @param wanted    the nodes that the user has named; may be empty
+    /// @param variables the environment, for options that are not given
+    ClientLogin find(List<Address> wanted, Map<String, String> variables) {
+        var authorities = ca == null ? path(variables.get("BELLWETHER_CA")) : ca;
+        var name = user == null ? variables.getOrDefault("BELLWETHER_USER", "") : user;
+        var file = passwordFile == null
+                ? path(variables.get("BELLWETHER_PASSWORD_FILE"))
+                : passwordFile;
+        if (name.isEmpty() && file != null)
+            throw new Failure(Exit.USAGE, "a password needs a user: add --user NAME");
+        var local = LocalNodes.find(wanted, variables);
+        var here = local == null ? null : local.files().reachable();
+        var node = here == null ? Addresses.DEFAULT_HTTP : here;
+        boolean isImplicit = authorities == null && name.isEmpty();
+        if (authorities == null && local != null)
+            authorities = local.dir().resolve(AccessFiles.AUTHORITIES);
+        if (isImplicit) return new ClientLogin(node, ofNode(local), authorities, name);
+        var tls = authorities == null ? ClientTls.ofPublicAuthorities() : trusting(authorities);
+        return new ClientLogin(node, name.isEmpty()
+                ? new Credentials(tls, "", false)
+                : Credentials.ofUser(tls, name, password(name, file)), authorities, name);
+    }
+
+    public static Credentials ofNode(@Nullable LocalNode local) {
+        try {
+            return local == null ? Credentials.NONE : Credentials.ofNode(local.files());
+        } catch (IllegalArgumentException garbled) {
+            throw new Failure(Exit.USAGE, AccessFiles.AUTHORITIES + " in the node's folder: "
+                    + garbled.getMessage() + "; the node writes it again when it starts");
+        }
+    }
+
+    private static @Nullable Path path(@Nullable String variable) {
+        return variable == null || variable.isEmpty() ? null : Path.of(variable);
+    }
+
+    private static ClientTls trusting(Path file) {
+        try {
+            return ClientTls.trusting(Pem.readFile(file));
+        } catch (IOException broken) {
+            throw new Failure(Exit.USAGE, "cannot read " + file + ": " + FailureReason.of(broken));
+        } catch (IllegalArgumentException garbled) {
+            throw new Failure(Exit.USAGE, file + ": " + garbled.getMessage());
+        }
+    }
+
+    @SuppressWarnings("SystemConsoleNull") // Java 25 has no console without a terminal.
+    private static byte[] password(String user, @Nullable Path file) {
+        if (file != null) return PasswordFile.text(file).getBytes(UTF_8);
+        var console = System.console();
+        var typed = console == null || !console.isTerminal()
+                ? null
+                : console.readPassword("password of %s: ", user);
+        if (typed == null)
+            throw new Failure(Exit.USAGE, "the password is missing: add --password-file FILE");
+        return new String(typed).getBytes(UTF_8);
+    }
+}

@@ -1,0 +1,82 @@
+package org.bellwether.cli.login;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.bellwether.api.Address;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.dev.DevCommand;
+import org.bellwether.cli.dev.DevFolder;
+import org.bellwether.cli.login.LoginOptions.ClientLogin;
+import org.bellwether.cli.options.NodeAddresses;
+import org.bellwether.cli.options.WaitLimit;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The nodes to contact, and the timeout. Shared by all commands that contact nodes.
+public final class NodeOptions {
+    @Option(names = "--node", split = ",", paramLabel = "HOST:PORT",
+            converter = NodeAddresses.class,
+            description = "HTTP address of a node; several, separated by commas, are tried in turn (default: the node on this machine, or 127.0.0.1:7401).")
+    private List<Address> nodes = List.of();
+
+    @Option(names = "--timeout", paramLabel = "TIME",
+            converter = WaitLimit.class,
+            description = "How long to wait for the answer, as in 250ms or 5s, up to 60s (default: 5s).")
+    private Duration timeout = Duration.ofSeconds(5);
+
+    @Mixin
+    private LoginOptions loginOptions = new LoginOptions();
+
+    private @Nullable ClientLogin login;
+
+    /// @throws Failure if `--node` names several nodes
+    public NodeClient only() {
+        if (nodes.size() > 1) throw new Failure(Exit.USAGE, "--node must name one node");
+        return client();
+    }
+
+    public Duration timeout() {
+        return timeout;
+    }
+
+    /// Returns a client that asks this node first.
+    public NodeClient clientOf(Address first) {
+        return new NodeClient(Stream.concat(Stream.of(first), nodes.stream()).distinct().toList(),
+                timeout, login().credentials());
+    }
+
+    /// Returns a client that asks only this node.
+    public NodeClient clientOfOnly(Address node) {
+        return new NodeClient(List.of(node), timeout, login().credentials());
+    }
+
+    public NodeClient client() {
+        var credentials = login().credentials();
+        return nodes.isEmpty()
+                ? new NodeClient(List.of(login().node()), timeout, credentials, NodeOptions::hint)
+                : new NodeClient(nodes, timeout, credentials);
+    }
+
+    public ClientLogin login() {
+        var known = login;
+        if (known == null) {
+            known = loginOptions.find(nodes, System.getenv());
+            login = known;
+        }
+        return known;
+    }
+
+    /// Printed if the default node does not answer. Other nodes are not asked without an option, because
+    /// they may belong to another cluster.
+    private static String hint() {
+        var running = DevFolder.runningNodes(Path.of(DevCommand.DIR));
+        return running.isEmpty()
+                ? "; --node HOST:PORT asks another node"
+                : "; try --node " + running.getFirst();
+    }
+}

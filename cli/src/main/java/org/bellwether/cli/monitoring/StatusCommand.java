@@ -1,0 +1,101 @@
+package org.bellwether.cli.monitoring;
+
+import java.util.ArrayList;
+import org.bellwether.cli.client.ClusterStatus;
+import org.bellwether.cli.client.ClusterStatus.Row;
+import org.bellwether.cli.client.NodeClient.Answer;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.terminal.TextTable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "status", description = "Prints all nodes of the cluster, as one node sees them.")
+public final class StatusCommand implements Runnable {
+    @Option(names = "--json", description = "Print the answer of `GET /v1/cluster` as it is.")
+    private boolean json;
+
+    @Mixin
+    private NodeOptions nodes = new NodeOptions();
+
+    @Override
+    public void run() {
+        var answer = nodes.client().ask(Call.get("/v1/cluster"));
+        var status = ClusterStatus.of(answer);
+        if (json) {
+            System.out.println(answer.text());
+        } else {
+            print(answer, status);
+        }
+    }
+
+    private static void print(Answer answer, ClusterStatus status) {
+        System.out.println("cluster " + status.cluster() + ", term " + status.term()
+                + (status.leaderName().isEmpty() ? ", no leader known" : "")
+                + (status.votersTarget() < 0 ? "" : ", voters wanted: " + status.votersTarget())
+                + (status.leaseReads() ? ", lease reads on" : "")
+                + ", as " + answer.node() + " knows it");
+        var table = new TextTable().row("NODE", "ROLE", "VOTER", "HTTP", "PEER", "APPLIED", "LAG",
+                "BYTES", "BEHIND", "HEARD", "TROUBLE", "ID");
+        for (var row : status.members()) {
+            table.row(row.name(), row.up() ? row.role() : "down", row.voter() ? "yes" : "no",
+                    row.http(), row.peer(), count(row.applied()), count(row.lag()),
+                    count(row.lagBytes()), row.lagMillis() < 0 ? "?" : time(row.lagMillis()),
+                    row.heardMillis() < 0 ? "never" : time(row.heardMillis()) + " ago",
+                    row.troubles().isEmpty() ? "-" : String.join(",", row.troubles()), row.id());
+        }
+        System.out.print(table);
+        System.out.println(availability(status));
+        for (var row : status.members()) {
+            if (row.catchUp() != null)
+                System.out.println(row.name() + " is catching up: " + row.catchUp());
+        }
+        if (status.memory() != null)
+            System.out.println("memory of " + answer.node() + ": " + status.memory());
+        if (status.rules() != null && !status.rules().advice().isEmpty())
+            System.out.println(status.rules().advice());
+        if (status.hasAuthority()) {
+            System.out.println(status.security().equals("required")
+                    ? "security: TLS and a login are required"
+                    : "security: TLS and a login are optional; `bell secure --require` changes that");
+        }
+        for (var warning : status.warnings())
+            System.out.println("warning: " + warning);
+    }
+
+    /// Says which nodes are down, since when, and how many more voters may fail.
+    static String availability(ClusterStatus status) {
+        var down = new ArrayList<String>();
+        for (var row : status.members()) {
+            if (!row.up()) {
+                down.add(row.name() + (row.heardMillis() < 0
+                        ? " (never heard)"
+                        : " for " + time(row.heardMillis())));
+            }
+        }
+        long voters = status.members().stream().filter(Row::voter).count();
+        long up = status.members().stream().filter(row -> row.voter() && row.up()).count();
+        long majority = voters / 2 + 1;
+        return (down.isEmpty() ? "" : "down: " + String.join(", ", down) + "; ")
+                + up + " of " + voters + (voters == 1 ? " voter" : " voters")
+                + (up == 1 ? " is up" : " are up")
+                + (up < majority
+                        ? ", but writes need " + majority
+                        : up == majority
+                                ? "; writes stop if one fails"
+                                : "; " + (up - majority) + " more may fail");
+    }
+
+    private static String count(long number) {
+        return number < 0 ? "?" : Long.toString(number);
+    }
+
+    /// Returns a time in a unit in which it is easy to read.
+    private static String time(long millis) {
+        long seconds = millis / 1000;
+        if (seconds < 2) return millis + " ms";
+        if (seconds < 120) return seconds + " s";
+        return seconds < 7200 ? seconds / 60 + " min" : seconds / 3600 + " h";
+    }
+}

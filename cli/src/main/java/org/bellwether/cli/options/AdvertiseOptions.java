@@ -1,0 +1,29 @@
+package org.bellwether.cli.options;
+
+import org.bellwether.api.Address;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.ServerConfig;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// The addresses at which others reach a node, if they differ from those where it listens. Shared by the
+/// commands that create or run a node.
+public final class AdvertiseOptions {
+    @Option(names = "--advertise-http", paramLabel = "HOST:PORT", converter = Addresses.class,
+            description = "Address for HTTP clients that the node announces instead of --http, as in a container. Required if it listens on 0.0.0.0.")
+    private @Nullable Address http;
+
+    @Option(names = "--advertise-peer", paramLabel = "HOST:PORT", converter = Addresses.class,
+            description = "Address for other nodes that the node announces instead of --peer. Required if it listens on 0.0.0.0.")
+    private @Nullable Address peer;
+
+    /// @throws Failure if an address cannot be announced
+    public ServerConfig of(ServerConfig config) {
+        try {
+            return config.withAdvertised(http, peer);
+        } catch (IllegalArgumentException refused) {
+            throw new Failure(Exit.USAGE, String.valueOf(refused.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package org.bellwether.cli.options;
+
+import java.time.Duration;
+import org.bellwether.api.Limits;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/// How long a voter may be unreachable before it is replaced: a duration, or `off`, which is `0`.
+public final class DeadAfter implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+        if (text.equals("off") || text.equals("0")) return Duration.ZERO;
+        var duration = new Durations().convert(text);
+        if (duration.compareTo(Limits.DEAD_AFTER_MAX) > 0) {
+            throw new TypeConversionException("a voter is replaced after at most "
+                    + Limits.DEAD_AFTER_MAX.toMinutes() + "m, or never with off; got '"
+                    + text + "'");
+        }
+        return duration;
+    }
+}

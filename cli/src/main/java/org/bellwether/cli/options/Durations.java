@@ -1,0 +1,25 @@
+package org.bellwether.cli.options;
+
+import java.time.Duration;
+import java.util.regex.Pattern;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/// Parses durations: `250ms`, `5s`, `2m`. A number alone is in seconds.
+public final class Durations implements ITypeConverter<Duration> {
+    private static final Pattern FORM = Pattern.compile("(\\d{1,9})(ms|s|m|)");
+
+    @Override
+    public Duration convert(String text) {
+        var match = FORM.matcher(text);
+        if (!match.matches())
+            throw new TypeConversionException("expected a duration such as 250ms, 5s or 2m, got '"
+                    + text + "'");
+        long number = Long.parseLong(match.group(1));
+        return switch (match.group(2)) {
+            case "ms" -> Duration.ofMillis(number);
+            case "m" -> Duration.ofMinutes(number);
+            default -> Duration.ofSeconds(number);
+        };
+    }
+}

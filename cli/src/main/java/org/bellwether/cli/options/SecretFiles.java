@@ -1,0 +1,46 @@
+package org.bellwether.cli.options;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.server.security.Authority;
+import org.bellwether.server.tls.Pem;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// Options for the secrets of a cluster that the operator has made beforehand.
+public final class SecretFiles {
+    @Option(names = "--ca-key-file", paramLabel = "FILE",
+            description = "The cluster's certificate authority: the file ca.key of `bell ca create` (default: a new one). With --join, it replaces a token, and `bell init` creates a secure cluster.")
+    private @Nullable Path caKeyFile;
+
+    @Option(names = "--admin-password-file", paramLabel = "FILE",
+            description = "The first line of this file is the password of the user admin, when the cluster gets its first user (default: a random one, which is printed once).")
+    private @Nullable Path adminPasswordFile;
+
+    public boolean isGiven() {
+        return caKeyFile != null || adminPasswordFile != null;
+    }
+
+    /// Returns null if there is none.
+    public @Nullable Authority authority() {
+        return caKeyFile == null ? null : readAuthority(caKeyFile);
+    }
+
+    /// Returns null if there is none.
+    public @Nullable String adminPassword() {
+        return adminPasswordFile == null ? null : PasswordFile.newPassword(adminPasswordFile);
+    }
+
+    public static Authority readAuthority(Path file) {
+        try {
+            return Pem.authority(Pem.readFile(file));
+        } catch (IOException broken) {
+            throw new Failure(Exit.USAGE, "cannot read " + file + ": " + FailureReason.of(broken));
+        } catch (IllegalArgumentException garbled) {
+            throw new Failure(Exit.USAGE, file + ": " + garbled.getMessage());
+        }
+    }
+}

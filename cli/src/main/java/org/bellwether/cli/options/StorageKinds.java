@@ -1,0 +1,16 @@
+package org.bellwether.cli.options;
+
+import org.bellwether.server.StorageKind;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/// Parses the kind of storage: `rocksdb`, `memory`.
+public final class StorageKinds implements ITypeConverter<StorageKind> {
+    @Override
+    public StorageKind convert(String text) {
+        for (var kind : StorageKind.values()) {
+            if (kind.label().equals(text)) return kind;
+        }
+        throw new TypeConversionException("expected rocksdb or memory, got '" + text + "'");
+    }
+}

@@ -1,0 +1,25 @@
+package org.bellwether.cli.security;
+
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.ServerProblem;
+import org.bellwether.cli.login.NodeOptions;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "audit",
+        description = "Prints the end of one node's audit log, a JSON object per line: changes of users and membership, backups and restores.")
+public final class AuditCommand implements Runnable {
+    @Option(names = "--logins", description = "Print the logins and refused requests instead.")
+    private boolean logins;
+
+    @Mixin
+    private NodeOptions nodes = new NodeOptions();
+
+    @Override
+    public void run() {
+        var answer = nodes.client().ask(Call.get("/v1/audit?logins=" + logins));
+        if (answer.status() != 200) throw ServerProblem.failure(answer);
+        System.out.print(answer.text());
+    }
+}

@@ -1,0 +1,152 @@
+package org.bellwether.cli.security;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.bellwether.cli.client.MembershipRequests;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.NodeJson;
+import org.bellwether.cli.client.ServerProblem;
+import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.options.SecretFiles;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.cli.terminal.Shell;
+import org.bellwether.disk.Folders;
+import org.bellwether.server.AccessFiles;
+import org.bellwether.server.AtomicFile;
+import org.bellwether.server.tls.Certificates;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "ca",
+        description = "Makes, shows and replaces the certificate authority of a cluster.",
+        subcommands = {CaCommand.Create.class, CaCommand.Show.class, CaCommand.Rotate.class,
+                CaCommand.Names.class})
+public final class CaCommand {
+    private static final String KEY_FILE = "ca.key";
+
+    @Command(name = "create",
+            description = "Makes an authority before there is a cluster, for compose"
+                    + " files and Kubernetes secrets: ca.key for the nodes (--ca-key-file), ca.pem for the clients.")
+    static final class Create implements Runnable {
+        @Parameters(paramLabel = "DIR", arity = "0..1",
+                description = "Where the two files are written (default: the current folder).")
+        private Path dir = Path.of(".");
+
+        @Override
+        public void run() {
+            var key = dir.resolve(KEY_FILE).normalize();
+            var certificate = dir.resolve(AccessFiles.AUTHORITIES).normalize();
+            for (var file : List.of(key, certificate)) {
+                if (Files.exists(file))
+                    throw new Failure(Exit.NO, file + " exists already; nothing was changed");
+            }
+            var authority = Certificates.createAuthority(System.currentTimeMillis());
+            try {
+                Folders.create(dir);
+                AtomicFile.replace(key, authority.secretPem().getBytes(US_ASCII));
+                AccessFiles.writeCertificates(certificate, authority.certificatePem());
+            } catch (IOException broken) {
+                throw new Failure(Exit.USAGE,
+                        "cannot write to " + dir + ": " + FailureReason.of(broken));
+            }
+            System.out.println(key + " is secret, and for the nodes: bell serve --ca-key-file "
+                    + Shell.quote(key.toString()) + " ...");
+            System.out.println(certificate + " is for the clients");
+        }
+    }
+
+    @Command(name = "show",
+            description = "Prints the certificates by which clients recognise the cluster: the file ca.pem.")
+    static final class Show implements Runnable {
+        @Mixin
+        private NodeOptions nodes = new NodeOptions();
+
+        @Override
+        public void run() {
+            var answer = nodes.client().ask(Call.get("/v1/ca.pem"));
+            if (answer.status() != 200) throw ServerProblem.failure(answer);
+            System.out.print(answer.text());
+        }
+    }
+
+    @Command(name = "rotate", description = {
+            "Replaces the authority while the cluster serves. The old key, which removed nodes and backups have, is then"
+                    + " worthless, and so are all tokens. All nodes must be up.",
+            "Clients need the new ca.pem for their next connection: use --prepare first to give them time."})
+    static final class Rotate implements Runnable {
+        private static final String PATH = SecurityStatus.PATH + "/rotate";
+
+        @Option(names = "--prepare",
+                description = "Only add the new authority. Clients can use the old or the new ca.pem until `bell ca rotate` removes the old authority.")
+        private boolean prepare;
+
+        @Option(names = "--ca-key-file", paramLabel = "FILE",
+                description = "The new authority: the file ca.key of `bell ca create` (default: the cluster makes one).")
+        private @Nullable Path keyFile;
+
+        @Mixin
+        private NodeOptions nodes = new NodeOptions();
+
+        @Override
+        public void run() {
+            var client = nodes.client();
+            // With a file, the node refuses a second new authority.
+            if (keyFile != null || !SecurityStatus.ask(client).isRotating()) {
+                MembershipRequests.ask(client, Call.json("POST", PATH, keyFile == null
+                        ? Map.of()
+                        : Map.of("authority", SecretFiles.readAuthority(keyFile).secretPem())));
+            }
+            SecurityStatus.awaitAllNodes(client, "bell ca rotate");
+            if (prepare) {
+                System.out.println("all nodes have the new authority, and still trust the old one."
+                        + " Give the clients the output of `bell ca show`, then run `bell ca rotate`");
+                return;
+            }
+            MembershipRequests.ask(client, Call.of("POST", PATH + "?finish=true"));
+            System.out.println(
+                    """
+                            the cluster has a new certificate authority
+                              clients need the new ca.pem, which is in the folder of each node
+                              if the old key was stolen, so were the hashes of all passwords: change them with `bell user set`""");
+        }
+    }
+
+    @Command(name = "names",
+            description = "Lists or changes the further names in the certificates of"
+                    + " all nodes, such as that of a load balancer. A node's own addresses are there anyway.")
+    static final class Names implements Runnable {
+        @Option(names = "--add", paramLabel = "NAME", description = "A host name or an IP address.")
+        private List<String> added = List.of();
+
+        @Option(names = "--remove", paramLabel = "NAME", description = "A name that was added.")
+        private List<String> removed = List.of();
+
+        @Mixin
+        private NodeOptions nodes = new NodeOptions();
+
+        @Override
+        public void run() {
+            var client = nodes.client();
+            added.forEach(name -> change(client, "PUT", name));
+            removed.forEach(name -> change(client, "DELETE", name));
+            NodeJson.texts(NodeJson.object(client.ask(Call.get(SecurityStatus.PATH))), "names")
+                    .forEach(System.out::println);
+        }
+
+        private static void change(NodeClient client, String method, String name) {
+            MembershipRequests.ask(client,
+                    Call.of(method, SecurityStatus.PATH + "/names/" + NodeClient.escape(name)));
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package org.bellwether.cli.security;
+
+import java.util.HashMap;
+import org.bellwether.cli.client.ClusterStatus;
+import org.bellwether.cli.client.MembershipRequests;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.NodeJson;
+import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.options.SecretFiles;
+import org.bellwether.cli.serve.SecurityOptions;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "secure", description = {
+        "Gives an open cluster a certificate authority and the user admin, while it serves. Nodes then use TLS among"
+                + " themselves, and clients may use TLS and log in.",
+        "When all clients do, `bell secure --require` refuses the others."})
+public final class SecureCommand implements Runnable {
+    @Option(names = "--require",
+            description = "Refuse clients and nodes without TLS, and clients without a login. This cannot be taken back.")
+    private boolean require;
+
+    @Mixin
+    private SecretFiles secrets = new SecretFiles();
+
+    @Mixin
+    private NodeOptions nodes = new NodeOptions();
+
+    @Override
+    public void run() {
+        var client = nodes.client();
+        switch (ClusterStatus.of(client.ask(Call.get("/v1/cluster"))).security()) {
+            case "" -> throw new Failure(Exit.NO, "this node runs an older program: start the new"
+                    + " one on every node first; nothing was changed");
+            case "off" -> enable(client);
+            default -> {
+                if (secrets.isGiven()) {
+                    throw new Failure(Exit.NO, "this cluster has users and an authority already;"
+                            + " `bell user set` and `bell ca rotate` change them");
+                }
+            }
+        }
+        var status = SecurityStatus.ask(client);
+        if (require && !status.required()) {
+            SecurityStatus.awaitAllNodes(client, "bell secure --require");
+            MembershipRequests.ask(client, Call.of("POST", SecurityStatus.PATH + "/require"));
+        }
+        System.out.println(require || status.required()
+                ? "the cluster is secure: nodes and clients must use TLS, and clients must log in"
+                : """
+                        the cluster is still open: TLS and a login are possible, but not required
+                          connections to this node without TLS or without a login: %d
+                          `bell user add` makes users, and `bell connect` shows how clients connect
+                          when all clients are changed over, run `bell secure --require`"""
+                        .formatted(status.openClients()));
+    }
+
+    private void enable(NodeClient client) {
+        var body = new HashMap<String, String>();
+        var authority = secrets.authority();
+        if (authority != null) body.put("authority", authority.secretPem());
+        var password = secrets.adminPassword();
+        if (password != null) body.put("password", password);
+        var fields = NodeJson
+                .object(client.ask(Call.json("POST", SecurityStatus.PATH + "/enable", body)));
+        System.out.println("made a certificate authority and an administrator, shown only once: "
+                + SecurityOptions.describeAdmin(NodeJson.text(fields, "password")));
+    }
+}

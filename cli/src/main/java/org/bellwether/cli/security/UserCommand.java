@@ -1,0 +1,197 @@
+package org.bellwether.cli.security;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.bellwether.cli.client.MembershipRequests;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.NodeJson;
+import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.options.PasswordFile;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.TextTable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "user", description = "Lists and changes the users of a secure cluster.",
+        subcommands = {UserCommand.Add.class, UserCommand.Change.class, UserCommand.Remove.class,
+                UserCommand.ListUsers.class})
+public final class UserCommand {
+    private static final String USERS = "/v1/users";
+
+    private static String pathOf(String user) {
+        return USERS + "/" + NodeClient.escape(user);
+    }
+
+    /// What `add` and `set` have in common.
+    static final class UserOptions {
+        @Parameters(paramLabel = "NAME", description = "Name of the user.")
+        private String name = "";
+
+        @Option(names = "--prefix", paramLabel = "PREFIX",
+                description = "May read and change the keys, and use the channels, that start with this; '' for all. Like the next three, it can be given several times.")
+        private List<String> prefixes = List.of();
+
+        @Option(names = "--read", paramLabel = "PREFIX", description = "May read these keys.")
+        private List<String> read = List.of();
+
+        @Option(names = "--write", paramLabel = "PREFIX",
+                description = "May change and delete these keys.")
+        private List<String> write = List.of();
+
+        @Option(names = "--channel", paramLabel = "PREFIX",
+                description = "May publish and subscribe to these channels.")
+        private List<String> channels = List.of();
+
+        @Option(names = "--metrics", description = "May read /metrics.")
+        private boolean metrics;
+
+        @Option(names = "--admin", description = "May do everything.")
+        private boolean admin;
+
+        @Option(names = "--new-password-file", paramLabel = "FILE",
+                description = "The first line of this file becomes the password.")
+        private @Nullable Path passwordFile;
+
+        @Mixin
+        private NodeOptions nodes = new NodeOptions();
+
+        /// Returns the fields of the request that these options set.
+        Map<String, Object> fields() {
+            var fields = new HashMap<String, Object>();
+            if (passwordFile != null)
+                fields.put("password", PasswordFile.newPassword(passwordFile));
+            if (metrics || admin || Stream.of(prefixes, read, write, channels)
+                    .anyMatch(given -> !given.isEmpty())) {
+                fields.put("rights", Map.of("read", with(read), "write", with(write), "channel",
+                        with(channels), "metrics", metrics, "admin", admin));
+            }
+            return fields;
+        }
+
+        private List<String> with(List<String> own) {
+            var all = Stream.concat(prefixes.stream(), own.stream()).distinct().toList();
+            for (var prefix : all) {
+                if (prefix.endsWith("*")) {
+                    throw new Failure(Exit.USAGE, "'" + prefix + "' is a prefix, not a pattern:"
+                            + " leave out the *; '' stands for all");
+                }
+            }
+            return all;
+        }
+
+        /// @param condition header that says whether the user must exist
+        void put(Map<String, Object> fields, String condition) {
+            var user = NodeJson.object(nodes.client()
+                    .ask(Call.json("PUT", pathOf(name), fields).withHeader(condition, "*")));
+            var password = NodeJson.text(user, "password");
+            System.out.println("user " + name + (isEnabled(user) ? ": " : " (disabled): ")
+                    + rights(user));
+            if (!password.isEmpty()) System.out.println("shown only once: password " + password);
+        }
+    }
+
+    @Command(name = "add", description = "Adds a user, with a random password unless one is given.")
+    static final class Add implements Runnable {
+        @Mixin
+        private UserOptions user = new UserOptions();
+
+        @Override
+        public void run() {
+            user.put(user.fields(), "If-None-Match");
+        }
+    }
+
+    @Command(name = "set", description = "Changes a user on all nodes, also for open connections."
+            + " If any right is given, the given ones replace all earlier rights.")
+    static final class Change implements Runnable {
+        @Mixin
+        private UserOptions user = new UserOptions();
+
+        @Option(names = "--new-password", description = "Make a random password.")
+        private boolean newPassword;
+
+        @Option(names = "--keep-passwords",
+                description = "The last three passwords stay valid beside the new one, so that clients can change over one by one.")
+        private boolean keepPasswords;
+
+        @Option(names = "--disable", description = "Refuse the user's logins.")
+        private boolean disable;
+
+        @Option(names = "--enable", description = "Accept them again.")
+        private boolean enable;
+
+        @Override
+        public void run() {
+            var fields = user.fields();
+            if (enable && disable)
+                throw new Failure(Exit.USAGE, "use only one of --enable and --disable");
+            if (enable || disable) fields.put("enabled", enable);
+            if (newPassword) fields.put("new_password", true);
+            if (fields.isEmpty())
+                throw new Failure(Exit.USAGE, "nothing to change; see `bell help user set`");
+            fields.put("keep_passwords", keepPasswords);
+            user.put(fields, "If-Match");
+        }
+    }
+
+    @Command(name = "remove",
+            description = "Deletes a user. Its open connections lose their rights.")
+    static final class Remove implements Runnable {
+        @Parameters(paramLabel = "NAME", description = "Name of the user.")
+        private String name = "";
+
+        @Mixin
+        private NodeOptions nodes = new NodeOptions();
+
+        @Override
+        public void run() {
+            MembershipRequests.ask(nodes.client(), Call.of("DELETE", pathOf(name)));
+            System.out.println("user " + name + " is removed");
+        }
+    }
+
+    @Command(name = "list", description = "Prints all users and their rights.")
+    static final class ListUsers implements Runnable {
+        @Option(names = "--json", description = "Print the answer of `GET /v1/users` as it is.")
+        private boolean json;
+
+        @Mixin
+        private NodeOptions nodes = new NodeOptions();
+
+        @Override
+        public void run() {
+            var answer = nodes.client().ask(Call.get(USERS));
+            var table = new TextTable().row("USER", "ENABLED", "PASSWORDS", "RIGHTS");
+            for (var user : NodeJson.objects(NodeJson.object(answer), "users")) {
+                table.row(NodeJson.text(user, "name"), isEnabled(user) ? "yes" : "no",
+                        Long.toString(NodeJson.number(user, "passwords")), rights(user));
+            }
+            System.out.print(json ? answer.text() + "\n" : table);
+        }
+    }
+
+    private static boolean isEnabled(Map<?, ?> user) {
+        return Boolean.TRUE.equals(user.get("enabled"));
+    }
+
+    private static String rights(Map<?, ?> user) {
+        var words = new ArrayList<String>();
+        if (user.get("rights") instanceof Map<?, ?> rights) {
+            rights.forEach((right, given) -> {
+                if (Boolean.TRUE.equals(given)) words.add(right.toString());
+                for (var prefix : NodeJson.texts(rights, right.toString()))
+                    words.add(right + " " + prefix.replaceAll("\\p{Cc}", "?") + "*");
+            });
+        }
+        return words.isEmpty() ? "no rights" : String.join(", ", words);
+    }
+}

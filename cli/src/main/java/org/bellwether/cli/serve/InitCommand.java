@@ -1,0 +1,42 @@
+package org.bellwether.cli.serve;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.NodeJson;
+import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.options.PasswordFile;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "init",
+        description = {
+                "Creates a new cluster, once, from nodes that were started with --join and wait for one. The"
+                        + " node at --node becomes its first node; the others then join by themselves. All"
+                        + " nodes that --join names must run, and none may belong to a cluster."})
+public final class InitCommand implements Runnable {
+    static final String PATH = "/v1/cluster/init";
+
+    @Option(names = "--admin-password-file", paramLabel = "FILE",
+            description = "For nodes with --ca-key-file: the first line of this file is the password of the user admin (default: the one that the node was started with, or a random one).")
+    private @Nullable Path passwordFile;
+
+    @Mixin
+    private NodeOptions nodes = new NodeOptions();
+
+    @Override
+    public void run() {
+        var answer = nodes.client().ask(passwordFile == null
+                ? Call.of("POST", PATH)
+                : Call.json("POST", PATH,
+                        Map.of("password", PasswordFile.newPassword(passwordFile))));
+        var password = NodeJson.text(NodeJson.object(answer), "password");
+        System.out.println(answer.header(NodeClient.NODE) + " (" + answer.node()
+                + ") has created a cluster; the other nodes join by themselves");
+        if (!password.isEmpty())
+            System.out.println("shown only once: " + SecurityOptions.describeAdmin(password));
+    }
+}

@@ -1,0 +1,155 @@
+package org.bellwether.cli.serve;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import org.bellwether.api.Address;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.ClusterId;
+import org.bellwether.api.Member;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.cli.client.ClusterStatus;
+import org.bellwether.cli.client.Credentials;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Answer;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.NodeJson;
+import org.bellwether.cli.client.ServerProblem;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.Bootstrap;
+import org.bellwether.server.ServerConfig;
+import org.bellwether.server.StartException;
+import org.bellwether.server.WaitingNode;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/// Asks a cluster to add this node, and creates its data folder from the answer.
+///
+/// While no node of a cluster answers, this one waits and asks again, always with the same nonce, so
+/// that it joins only once. Meanwhile `bell init` can make it the first node of a new cluster.
+final class Joining {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+    private static final String NEEDS_TOKEN = "; `bell invite` prints the command with which a node joins";
+
+    private final ServerConfig config;
+    private final String name;
+    private final Contacts contacts;
+    private final Logger log;
+    private final NodeClient client;
+    private @Nullable WaitingNode waiting;
+
+    /// @param config   with both addresses
+    /// @param name     empty to let the cluster choose one
+    /// @param contacts nodes of the cluster; this node may be one of them
+    Joining(ServerConfig config, String name, Contacts contacts, Logger log) {
+        this.config = contacts.isSecure() ? config.withAnyAddress() : config;
+        this.name = name;
+        this.contacts = contacts;
+        this.log = log;
+        this.client = contacts.client(TIMEOUT);
+    }
+
+    /// Returns when the data folder holds a node.
+    ///
+    /// @throws Failure if the cluster refuses this node
+    void join() throws StartException {
+        var nonce = nonce();
+        try {
+            var answer = ask(call(config.newNodeAddresses(), name, nonce), nonce);
+            if (answer != null) createFolder(config.dir(), answer);
+        } finally {
+            if (waiting != null) waiting.close();
+        }
+    }
+
+    private UUID nonce() throws StartException {
+        try {
+            return Bootstrap.nonce(config);
+        } catch (StartException refused) {
+            if (refused.exposed() == null) throw refused;
+            throw new Failure(Exit.USAGE, refused.exposed()
+                    + " can be reached by other machines, and"
+                    + " this node has no token. For a secure cluster, `bell invite` prints the command"
+                    + " with which a node joins; for an open one, --insecure allows the address");
+        }
+    }
+
+    private static Call call(ServerConfig.PublicAddresses told, String name, UUID nonce) {
+        return Call.of("POST", "/v1/cluster/join?nonce=" + nonce + "&name="
+                + NodeClient.escape(name) + "&peer="
+                + NodeClient.escape(told.peer().toString()) + "&http="
+                + NodeClient.escape(told.http().toString())).asRepeatable();
+    }
+
+    /// Returns the answer of a cluster, or null if this node has created one.
+    private @Nullable Answer ask(Call call, UUID nonce) throws StartException {
+        String logged = "";
+        while (true) {
+            Failure failure;
+            try {
+                var answer = client.ask(call);
+                if (answer.status() == 200) return answer;
+                failure = ServerProblem.failure(answer);
+            } catch (Failure failed) {
+                failure = failed;
+            }
+            boolean retry = failure.exitCode() == Exit.UNKNOWN
+                    || failure.exitCode() == Exit.UNAVAILABLE;
+            if (!retry) {
+                throw new Failure(failure.exitCode(), "could not join: " + String
+                        .valueOf(failure.getMessage()).replace(Credentials.ADVICE, NEEDS_TOKEN));
+            }
+            // The same line twice a second would hide others.
+            String why = String.valueOf(failure.getMessage());
+            if (!why.equals(logged)) log.info("could not join yet, retrying: {}", why);
+            logged = why;
+            if (contacts.isInvited()) {
+                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+                continue;
+            }
+            if (waiting == null) waiting = openWaitingNode(nonce);
+            if (waiting.awaitFounded(RETRY_INTERVAL)) return null;
+        }
+    }
+
+    private WaitingNode openWaitingNode(UUID nonce) throws StartException {
+        var founder = new Founding(config, name.isEmpty() ? "n1" : name, contacts, nonce);
+        var opened = WaitingNode.open(config, nonce, founder);
+        log.info("waiting for a cluster to join. If there is none yet, create it once, with"
+                + " `bell init --node {}`", config.newNodeAddresses().http());
+        return opened;
+    }
+
+    private static void createFolder(Path dir, Answer answer) throws StartException {
+        var fields = NodeJson.object(answer.body());
+        try {
+            var members = new ArrayList<Member>();
+            for (var row : ClusterStatus.members(fields)) {
+                members.add(new Member(NodeId.parse(row.id()), row.name(), row.voter(),
+                        Address.parse(row.peer()), Address.parse(row.http())));
+            }
+            Bootstrap.createJoiningNode(dir, NodeId.parse(NodeJson.text(fields, "node_id")),
+                    new ClusterId(UUID.fromString(NodeJson.text(fields, "cluster_id"))),
+                    Base64.getDecoder().decode(NodeJson.text(fields, "bootstrap_b64")), members,
+                    security(fields));
+        } catch (IllegalArgumentException garbled) {
+            throw new Failure(Exit.UNAVAILABLE,
+                    answer.node() + " sent an invalid answer: " + garbled.getMessage());
+        }
+    }
+
+    private static SecurityRecord security(Map<?, ?> fields) {
+        long version = NodeJson.number(fields, "security_version");
+        return version <= 0
+                ? SecurityRecord.NONE
+                : new SecurityRecord(version, Bytes.wrap(
+                        Base64.getDecoder().decode(NodeJson.text(fields, "security_b64"))));
+    }
+}

@@ -1,0 +1,217 @@
+package org.bellwether.cli.serve;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.bellwether.cli.terminal.ClosestName;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.FailureReason;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.TypeConversionException;
+
+/// Adds options to a command line that are set in variables or in a configuration file.
+///
+/// The command line wins over a variable, and a variable over the file. The variable of
+/// `--advertise-http` is `BELLWETHER_ADVERTISE_HTTP`; an empty one counts as not set. A line of the
+/// file is `advertise-http = HOST:PORT`. The value of a flag is `true` or `false`.
+public final class OptionSources {
+    private static final String FILE = "config";
+    private static final String PREFIX = "BELLWETHER_";
+    /// These name the file, JVM flags for the scripts that start nodes, a token, and the login of other commands.
+    private static final Set<String> NO_OPTIONS = Set.of("BELLWETHER_CONFIG",
+            "BELLWETHER_NODE_FLAGS", SecurityOptions.TOKEN, "BELLWETHER_CA", "BELLWETHER_USER",
+            "BELLWETHER_PASSWORD",
+            "BELLWETHER_PASSWORD_FILE");
+    /// Kubernetes sets these in every pod if a service is called `bellwether` or `bellwether-NAME`.
+    private static final Pattern OF_KUBERNETES = Pattern.compile("BELLWETHER_(\\w+_)?"
+            + "(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT(_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)");
+    /// A '#' within a word, as in a path, does not begin a comment.
+    private static final Pattern COMMENT = Pattern.compile("(^|\\s)#.*");
+    private static final int FILE_BYTES_MAX = 1 << 20;
+
+    /// By the name without dashes.
+    private final Map<String, OptionSpec> options = new TreeMap<>();
+    private final Map<String, String> variables;
+    private final FileSource files;
+
+    /// Reads the configuration file.
+    interface FileSource {
+        byte[] read(Path file) throws IOException;
+    }
+
+    /// @param variables the environment
+    public OptionSources(CommandSpec command, Map<String, String> variables) {
+        this(command, variables, OptionSources::readLimited);
+    }
+
+    OptionSources(CommandSpec command, Map<String, String> variables, FileSource files) {
+        this.variables = variables;
+        this.files = files;
+        for (var option : command.options()) {
+            var name = option.longestName().substring(2);
+            if (!option.hidden() && !option.usageHelp() && !option.versionHelp()
+                    && !name.equals(FILE))
+                options.put(name, option);
+        }
+    }
+
+    /// An option that was not given on the command line.
+    ///
+    /// @param origin where it is set, for errors
+    private record Setting(String value, String origin) {}
+
+    /// Returns the arguments, followed by the options that they lack.
+    ///
+    /// @throws Failure if the file cannot be read, or a line or a value is wrong
+    public List<String> complete(List<String> typed) {
+        var settings = new LinkedHashMap<String, Setting>();
+        var file = configFile(typed);
+        if (file != null) readFile(file, settings);
+        options.keySet().forEach(name -> {
+            var value = variables.getOrDefault(variable(name), "");
+            if (!value.isEmpty()) settings.put(name, new Setting(value, variable(name)));
+        });
+        var all = new ArrayList<>(typed);
+        settings.forEach((name, setting) -> {
+            if (typedValue(typed, name) == null) addOption(name, setting, all);
+        });
+        return all;
+    }
+
+    private @Nullable Path configFile(List<String> typed) {
+        var value = typedValue(typed, FILE);
+        if (value == null) value = variables.getOrDefault(variable(FILE), "");
+        return value.isEmpty() ? null : Path.of(value);
+    }
+
+    /// Returns the value of an option on the command line, empty for a flag, or null if it is not given.
+    private static @Nullable String typedValue(List<String> typed, String name) {
+        String option = "--" + name;
+        for (int i = 0; i < typed.size(); i++) {
+            if (typed.get(i).equals(option)) return i + 1 < typed.size() ? typed.get(i + 1) : "";
+            if (typed.get(i).startsWith(option + "="))
+                return typed.get(i).substring(option.length() + 1);
+        }
+        return null;
+    }
+
+    private void readFile(Path file, Map<String, Setting> settings) {
+        List<String> lines;
+        try {
+            lines = UTF_8.newDecoder().decode(ByteBuffer.wrap(files.read(file))).toString().lines()
+                    .toList();
+        } catch (CharacterCodingException notText) {
+            throw new Failure(Exit.USAGE, "cannot read " + file + ": it is not text in UTF-8");
+        } catch (IOException broken) {
+            throw new Failure(Exit.USAGE, "cannot read " + file + ": " + FailureReason.of(broken));
+        }
+        for (int i = 0; i < lines.size(); i++) {
+            var line = COMMENT.matcher(lines.get(i)).replaceFirst("").strip();
+            if (!line.isEmpty()) readLine(line, file + ", line " + (i + 1), settings);
+        }
+    }
+
+    /// A wrong name may lead to a file that is larger than the heap.
+    private static byte[] readLimited(Path file) throws IOException {
+        try (var in = Files.newInputStream(file)) {
+            var content = in.readNBytes(FILE_BYTES_MAX + 1);
+            if (content.length > FILE_BYTES_MAX)
+                throw new IOException("it is over the limit of " + FILE_BYTES_MAX + " bytes");
+            return content;
+        }
+    }
+
+    private void readLine(String line, String origin, Map<String, Setting> settings) {
+        int equals = line.indexOf('=');
+        if (equals < 0) {
+            throw new Failure(Exit.USAGE,
+                    origin + ": expected NAME = VALUE, got '" + line + "'");
+        }
+        var name = line.substring(0, equals).strip();
+        var value = line.substring(equals + 1).strip();
+        if (!options.containsKey(name)) {
+            throw new Failure(Exit.USAGE, origin + ": unknown option '" + name + "'"
+                    + ClosestName.question(name, options.keySet()));
+        }
+        if (value.isEmpty()) throw new Failure(Exit.USAGE, origin + ": " + name + " has no value");
+        var before = settings.put(name, new Setting(value, origin));
+        if (before != null) {
+            throw new Failure(Exit.USAGE,
+                    origin + ": " + name + " is set twice, also in " + before.origin());
+        }
+    }
+
+    /// Adds the option as if it had been typed. The value is checked here, so that the error can name
+    /// its origin.
+    private void addOption(String name, Setting setting, List<String> arguments) {
+        var option = options.get(name);
+        if (option == null) return;
+        var value = setting.value();
+        try {
+            if (option.arity().max() == 0) {
+                if (isOn(value)) arguments.add("--" + name);
+                return;
+            }
+            var parts = option.splitRegex().isEmpty()
+                    ? new String[]{value}
+                    : value.split(option.splitRegex(), -1);
+            for (var converter : option.converters()) {
+                for (var part : parts)
+                    converter.convert(part);
+            }
+        } catch (Exception refused) {
+            throw new Failure(Exit.USAGE,
+                    setting.origin() + ": " + name + ": " + refused.getMessage());
+        }
+        arguments.add("--" + name + "=" + value);
+    }
+
+    private static boolean isOn(String flag) {
+        return switch (flag) {
+            case "true" -> true;
+            case "false" -> false;
+            default ->
+                throw new TypeConversionException("expected true or false, got '" + flag + "'");
+        };
+    }
+
+    private static String variable(String name) {
+        return PREFIX + name.toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    /// Returns a warning about variables that look like options and are none, or null.
+    public @Nullable String warning() {
+        var unknown = new ArrayList<String>();
+        for (var variable : new TreeSet<>(variables.keySet())) {
+            if (!variable.startsWith(PREFIX) || NO_OPTIONS.contains(variable)
+                    || OF_KUBERNETES.matcher(variable).matches())
+                continue;
+            var name = variable.substring(PREFIX.length()).toLowerCase(Locale.ROOT)
+                    .replace('_', '-');
+            if (options.containsKey(name)) continue;
+            var meant = ClosestName.of(name, options.keySet());
+            unknown.add(meant.isEmpty()
+                    ? variable
+                    : variable + " (did you mean " + variable(meant) + "?)");
+        }
+        return unknown.isEmpty()
+                ? null
+                : "ignored unknown variables: " + String.join(", ", unknown);
+    }
+}

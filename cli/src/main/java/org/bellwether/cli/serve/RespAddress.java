@@ -1,0 +1,20 @@
+package org.bellwether.cli.serve;
+
+import org.bellwether.api.Address;
+import org.bellwether.cli.options.Addresses;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+
+/// The listening address for Redis clients: `host:port`, or `none`.
+///
+/// @param address null for `none`
+record RespAddress(@Nullable Address address) {
+    static final RespAddress NONE = new RespAddress(null);
+
+    static final class Converter implements ITypeConverter<RespAddress> {
+        @Override
+        public RespAddress convert(String text) {
+            return text.equals("none") ? NONE : new RespAddress(new Addresses().convert(text));
+        }
+    }
+}

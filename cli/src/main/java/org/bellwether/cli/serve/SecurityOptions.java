@@ -1,0 +1,162 @@
+package org.bellwether.cli.serve;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.bellwether.api.Address;
+import org.bellwether.cli.client.Credentials;
+import org.bellwether.cli.client.HostNames;
+import org.bellwether.cli.options.PasswordFile;
+import org.bellwether.cli.options.SecretFiles;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.Shell;
+import org.bellwether.server.Bootstrap;
+import org.bellwether.server.SecurityConfig;
+import org.bellwether.server.ServerConfig;
+import org.bellwether.server.StartException;
+import org.bellwether.server.security.JoinToken;
+import org.bellwether.server.security.Secrets;
+import org.bellwether.server.tls.CertificateFiles;
+import org.bellwether.server.tls.InitialSecurity;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Options of `bell serve` for secure clusters.
+public final class SecurityOptions {
+    /// Holds the token itself, so that the command for the next node is one line. Unlike an argument, other users cannot see it.
+    public static final String TOKEN = "BELLWETHER_TOKEN";
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+
+    @Option(names = "--listen", paramLabel = "HOST", converter = ListenHost.class,
+            description = "Listen on this host name or IP address, for HTTP on port 7401, for other nodes on 7501, for Redis clients on 6401. With --new, it creates a secure cluster: with TLS, users and passwords.")
+    private @Nullable String listen;
+
+    @Option(names = "--token-file", paramLabel = "FILE",
+            description = "With --join: the first line of this file is the token with which a node joins a secure cluster (default: $BELLWETHER_TOKEN). `bell invite` prints one.")
+    private @Nullable Path tokenFile;
+
+    @Mixin
+    private SecretFiles secrets = new SecretFiles();
+
+    @Option(names = "--tls-cert", paramLabel = "FILE",
+            description = "Show clients this certificate instead of the node's own: PEM, followed by those of intermediate authorities. It is loaded again when it changes.")
+    private @Nullable Path certificateFile;
+
+    @Option(names = "--tls-key", paramLabel = "FILE",
+            description = "The private key of --tls-cert: PEM, without a passphrase (default: the same file).")
+    private @Nullable Path keyFile;
+
+    @Option(names = "--open-metrics", description = "Serve /metrics to clients without a login.")
+    private boolean openMetrics;
+
+    @Option(names = "--insecure",
+            description = "Allow addresses that other machines can reach, although the cluster is open to everybody. With --new and --listen, create such a cluster.")
+    private boolean insecure;
+
+    /// Returns the host on which the node listens unless an option says otherwise; null if it is not set.
+    @Nullable
+    String listen() {
+        return listen;
+    }
+
+    SecurityConfig config() {
+        if (certificateFile == null && keyFile != null)
+            throw new Failure(Exit.USAGE, "--tls-key needs the certificate in --tls-cert");
+        try {
+            return new SecurityConfig(insecure, certificateFile == null
+                    ? null
+                    : new CertificateFiles(certificateFile,
+                            keyFile == null ? certificateFile : keyFile),
+                    openMetrics);
+        } catch (IOException unfit) {
+            throw new Failure(Exit.USAGE, String.valueOf(unfit.getMessage()));
+        }
+    }
+
+    /// Whether `--new` creates a secure cluster.
+    boolean createsSecureCluster() {
+        return secrets.isGiven() || listen != null && !insecure;
+    }
+
+    /// Returns the nodes in `--join` with what a new node has to prove itself.
+    Contacts contacts(List<Address> nodes) {
+        var token = token();
+        if (token != null) return new Contacts(nodes, Credentials.ofToken(token), null, null);
+        var authority = secrets.authority();
+        var password = secrets.adminPassword();
+        if (authority != null)
+            return new Contacts(nodes, Credentials.ofAuthority(authority), authority, password);
+        if (password != null) {
+            throw new Failure(Exit.USAGE, "with --join, --admin-password-file needs --ca-key-file;"
+                    + " `bell ca create` makes that file");
+        }
+        return new Contacts(nodes, Credentials.NONE, null, null);
+    }
+
+    private @Nullable JoinToken token() {
+        var text = tokenFile == null ? System.getenv(TOKEN) : PasswordFile.text(tokenFile);
+        if (text == null || text.isBlank()) return null;
+        try {
+            return JoinToken.parse(text);
+        } catch (IllegalArgumentException garbled) {
+            throw new Failure(Exit.USAGE, (tokenFile == null ? TOKEN : tokenFile) + ": "
+                    + garbled.getMessage());
+        }
+    }
+
+    /// Creates a secure cluster of one node.
+    ///
+    /// @return what its administrator must know
+    String createCluster(ServerConfig config, String name, int voters) throws StartException {
+        var allowed = config.withAnyAddress();
+        var http = allowed.newNodeAddresses().http();
+        var chosen = secrets.adminPassword();
+        var password = chosen == null ? Secrets.random() : chosen;
+        var created = InitialSecurity.create(secrets.authority(), password, true,
+                System.currentTimeMillis());
+        Bootstrap.createSingleNodeCluster(allowed, name, voters, created.settings());
+        return """
+                created a secure cluster. Its secrets are shown only once:
+                  %s
+                  to add a node within %d hours, run on another machine:
+                    %s
+                  `bell connect` shows how clients connect""".formatted(
+                describeAdmin(chosen == null ? password : ""), InitialSecurity.INVITATION.toHours(),
+                joinCommand(created.token().text(), http.toString()));
+    }
+
+    /// @param password empty if the operator has chosen it
+    public static String describeAdmin(String password) {
+        return "user " + InitialSecurity.ADMIN
+                + (password.isEmpty()
+                        ? ", with the password from the file"
+                        : ", password " + password);
+    }
+
+    /// @param nodes HTTP addresses, separated by commas
+    public static String joinCommand(String token, String nodes) {
+        return TOKEN + "=" + token + " bell serve --join " + Shell.quote(nodes);
+    }
+
+    /// Returns the address of this machine in the network of the first node that can be reached.
+    ///
+    /// @throws Failure if none can
+    static String addressTowards(List<Address> nodes) {
+        for (var node : HostNames.expand(nodes)) {
+            try (var socket = new Socket()) {
+                socket.connect(new InetSocketAddress(node.host(), node.port()),
+                        (int) CONNECT_TIMEOUT.toMillis());
+                return socket.getLocalAddress().getHostAddress();
+            } catch (IOException unreachable) {
+                // The next one may be up.
+            }
+        }
+        throw new Failure(Exit.UNAVAILABLE, "none of the nodes in --join can be reached;"
+                + " with --listen HOST this node waits for them");
+    }
+}

@@ -1,0 +1,391 @@
+package org.bellwether.cli.serve;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.security.Security;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.bellwether.api.Address;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.DuplicateNodeException;
+import org.bellwether.api.Limits;
+import org.bellwether.api.LostEntriesException;
+import org.bellwether.api.RemovedException;
+import org.bellwether.cli.login.LocalNodes;
+import org.bellwether.cli.login.LoginOptions;
+import org.bellwether.cli.options.Addresses;
+import org.bellwether.cli.options.AdvertiseOptions;
+import org.bellwether.cli.options.DataFolders;
+import org.bellwether.cli.options.DeadAfter;
+import org.bellwether.cli.options.Durations;
+import org.bellwether.cli.options.Listeners;
+import org.bellwether.cli.options.NodeAddresses;
+import org.bellwether.cli.options.PasswordFile;
+import org.bellwether.cli.options.RespReads;
+import org.bellwether.cli.options.Sizes;
+import org.bellwether.cli.options.StorageKinds;
+import org.bellwether.cli.options.Voters;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.server.Bootstrap;
+import org.bellwether.server.MemoryBudget;
+import org.bellwether.server.Server;
+import org.bellwether.server.ServerConfig;
+import org.bellwether.server.StartException;
+import org.bellwether.server.StorageKind;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "serve",
+        description = "Runs one node until SIGTERM or Ctrl-C. A leader transfers leadership before it stops.")
+public final class ServeCommand implements Runnable {
+    @Option(names = "--config", paramLabel = "FILE",
+            description = "Read further options from this file: lines like `http = 127.0.0.1:7401`. Each option can also be set by a variable: BELLWETHER_HTTP for --http. The command line wins over variables, and these win over the file.")
+    @SuppressWarnings("UnusedVariable") // OptionSources reads the file before the options are parsed.
+    private @Nullable Path configFile;
+
+    @Option(names = "--dir", paramLabel = "DIR",
+            description = "The node's data folder (default: /var/lib/bellwether for root, otherwise ~/.local/share/bellwether).")
+    private @Nullable Path folder;
+
+    @Option(names = "--new",
+            description = "Create a new one-node cluster if the folder is empty. A folder that holds a node starts as it is.")
+    private boolean fresh;
+
+    @Option(names = "--join", split = ",", paramLabel = "HOST:PORT",
+            converter = NodeAddresses.class,
+            description = "Join a cluster if the folder is empty: HTTP addresses of any of its nodes. Until there is a cluster, the node waits: `bell init` creates one. A name with several addresses stands for all of them.")
+    private List<Address> join = List.of();
+
+    @Option(names = "--name", paramLabel = "NAME",
+            description = "Short name of a new node (default: n1, or the next free name).")
+    private String name = "";
+
+    @Option(names = "--voters", paramLabel = "N", converter = Voters.class,
+            description = "With --new: number of voters that the cluster keeps once it has enough nodes (default: 3). `bell voters` changes it later.")
+    private @Nullable Integer voters;
+
+    @Option(names = "--dead-after", paramLabel = "TIME", converter = DeadAfter.class,
+            description = "While this node leads: replace a voter that is unreachable for this time by a replica that has caught up, as in 90s (default: 10m; off or 0: never).")
+    private Duration deadAfter = Duration.ofMinutes(10);
+
+    @Option(names = "--storage", paramLabel = "KIND", converter = StorageKinds.class,
+            description = "Where the node keeps its tables: rocksdb (on disk, the default) or memory. It cannot change later.")
+    private StorageKind storage = StorageKind.ROCKSDB;
+
+    @Option(names = "--memory-limit", paramLabel = "SIZE", converter = Sizes.class,
+            description = "Memory that the node uses at most, as in 4g (default: half of the machine's). A heap that is set with -Xmx is a part of it.")
+    private @Nullable Long memoryLimit;
+
+    @Option(names = "--snapshot-rate", paramLabel = "BYTES", converter = Sizes.class,
+            description = "Maximum bytes of snapshots that this node sends per second, as in 16m (default: 64m; 0: no limit).")
+    private Long snapshotRate = 64L << 20;
+
+    @Option(names = "--log-keep", paramLabel = "BYTES", converter = Sizes.class,
+            description = "Bytes of the log that are kept for replicas that fell behind, as in 256m (default: 64m).")
+    private Long logKeep = 64L << 20;
+
+    @Option(names = "--log-keep-time", paramLabel = "TIME", converter = Durations.class,
+            description = "Also keep entries that are younger than this, up to 1 GiB (default: 60s).")
+    private Duration logKeepTime = Duration.ofMinutes(1);
+
+    @Option(names = "--http", paramLabel = "HOST:PORT",
+            converter = Addresses.class,
+            description = "Listening address for HTTP clients (default for a new node: 127.0.0.1:7401).")
+    private @Nullable Address http;
+
+    @Option(names = "--resp", paramLabel = "HOST:PORT", converter = RespAddress.Converter.class,
+            description = "Listening address for Redis clients, or none (default: 127.0.0.1:6401).")
+    private @Nullable RespAddress respOption;
+
+    @Option(names = "--advertise-resp", paramLabel = "HOST:PORT", converter = Addresses.class,
+            description = "Address that Redis clients are told instead of --resp.")
+    private @Nullable Address advertiseResp;
+
+    @Option(names = "--resp-cluster", paramLabel = "HOST:PORT",
+            converter = RespAddress.Converter.class,
+            description = "Listening address for Redis Cluster clients, or none (the default). They are redirected to the leader, and can read from replicas after READONLY.")
+    private RespAddress respCluster = RespAddress.NONE;
+
+    @Option(names = "--advertise-resp-cluster", paramLabel = "HOST:PORT",
+            converter = Addresses.class,
+            description = "Address that Redis Cluster clients are told instead of --resp-cluster.")
+    private @Nullable Address advertiseRespCluster;
+
+    @Option(names = "--resp-sentinel", paramLabel = "HOST:PORT",
+            converter = RespAddress.Converter.class,
+            description = "Listening address for clients that want to be told that it is a Redis Sentinel's, or none (the default). Other clients can also use --resp as a Sentinel.")
+    private RespAddress respSentinel = RespAddress.NONE;
+
+    @Option(names = "--resp-reads", paramLabel = "HOW", converter = RespReads.class,
+            description = "Default consistency of reads of Redis clients: linearizable (the default), lease (faster on the leader while `bell lease` is on), or local (answered by any node alone, possibly stale).")
+    private Consistency respReads = Consistency.LINEARIZABLE;
+
+    @Option(names = "--resp-cluster-reads", paramLabel = "HOW", converter = RespReads.class,
+            description = "The same for Redis Cluster clients.")
+    private Consistency respClusterReads = Consistency.LINEARIZABLE;
+
+    @Option(names = "--resp-password-file", paramLabel = "FILE",
+            description = "The first line of this file is the password that Redis clients must send with AUTH.")
+    private @Nullable Path respPasswordFile;
+
+    @Option(names = "--resp-flush",
+            description = "Allow FLUSHALL and FLUSHDB, which delete every key of the cluster.")
+    private boolean respFlush;
+
+    @Option(names = "--resp-master-name", paramLabel = "NAME",
+            description = "Name by which clients of Redis Sentinel find the leader, beside mymaster (the default).")
+    private String respMasterName = "mymaster";
+
+    @Option(names = "--resp-all-masters",
+            description = "Report role:master to Redis clients on every node, for clients that refuse to write to a replica. Clients that are given several addresses may refuse two masters.")
+    private boolean respAllMasters;
+
+    @Option(names = "--resp-cluster-all-masters",
+            description = "The same for Redis Cluster clients.")
+    private boolean respClusterAllMasters;
+
+    @Option(names = "--peer", paramLabel = "HOST:PORT",
+            converter = Addresses.class,
+            description = "Listening address for other nodes (default for a new node: 127.0.0.1:7501).")
+    private @Nullable Address peer;
+
+    @Mixin
+    private AdvertiseOptions advertise = new AdvertiseOptions();
+
+    @Mixin
+    private SecurityOptions security = new SecurityOptions();
+
+    @Option(names = "--http-hosts", split = ",", paramLabel = "NAME",
+            description = "Names under which browsers reach this node, beside localhost and the advertised hosts. Other programs can use any name.")
+    private List<String> httpHosts = List.of();
+
+    @Option(names = "--http-origins", split = ",", paramLabel = "ORIGIN",
+            description = "Sites whose web pages may use the HTTP API, as in https://ui.example (default: none).")
+    private List<String> httpOrigins = List.of();
+
+    @Option(names = "--drain", paramLabel = "TIME", converter = Durations.class,
+            description = "When told to stop, report that at /readyz for this time, and still serve, so that load balancers send clients elsewhere (default: 2s). A second signal ends it.")
+    private Duration drain = Duration.ofSeconds(2);
+
+    @Option(names = "--until-eof", hidden = true,
+            description = "Stop when standard input ends, so that a node of `bell dev` ends with it.")
+    private boolean untilEof;
+
+    /// What the options say, or the defaults.
+    private Path dir = Path.of("");
+    private RespAddress resp = new RespAddress(Addresses.DEFAULT_RESP);
+
+    @Override
+    public void run() {
+        // Must be set before the first logger is created. A property of the user wins.
+        if (System.getProperty("org.slf4j.simpleLogger.defaultLogLevel") == null)
+            System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
+        var output = LogOutput.install();
+        followChangedNames();
+        if (untilEof) Thread.ofPlatform().daemon().name("eof").start(ServeCommand::exitAtEof);
+        try {
+            serve(LoggerFactory.getLogger("bell"), output);
+        } catch (StartException refused) {
+            throw new Failure(refused.getCause() instanceof RemovedException
+                    ? Exit.REMOVED
+                    : Exit.USAGE, FailureReason.of(refused));
+        } finally {
+            // The node has not started, and the error message must not wait behind the log.
+            output.uninstall();
+        }
+    }
+
+    /// Java would use an address for 30 s after it was looked up, and an error for 10 s. Nodes in
+    /// containers get new addresses at each start, so the others must look them up again.
+    private static void followChangedNames() {
+        Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    }
+
+    private void serve(Logger log, LogOutput output) throws StartException {
+        if (fresh && !join.isEmpty())
+            throw new Failure(Exit.USAGE,
+                    "--new creates a cluster, and --join joins one; use only one of them");
+        if (voters != null && !fresh) {
+            throw new Failure(Exit.USAGE, "--voters needs --new;"
+                    + " `bell voters N` changes the target of an existing cluster");
+        }
+        dir = folder();
+        boolean isNew = (fresh || !join.isEmpty()) && !Bootstrap.isNode(dir);
+        var contacts = isNew && !fresh ? security.contacts(join) : null;
+        var host = chooseAddresses(isNew, contacts != null && contacts.isInvited());
+        var config = config();
+        var warning = heapWarning(Runtime.getRuntime().maxMemory());
+        if (warning != null) log.warn("{}", warning);
+        if (isNew) {
+            config = config.withAddresses(http == null ? Addresses.DEFAULT_HTTP : http,
+                    peer == null ? Addresses.DEFAULT_PEER : peer);
+        }
+        new Listeners().add("--http", config.http()).add("--peer", config.peer())
+                .add("--resp", resp.address()).add("--resp-cluster", respCluster.address())
+                .add("--resp-sentinel", respSentinel.address());
+        if (contacts != null) {
+            new Joining(config, name, contacts, log).join();
+        } else if (isNew) {
+            createCluster(config);
+        }
+        Thread.ofPlatform().daemon().name("compiler-priority").start(CompilerPriority::lower);
+        var server = Server.start(config, why -> halt(log, output, why));
+        if (host != null) ListenHost.remember(dir, host);
+        var signals = StopSignals.install();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            log.info("stopping");
+            server.reportStopping();
+            signals.awaitSecond(drain);
+            server.close();
+            log.info("stopped");
+            output.awaitWritten();
+        }, "stop"));
+        var self = server.self();
+        var redis = (resp.address() == null ? "" : ", redis on " + resp.address())
+                + (respCluster.address() == null
+                        ? ""
+                        : ", redis cluster on " + respCluster.address())
+                + (respSentinel.address() == null
+                        ? ""
+                        : ", redis sentinel on " + respSentinel.address());
+        var login = LoginOptions.ofNode(LocalNodes.in(dir));
+        System.out.println("serving %s on %s://%s%s, peers on %s, data in %s, process %d"
+                .formatted(self.name(), login.tls() == null ? "http" : "https",
+                        describe(server.http(), self.http()), redis,
+                        describe(server.peer(), self.peer()), dir, ProcessHandle.current().pid()));
+        if (isNew && !join.isEmpty()) {
+            Thread.ofPlatform().daemon().name("join-progress")
+                    .start(new JoinProgress(self.name(), server.http(), login));
+        }
+        awaitSignal();
+    }
+
+    private Path folder() {
+        var found = folder == null ? DataFolders.ofNode(System.getenv()) : folder;
+        if (found != null) return found;
+        throw new Failure(Exit.USAGE, "there is no home folder for the node's data: add --dir DIR");
+    }
+
+    /// Fills in the addresses that no option sets.
+    ///
+    /// @param hasToken whether the node joins a secure cluster
+    /// @return the host for all ports; null if there is none
+    private @Nullable String chooseAddresses(boolean isNew, boolean hasToken) {
+        var host = security.listen();
+        if (host == null && hasToken && http == null && peer == null)
+            host = SecurityOptions.addressTowards(join);
+        if (host != null) {
+            if (http == null) http = new Address(host, Addresses.DEFAULT_HTTP.port());
+            if (peer == null) peer = new Address(host, Addresses.DEFAULT_PEER.port());
+        } else if (!isNew) {
+            host = ListenHost.remembered(dir);
+        }
+        var usual = Addresses.DEFAULT_RESP;
+        resp = respOption == null
+                ? new RespAddress(host == null ? usual : new Address(host, usual.port()))
+                : respOption;
+        return host;
+    }
+
+    private void createCluster(ServerConfig config) throws StartException {
+        var node = name.isEmpty() ? "n1" : name;
+        int target = voters == null ? Bootstrap.VOTERS_TARGET : voters;
+        if (security.createsSecureCluster()) {
+            System.out.println(security.createCluster(config, node, target));
+        } else {
+            Bootstrap.createSingleNodeCluster(config, node, target);
+        }
+    }
+
+    /// Returns a warning if the heap is too small for a node, or null.
+    public static @Nullable String heapWarning(long bytes) {
+        // Some garbage collectors report less than the configured size.
+        if (bytes >= Limits.HEAP_BYTES_MIN / 16 * 15) return null;
+        return ("a heap of %d MB is small: under load the node may run out of memory and halt;"
+                + " give the node at least 1 GB (--memory-limit), or its heap %d MB"
+                + " (JDK_JAVA_OPTIONS=-Xmx%2$dm)")
+                .formatted(bytes >> 20, Limits.HEAP_BYTES_MIN >> 20);
+    }
+
+    private static String describe(Address bound, Address advertised) {
+        return bound.equals(advertised)
+                ? advertised.toString()
+                : bound + " (announced as " + advertised + ")";
+    }
+
+    private ServerConfig config() {
+        try {
+            var config = new ServerConfig(dir, http, peer, false).withSecurity(security.config())
+                    .withDeadAfter(deadAfter)
+                    .withStorage(storage)
+                    .withMemory(memoryLimit == null
+                            ? MemoryBudget.ofMachine(storage)
+                            : MemoryBudget.of(memoryLimit, storage))
+                    .withSnapshotRate(snapshotRate)
+                    .withLogKeep(logKeep, logKeepTime);
+            config = advertise.of(config).withBrowsers(httpHosts, httpOrigins);
+            var password = respPasswordFile == null ? null : PasswordFile.read(respPasswordFile);
+            if (resp.address() != null) {
+                config = config.withResp(resp.address(), advertiseResp, respReads, password);
+            } else if (advertiseResp != null) {
+                throw new IllegalArgumentException(
+                        "--advertise-resp needs a listening address in --resp");
+            }
+            if (respCluster.address() != null) {
+                config = config.withRespCluster(respCluster.address(), advertiseRespCluster,
+                        respClusterReads, password);
+            } else if (advertiseRespCluster != null) {
+                throw new IllegalArgumentException(
+                        "--advertise-resp-cluster needs a listening address in --resp-cluster");
+            }
+            if (respSentinel.address() != null)
+                config = config.withRespSentinel(respSentinel.address(), password);
+            config = config.withRespMasters(respMasterName, respAllMasters, respClusterAllMasters);
+            return respFlush ? config.withRespFlush() : config;
+        } catch (IllegalArgumentException refused) {
+            throw new Failure(Exit.USAGE, String.valueOf(refused.getMessage()));
+        }
+    }
+
+    /// The node has already stopped sending. `Runtime.halt` skips the shutdown hook, which would wait for the loop that
+    /// calls this method.
+    private static void halt(Logger log, LogOutput output, Throwable why) {
+        boolean removed = why instanceof RemovedException;
+        if (removed) {
+            log.info("{}", why.getMessage());
+        } else {
+            log.error("the node halted: {}",
+                    why instanceof LostEntriesException || why instanceof DuplicateNodeException
+                            ? why.getMessage()
+                            : why.toString());
+        }
+        output.awaitWritten();
+        Runtime.getRuntime().halt(removed ? Exit.REMOVED : Exit.HALTED);
+    }
+
+    private static void exitAtEof() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException gone) {
+            // The parent process has ended.
+        }
+        System.exit(Exit.OK);
+    }
+
+    private static void awaitSignal() {
+        try {
+            new CountDownLatch(1).await();
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

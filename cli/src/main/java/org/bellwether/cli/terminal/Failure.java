@@ -1,0 +1,17 @@
+package org.bellwether.cli.terminal;
+
+/// An expected failure of a command. Its message is printed as one line, without a stack trace.
+public final class Failure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final int exitCode;
+
+    public Failure(int exitCode, String message) {
+        super(message, null, false, false);
+        this.exitCode = exitCode;
+    }
+
+    public int exitCode() {
+        return exitCode;
+    }
+}

@@ -1,0 +1,25 @@
+package org.bellwether.cli.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import org.bellwether.api.Address;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.tls.ClientTls;
+import org.junit.jupiter.api.Test;
+
+class NodeHttpTest {
+    /// `bell` finds such credentials by itself if a secure node with the same port runs on this machine.
+    @Test
+    void aMalformedAddressIsAUsageErrorWithCredentialsToo() {
+        var http = new NodeHttp(new Credentials(ClientTls.recognising("0".repeat(64)), "", true),
+                Duration.ofSeconds(30));
+        var failure = assertThrows(Failure.class, () -> http.send(Address.parse("[:1]:7401"), "/",
+                HttpRequest.newBuilder(), HttpResponse.BodyHandlers.discarding()));
+        assertEquals(Exit.USAGE, failure.exitCode());
+    }
+}

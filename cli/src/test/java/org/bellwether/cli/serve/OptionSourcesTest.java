@@ -1,0 +1,143 @@
+package org.bellwether.cli.serve;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/// Options of `bell serve` from variables and from a file.
+class OptionSourcesTest {
+    @TempDir
+    Path dir;
+
+    private static OptionSources sources(Map<String, String> variables) {
+        return new OptionSources(new CommandLine(new ServeCommand()).getCommandSpec(), variables);
+    }
+
+    /// Returns the added arguments.
+    private static List<String> added(Map<String, String> variables, String... typed) {
+        var all = sources(variables).complete(List.of(typed));
+        return all.subList(typed.length, all.size());
+    }
+
+    private String file(String... lines) throws IOException {
+        return Files.write(dir.resolve("b.conf"), List.of(lines)).toString();
+    }
+
+    private static String refusal(Map<String, String> variables, String... typed) {
+        var failure = assertThrows(Failure.class,
+                () -> sources(variables).complete(List.of(typed)));
+        assertEquals(Exit.USAGE, failure.exitCode());
+        return String.valueOf(failure.getMessage());
+    }
+
+    @Test
+    void commandLineWinsOverVariable_andVariableOverFile() throws IOException {
+        var file = file("http = a:1", "peer=a:2", "  name = x  ");
+        var variables = Map.of("BELLWETHER_CONFIG", file, "BELLWETHER_HTTP", "b:1",
+                "BELLWETHER_PEER", "b:2");
+        assertEquals(List.of("--peer=b:2", "--name=x"),
+                added(variables, "serve", "--http", "c:1"));
+        assertEquals(List.of("--name=x"), added(variables, "--http=c:1", "--peer", "c:2"));
+        assertEquals(List.of("--http=a:1", "--peer=a:2", "--name=x"),
+                added(Map.of(), "--config", file));
+        assertEquals(List.of(), added(Map.of("BELLWETHER_HTTP", "")));
+    }
+
+    @Test
+    void everyOptionHasAVariable() {
+        var options = new ArrayList<String>();
+        for (var option : new CommandLine(new ServeCommand()).getCommandSpec().options()) {
+            var name = option.longestName();
+            if (option.hidden() || name.equals("--config")) continue;
+            var variable = "BELLWETHER_"
+                    + name.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
+            assertNull(sources(Map.of(variable, "x")).warning());
+            if (option.arity().max() > 0) continue;
+            options.add(name);
+            assertEquals(List.of(name), added(Map.of(variable, "true")));
+            assertEquals(List.of(), added(Map.of(variable, "false")));
+            assertEquals(List.of(), added(Map.of(variable, "true"), name));
+            assertEquals(variable + ": " + name.substring(2)
+                    + ": expected true or false, got 'yes'", refusal(Map.of(variable, "yes")));
+        }
+        assertEquals(List.of("--insecure", "--new", "--open-metrics", "--resp-all-masters",
+                "--resp-cluster-all-masters", "--resp-flush"),
+                options.stream().sorted().toList());
+    }
+
+    @Test
+    void commentsAndEmptyLinesAreIgnored() throws IOException {
+        assertEquals(List.of("--dir=/a#b", "--join=a:1,b:2"),
+                added(Map.of("BELLWETHER_CONFIG",
+                        file("# dir = /c", "", "dir = /a#b  # where", "\t#", "join = a:1,b:2"))));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+            "advertise-htp = a:1 | unknown option 'advertise-htp' (did you mean 'advertise-http'?)",
+            "--http = a:1 | unknown option '--http' (did you mean 'http'?)",
+            "zzzzzzzz = 1 | unknown option 'zzzzzzzz'",
+            "until-eof = true | unknown option 'until-eof'",
+            "config = other | unknown option 'config'",
+            "http | expected NAME = VALUE, got 'http'",
+            "http = | http has no value",
+            "http = a | http: expected host:port, got 'a'",
+            "join = a:1,b | join: expected host:port, got 'b'",
+            "new = 1 | new: expected true or false, got '1'"})
+    void wrongLineIsNamed(String line, String error) throws IOException {
+        var file = file("# first", line);
+        var refusal = refusal(Map.of("BELLWETHER_CONFIG", file));
+        assertEquals(file + ", line 2: " + error, refusal);
+    }
+
+    @Test
+    void fileThatIsHugeOrNoTextIsRefused() throws IOException {
+        var file = file("#".repeat(1 << 20));
+        assertEquals("cannot read " + file + ": it is over the limit of 1048576 bytes",
+                refusal(Map.of(), "--config", file));
+        Files.write(Path.of(file), new byte[]{(byte) 0xff});
+        assertEquals("cannot read " + file + ": it is not text in UTF-8",
+                refusal(Map.of(), "--config", file));
+    }
+
+    @Test
+    void repeatedLineAndMissingFileAreRefused() throws IOException {
+        var file = file("http = a:1", "http = a:1");
+        assertEquals(file + ", line 2: http is set twice, also in " + file + ", line 1",
+                refusal(Map.of(), "--config=" + file));
+        assertEquals("cannot read /no/such (no such file or folder)",
+                refusal(Map.of("BELLWETHER_CONFIG", "/no/such")).replace("/no/such: ", ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BELLWETHER_SERVICE_HOST", "BELLWETHER_SERVICE_PORT",
+            "BELLWETHER_SERVICE_PORT_HTTP", "BELLWETHER_PORT", "BELLWETHER_PORT_7401_TCP",
+            "BELLWETHER_PORT_7401_TCP_ADDR", "BELLWETHER_HEADLESS_SERVICE_HOST",
+            "BELLWETHER_HEADLESS_PORT_6401_TCP_PROTO", "BELLWETHER_NODE_FLAGS", "PATH"})
+    void variablesOfKubernetesAndScriptsAreNoMistakes(String variable) {
+        assertNull(sources(Map.of(variable, "tcp://10.0.0.1:7401")).warning());
+    }
+
+    @Test
+    void unknownVariablesAreOneWarning() {
+        assertEquals("ignored unknown variables: BELLWETHER_HTPP (did you mean BELLWETHER_HTTP?),"
+                + " BELLWETHER_QQQ",
+                sources(Map.of("BELLWETHER_HTPP", "a:1", "BELLWETHER_QQQ", "")).warning());
+    }
+}

@@ -1,0 +1,69 @@
+package org.bellwether.server.http.exchange;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Limits;
+import org.jspecify.annotations.Nullable;
+
+/// The query parameters of one request. The route takes those that it knows; any other is an error.
+public final class Parameters {
+    private final Map<String, Bytes> remaining;
+
+    public Parameters(Exchange exchange) {
+        remaining = new LinkedHashMap<>(exchange.target().parameters());
+    }
+
+    /// Returns the value, which may be any bytes, or null if the parameter is missing.
+    public @Nullable Bytes bytes(String name) {
+        return remaining.remove(name);
+    }
+
+    /// Returns the value, or null if the parameter is missing.
+    public @Nullable String optional(String name) {
+        var value = bytes(name);
+        return value == null ? null : new String(value.array(), UTF_8);
+    }
+
+    /// Returns whether the parameter is `true`, or is there without a value.
+    public boolean flag(String name) {
+        return switch (optional(name)) {
+            case null -> false;
+            case "false" -> false;
+            case "", "true" -> true;
+            case String other ->
+                throw BadRequest.of(name + " is true or false, got '" + Bytes.utf8(other) + "'");
+        };
+    }
+
+    public String required(String name) {
+        var value = optional(name);
+        if (value == null || value.isEmpty())
+            throw BadRequest.of("the query parameter '" + name + "' is missing");
+        return value;
+    }
+
+    /// Throws [BadRequest] if parameters remain.
+    public void refuseRemaining() {
+        for (var name : remaining.keySet())
+            throw unknown(name);
+    }
+
+    static BadRequest unknown(String name) {
+        return BadRequest.of("unknown query parameter '" + Bytes.utf8(name) + "'");
+    }
+
+    /// Parses the remaining parameters, which can only be options such as `timeout`.
+    public Options remainingOptions(KeyValueStore store) {
+        if (remaining.containsKey("key")) throw BadRequest.of("this request takes no key");
+        return Options.of(remaining, store.limits());
+    }
+
+    /// Parses the remaining parameters as those of a listing.
+    public Options remainingListOptions(Exchange exchange, Limits limits) {
+        return Options.ofList(exchange, remaining, limits);
+    }
+}

@@ -1,0 +1,14 @@
+package org.bellwether.server.http.routes;
+
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import org.bellwether.api.NodeId;
+import org.bellwether.server.security.ClusterSecurity;
+import org.bellwether.server.tls.NodeTls;
+
+/// What the HTTP API needs to know about the security of its node. Used on the node's event loop.
+///
+/// @param isSecurelyLinked whether the links with another node have certificates of the newest authority
+/// @param openClients      counts the connections on all ports that would end if the cluster required TLS and a login
+public record NodeSecurity(ClusterSecurity cluster, NodeTls tls, Predicate<NodeId> isSecurelyLinked,
+        IntSupplier openClients) {}

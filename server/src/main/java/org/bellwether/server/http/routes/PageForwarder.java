@@ -1,0 +1,149 @@
+package org.bellwether.server.http.routes;
+
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.util.AsciiString;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.bellwether.api.Address;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Member;
+import org.bellwether.server.http.exchange.Exchange;
+import org.bellwether.server.http.exchange.ProblemResponse;
+import org.bellwether.server.http.exchange.Reply;
+import org.bellwether.server.security.ClusterSecurity;
+import org.bellwether.server.tls.ClientTls;
+import org.bellwether.server.tls.TlsContexts;
+import org.jspecify.annotations.Nullable;
+
+/// Passes requests for a page of a listing to the node that holds it, over HTTP, and returns its answers.
+public final class PageForwarder {
+    /// Marks a request that was passed on, so that it is not passed on again.
+    private static final AsciiString FORWARDED = AsciiString.cached("KV-Forwarded");
+    private static final String NODE = "KV-Node";
+    private static final int REQUESTS_MAX = 32;
+    private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
+    /// The other node answers before this node stops waiting.
+    private static final Duration GRACE = Duration.ofMillis(500);
+    /// JSON can escape one byte as six characters.
+    private static final long ESCAPED_BYTES = 6;
+    private static final int OVERHEAD_BYTES = 1024;
+
+    private final Executor loop;
+    private final long answerBytesMax;
+    private final NodeSecurity security;
+    /// Created when it is first needed, because it has a thread.
+    private @Nullable HttpClient client;
+    /// With which the client was created.
+    private @Nullable TlsContexts clientTls;
+    private int requests;
+
+    /// @param loop the node's event loop
+    public PageForwarder(Limits limits, Executor loop, NodeSecurity security) {
+        this.security = security;
+        this.loop = loop;
+        this.answerBytesMax = Limits.LISTING_PAGE_BYTES_MAX + OVERHEAD_BYTES
+                + ESCAPED_BYTES * (2L * limits.keyBytesMax() + limits.valueBytesMax());
+    }
+
+    /// @param query of the request that the other node gets
+    void forward(Exchange exchange, Member to, String query, Duration timeout) {
+        if (exchange.headers().contains(FORWARDED)) {
+            exchange.answer(ListingRoute.gone("the listing's node has moved to another address"));
+            return;
+        }
+        if (requests == REQUESTS_MAX) {
+            exchange.answer(ProblemResponse.busy(REQUESTS_MAX
+                    + " requests are being passed to other nodes, which is the limit"));
+            return;
+        }
+        requests++;
+        // A thread of its own may wait for DNS and for the other node.
+        Thread.ofVirtual().name("page of " + to.name()).start(() -> {
+            var reply = ask(to, query, timeout);
+            try {
+                loop.execute(() -> {
+                    requests--;
+                    exchange.answer(reply);
+                });
+            } catch (RejectedExecutionException closed) {
+                // The node has closed all connections, too.
+            }
+        });
+    }
+
+    /// @param tls null for a client without TLS
+    private synchronized HttpClient client(@Nullable TlsContexts tls) {
+        var made = client;
+        if (made != null && Objects.equals(tls, clientTls)) return made;
+        if (made != null) made.shutdown();
+        var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(CONNECT_MAX).proxy(HttpClient.Builder.NO_PROXY);
+        made = (tls == null ? builder : ClientTls.ofNode(tls).configure(builder)).build();
+        client = made;
+        clientTls = tls;
+        return made;
+    }
+
+    /// In a secure cluster this node asks in its own name. It has checked the rights of its client.
+    private Reply ask(Member to, String query, Duration timeout) {
+        try {
+            var tls = security.tls().current();
+            var settings = security.cluster().settings();
+            // Host names may contain an underscore, which a URI does not allow.
+            var resolved = new Address(InetAddress.getByName(to.http().host()).getHostAddress(),
+                    to.http().port());
+            var request = HttpRequest.newBuilder(URI.create((tls == null ? "http://" : "https://")
+                    + resolved + "/v1/kv?" + query + "&timeout=" + Math.max(1, timeout.toMillis())
+                    + "ms")).header(FORWARDED.toString(), "1");
+            if (tls != null && settings != null) {
+                request.header("Authorization", "Bearer " + ClusterSecurity.NODE_USER + "."
+                        + ClusterSecurity.nodeToken(settings.authority()));
+            }
+            var coming = client(tls).sendAsync(request.build(),
+                    BodyHandlers.limiting(BodyHandlers.ofByteArray(), answerBytesMax));
+            try {
+                return reply(to, coming.get(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS));
+            } finally {
+                coming.cancel(true);
+            }
+        } catch (TimeoutException late) {
+            return unavailable(to, "did not answer in time");
+        } catch (UnknownHostException | ExecutionException | IllegalArgumentException failed) {
+            return unavailable(to, "cannot be reached at " + to.http());
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+            return unavailable(to, "was not asked: this node is closing");
+        }
+    }
+
+    private static Reply reply(Member of, HttpResponse<byte[]> response) {
+        if (response.headers().firstValue(NODE).isEmpty())
+            return unavailable(of, "has another server at its address " + of.http());
+        return switch (response.statusCode()) {
+            case 200 -> new Reply(HttpResponseStatus.OK, Reply.JSON, response.body())
+                    .ofStoredData();
+            case 410, 503 -> ProblemResponse.ofOtherNode(
+                    HttpResponseStatus.valueOf(response.statusCode()), response.body());
+            case 401 -> unavailable(of, "does not have the newest security settings yet");
+            // This node has checked the request, so the other one has other rules.
+            default -> ListingRoute.gone(of.name()
+                    + ", which held the listing, runs a version that does not list keys");
+        };
+    }
+
+    private static Reply unavailable(Member node, String why) {
+        return ProblemResponse.notReady(node.name() + ", which holds the listing, " + why);
+    }
+}
