@@ -184,9 +184,10 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int WAITS_BYTES_MAX = 32 * 1024 * 1024;
     /// … and of those of all nodes in the leader's queues.
     public static final int LEADER_WAITS_BYTES_MAX = 96 * 1024 * 1024;
-    /// Of the calls that one node has sent to the leader's queues without a reply so far. Later calls follow after replies.
+    /// Total size of the blocking calls that one node has sent to the leader without a reply so far. Later calls follow
+    /// after replies.
     public static final int WAITS_ENTERING_BYTES_MAX = 256 * 1024;
-    /// Of the calls that the leader serves at the same time.
+    /// Total size of the blocking calls that the leader serves at the same time.
     public static final int WAITS_SERVED_BYTES_MAX = 256 * 1024;
     /// Time for the leader to take an element for a call, or to confirm after the call's timeout that there is none.
     public static final Duration WAIT_LEADER_TIMEOUT = Duration.ofSeconds(5);

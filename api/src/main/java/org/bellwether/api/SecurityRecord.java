@@ -5,10 +5,10 @@ import java.util.Objects;
 /// The cluster's security settings as the log stores them, such as its users and the key of its certificate authority.
 /// Only programs that serve clients understand the content.
 ///
-/// @param version number of changes so far; 0 if the cluster is open to everybody
+/// @param version number of changes so far; 0 for an open cluster
 /// @param content at most [Limits#SECURITY_BYTES_MAX] bytes; it contains secrets
 public record SecurityRecord(long version, Bytes content) {
-    /// The cluster is open to everybody who reaches it.
+    /// The record of an open cluster, which has neither TLS nor users.
     public static final SecurityRecord NONE = new SecurityRecord(0, Bytes.EMPTY);
 
     public SecurityRecord {

@@ -92,7 +92,7 @@ public final class DryRun {
     private final class RecordingDraft implements Draft {
         private final boolean mayWrite;
         private final List<Step> changes = new ArrayList<>(2);
-        /// Of the changes.
+        /// Number of commands and keys in the changes so far.
         private long parts;
         private long bytes;
         private long answerBytes;

@@ -34,9 +34,9 @@ public record Payload(int newVersion, Stamp stamp, List<Bytes> expiredKeys,
     private static final int DATED_COMMANDS = -3;
     private static final int DATED_EXPIRED_KEYS = -4;
     private static final int MARKER_BYTES = 4;
-    /// Of the time in a marker.
+    /// Offset of the elapsed time in a marker.
     private static final int ELAPSED_AT = 8;
-    /// Of the longest marker.
+    /// Length of the longest marker.
     private static final int UPGRADE_BYTES = 24;
 
     /// Encodes a payload with these encoded commands.

@@ -23,7 +23,7 @@ final class EntrySlicer {
     private final Slicing slicing;
     private @Nullable RunningEntry paused;
     private @Nullable LongEntry onThread;
-    /// Of the entry on the thread. The shortest has one slice and its commit.
+    /// Number of loop turns that the entry on the thread has taken: at least one for a slice, and one for its commit.
     private int turns;
     /// Long entries come in series, as in a bulk load. A try on the loop would be wasted for each.
     private boolean expectsLong;

@@ -67,7 +67,7 @@ public final class LocalCluster implements AutoCloseable {
     private final ClusterConfig config;
     private final MaintenanceConfig maintenance;
     private final Membership membership;
-    /// What the wall clock of all nodes shows more than the monotonic clock.
+    /// How far the wall clock of all nodes is ahead of the monotonic clock.
     private final AtomicLong wallAheadMillis = new AtomicLong(WALL_ORIGIN - monotonicMillis());
     private final AtomicInteger ids = new AtomicInteger(100);
     private final List<RunningNode> running = new ArrayList<>();

@@ -15,7 +15,7 @@ import org.bellwether.server.security.ClusterSecurity;
 import org.bellwether.server.security.SecuritySettings;
 import org.jspecify.annotations.Nullable;
 
-/// What `bell` needs to use a node of a secure cluster from the same machine. The node keeps it in its data folder.
+/// The files with which `bell` logs in to a secure node on the same machine. The node keeps them in its data folder.
 ///
 /// @param authorities the certificates to trust, PEM
 /// @param token       password of [ClusterSecurity#NODE_USER]

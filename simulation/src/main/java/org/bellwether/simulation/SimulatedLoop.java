@@ -71,7 +71,7 @@ final class SimulatedLoop implements Loop {
             return wallOff;
         }
 
-        /// What the wall clock would show if it had never been set back.
+        /// Returns the time that the wall clock would show if it had never been set back.
         long wallMillisMax() {
             return wallMillis() - wallOff + wallOffMax;
         }

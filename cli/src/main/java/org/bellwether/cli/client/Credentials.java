@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// @param authorization header of each request; empty for none. It is sent through TLS only
 /// @param isImplicit    whether they were found on this machine, so that the user may mean another, open cluster here
 public record Credentials(@Nullable ClientTls tls, String authorization, boolean isImplicit) {
-    /// For clusters that are open to everybody.
+    /// For an open cluster, which has neither TLS nor users.
     public static final Credentials NONE = new Credentials(null, "", false);
-    /// What to do if a node refuses requests without them.
+    /// Advice that is added to the error if a node refuses a request without a login.
     public static final String ADVICE = "; run `bell` on the machine of a node, as the user that owns its folder"
             + " (sudo), or add --ca FILE and --user NAME";
 

@@ -52,7 +52,7 @@ public final class NodeClient {
     private final Supplier<String> hint;
     private final NodeHttp http;
 
-    /// For nodes that are open to everybody.
+    /// Creates a client for nodes of an open cluster.
     ///
     /// @param timeout limit for a whole answer, or for the start of a stream
     public NodeClient(List<Address> nodes, Duration timeout) {

@@ -31,7 +31,7 @@ public final class UserCommand {
         return USERS + "/" + NodeClient.escape(user);
     }
 
-    /// What `add` and `set` have in common.
+    /// The options that `add` and `set` share.
     static final class UserOptions {
         @Parameters(paramLabel = "NAME", description = "Name of the user.")
         private String name = "";

@@ -19,7 +19,7 @@ final class CompilerPriority {
     /// A thread gets a tenth less time for each step.
     private static final int STEPS = 10;
     private static final int NICE_MAX = 19;
-    /// Of the fields in `stat` after the thread's name.
+    /// Index of the nice value among the fields in `stat` after the thread's name.
     private static final int NICE_FIELD = 16;
     /// For `setpriority`: the number is that of a process or thread.
     private static final int PRIO_PROCESS = 0;

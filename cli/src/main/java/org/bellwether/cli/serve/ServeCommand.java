@@ -179,7 +179,7 @@ public final class ServeCommand implements Runnable {
             description = "Stop when standard input ends, so that a node of `bell dev` ends with it.")
     private boolean untilEof;
 
-    /// What the options say, or the defaults.
+    /// The data folder and the address for Redis clients, from the options or the defaults.
     private Path dir = Path.of("");
     private RespAddress resp = new RespAddress(Addresses.DEFAULT_RESP);
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What `bell status` and `/v1/cluster` say about nodes that are down.
+/// `bell status` and `/v1/cluster` report nodes that are down.
 class StatusTest {
     private static final String MEMBER = "{\"name\":\"%s\",\"role\":\"replica\",\"voter\":true,\"up\":%s,\"heard_ms\":%s}";
 

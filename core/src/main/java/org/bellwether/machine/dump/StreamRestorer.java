@@ -35,7 +35,7 @@ final class StreamRestorer {
     private final boolean hasCounters;
     private final boolean hasActiveTimes;
     private final List<Entry> entries = new ArrayList<>();
-    /// Of the last entry so far.
+    /// The ID of the last restored entry.
     private StreamId previousId = StreamId.MIN;
 
     StreamRestorer(Invocation call, PayloadInput in, DumpType type) {

@@ -24,7 +24,7 @@ public final class Tree {
     private boolean isChanged;
     private int longestAdded;
 
-    // Of the running change.
+    // The state of the running change.
     private Growth growth = Growth.INSIDE;
     private byte @Nullable [] previous;
 

@@ -87,7 +87,7 @@ final class LinearizableReads {
                 "no leader confirmed the read in time");
         for (var batch : batches)
             PendingCall.expire(batch.reads, nowNanos, late);
-        // Of several tickets without waiting reads, the newest is enough: it proves more.
+        // If several tickets have no waiting reads, the newest is enough: it proves more.
         while (batches.size() > 1 && batches.getFirst().isAnswered())
             size -= batches.removeFirst().reads.size();
     }

@@ -51,7 +51,7 @@ public final class SnapshotSource {
         final SnapshotHead head;
         final long startedNanos;
         final long bytesApplied;
-        /// Of the rows that were read. Used by the background thread.
+        /// Checksum of the rows that were read. Used by the background thread.
         final TableChecksum.Sum sum = new TableChecksum.Sum();
         /// First key of the next slice; null after the last one.
         @Nullable

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /// announce the rules again.
 final class UpgradeAnnouncement {
     private final long delayMillis;
-    /// Of [Stamp#elapsedMillis]; 0 if there is no announcement.
+    /// The time of the announcement, as [Stamp#elapsedMillis]; 0 if there is no announcement.
     private long madeMillis;
 
     UpgradeAnnouncement(MaintenanceConfig config) {
         this.delayMillis = config.upgradeAfter().toMillis();
     }
 
-    /// @param atMillis of [Stamp#elapsedMillis]
+    /// @param atMillis the time, as [Stamp#elapsedMillis]
     void make(long atMillis) {
         madeMillis = atMillis;
     }

@@ -18,7 +18,7 @@ final class SessionFromNode {
     /// Whether all calls have entered that the node had at the start of the session.
     boolean isComplete;
     boolean isDropped;
-    /// Of the newest place that this leader has given to a call of this session.
+    /// The time in the newest place that this leader has given to a call of this session.
     long lastPlaceNanos = Long.MIN_VALUE;
 
     SessionFromNode(NodeId node, long id) {

@@ -18,7 +18,7 @@ final class SessionToLeader {
     final SequencedSet<PendingPop> unsent;
     private List<WaitRequest> requests = new ArrayList<>();
     private long sequence;
-    /// Of the calls that are [entering][PendingPop#isEntering].
+    /// Total size of the calls that are [entering][PendingPop#isEntering].
     private long enteringBytes;
     private boolean isComplete;
     private int ticksSinceSent;

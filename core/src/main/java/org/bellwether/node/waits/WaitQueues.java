@@ -48,7 +48,7 @@ final class WaitQueues {
     /// The calls of dropped sessions. No call is served until they have left the queues.
     private final Deque<Iterator<QueuedCall>> leaving = new ArrayDeque<>();
     private long heldBytes;
-    /// Of the calls that have a reservation.
+    /// Total size of the calls that have a reservation.
     private long servedBytes;
 
     WaitQueues(WaitParts parts, WaitTurn turn, ReplyOutbox outbox, LongSupplier ticks) {

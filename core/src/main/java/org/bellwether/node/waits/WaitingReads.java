@@ -34,7 +34,7 @@ final class WaitingReads {
     /// The readers of one key.
     private static final class KeyReaders {
         final Bytes key;
-        /// Those that have read since the last change, and those that have not.
+        /// The readers that have read since the last change, and the others.
         SequencedSet<Reader> current = LinkedHashSet.newLinkedHashSet(1);
         SequencedSet<Reader> behind = LinkedHashSet.newLinkedHashSet(0);
         /// Whether the key has changed again since `behind` was filled.

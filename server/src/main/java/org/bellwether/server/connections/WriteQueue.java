@@ -240,7 +240,7 @@ public final class WriteQueue {
             checkScheduled = false;
             var lanes = List.of(small, large, returning, inPieces);
             lanes.forEach(Lane::expire);
-            // Those that were resumed before may be slow.
+            // The connections that were resumed before may be slow.
             resume(RESUMED_MAX);
             if (!paused.isEmpty() || lanes.stream().anyMatch(lane -> !lane.waiting.isEmpty()))
                 scheduleCheck();

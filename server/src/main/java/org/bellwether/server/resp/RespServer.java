@@ -71,7 +71,7 @@ public final class RespServer implements AutoCloseable {
         this.sentinelEvents = new SentinelEvents(state);
     }
 
-    /// Sets who may use this port. Called before [#bind].
+    /// Sets the users that can log in on this port. Called before [#bind].
     public void secure(ClusterSecurity security, NodeTls nodeTls) {
         state.secure(security, () -> nodeTls.current() != null);
         tls = nodeTls;

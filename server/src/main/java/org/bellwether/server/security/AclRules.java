@@ -12,7 +12,7 @@ import org.bellwether.api.Bytes;
 ///
 /// @param patterns rules with a prefix
 public record AclRules(List<Rule> patterns, Set<CommandKind> commands) {
-    /// Those of a new user.
+    /// The rules of a new user.
     public static final AclRules NONE = new AclRules(List.of(), Set.of());
     /// The patterns `~*` and `&*`.
     static final List<Rule> ALL_PATTERNS = List.of(new Rule(Right.READ, Bytes.EMPTY),

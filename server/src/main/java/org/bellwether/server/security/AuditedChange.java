@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.bellwether.api.Command;
 import org.jspecify.annotations.Nullable;
 
-/// What the audit log says about a change of the cluster.
+/// A change of the cluster, as the audit log describes it.
 record AuditedChange(String action, String detail) {
     /// @param before the security settings to which the change refers; null if there are none
     static List<AuditedChange> of(Command.Change change, @Nullable SecuritySettings before) {

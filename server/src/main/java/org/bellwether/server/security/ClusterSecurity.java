@@ -72,7 +72,7 @@ public final class ClusterSecurity implements AutoCloseable {
         return new ClusterSecurity(loop, SecurityRecord.NONE, Path.of(""));
     }
 
-    /// Returns null if the cluster has no security settings: then it is open to everybody. Can be called on any thread.
+    /// Returns null for an open cluster, which has no security settings. Can be called on any thread.
     public @Nullable SecuritySettings settings() {
         return settings;
     }

@@ -2,7 +2,8 @@ package org.bellwether.server.security;
 
 import java.util.regex.Pattern;
 
-/// What a new node needs to join: by the fingerprint it recognises the cluster, and by the secret the cluster accepts it.
+/// The token with which a new node joins. The node recognises the cluster by the fingerprint, and the cluster accepts the
+/// node by the secret.
 ///
 /// @param fingerprint SHA-256 of the authority's certificate, in hexadecimal digits
 /// @param secret      of an [Invitation]

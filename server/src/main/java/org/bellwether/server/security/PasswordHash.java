@@ -8,7 +8,7 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.bellwether.api.Bytes;
 
-/// What the cluster stores of a password: PBKDF2 with HMAC-SHA-256, of the password's SHA-256 in lower-case hexadecimal
+/// The stored form of a password: PBKDF2 with HMAC-SHA-256, of the password's SHA-256 in lower-case hexadecimal
 /// digits. So a password can also be set by that digest, as `ACL SETUSER` allows.
 ///
 /// @param rounds of PBKDF2; one check takes some tenths of a second

@@ -1,6 +1,6 @@
 package org.bellwether.server.security;
 
-/// What a user may do. [Rule] says with which keys.
+/// An operation that a user can be allowed. A [Rule] limits it to certain keys.
 public enum Right {
     /// Read keys.
     READ,

@@ -42,7 +42,7 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
         }
     }
 
-    /// Returns null if the cluster is open to everybody.
+    /// Returns null for an open cluster.
     ///
     /// @throws IllegalArgumentException if the content is not valid
     public static @Nullable SecuritySettings of(SecurityRecord stored) {

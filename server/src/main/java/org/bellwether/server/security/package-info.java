@@ -1,4 +1,5 @@
-/// Users, their rights and the cluster's security settings. Front ends ask this package who a client is and what it may do.
+/// Users, their rights and the cluster's security settings. Front ends ask this package for the user of a client,
+/// and for its rights.
 @NullMarked
 package org.bellwether.server.security;
 

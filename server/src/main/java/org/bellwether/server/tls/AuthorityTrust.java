@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// for years must not stop a cluster. Which node a certificate belongs to is checked after the handshake.
 final class AuthorityTrust extends X509ExtendedTrustManager {
     private final List<X509Certificate> authorities;
-    /// Of the authority to trust; null for the known authorities.
+    /// The fingerprint of the authority to trust; null for the known authorities.
     private final @Nullable String fingerprint;
 
     AuthorityTrust(List<X509Certificate> authorities) {

@@ -23,8 +23,8 @@ import org.bellwether.api.NodeId;
 import org.bellwether.server.security.SecuritySettings;
 import org.jspecify.annotations.Nullable;
 
-/// What new connections of a node use, as long as its certificate and the cluster's security settings stay the same. Can be
-/// used on any thread.
+/// The TLS contexts for new connections of a node. They are valid while its certificate and the cluster's security settings
+/// stay the same, and can be used on any thread.
 public final class TlsContexts {
     static final SslProvider PROVIDER = OpenSsl.isAvailable()
             ? SslProvider.OPENSSL

@@ -83,7 +83,7 @@ public final class CollectionHistory {
         return switch (why) {
             // The disk is full, or the cluster's rules are too old for collections.
             case Refusal.StorageFull _, Refusal.Conflict _ -> null;
-            // Those rules have no long strings either.
+            // The old rules have no long strings either.
             case Refusal.OverLimit over when kind == CollectionKind.STRING
                     && over.what().equals("value") ->
                 null;

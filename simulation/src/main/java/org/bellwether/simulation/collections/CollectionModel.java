@@ -136,7 +136,7 @@ final class CollectionModel {
         return only(with(state, request.place(), after), List.of(reply));
     }
 
-    /// Of two items with the same name, the later one stays, except in a sequence.
+    /// If two items have the same name, the later one stays, except in a sequence.
     private Contents added(Contents contents, List<Item> more) {
         var items = new ArrayList<>(contents.items);
         items.addAll(more);

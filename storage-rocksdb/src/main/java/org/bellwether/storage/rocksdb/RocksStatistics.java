@@ -1,6 +1,6 @@
 package org.bellwether.storage.rocksdb;
 
-/// What RocksDB reports about the tables, for operators.
+/// RocksDB's statistics of the tables, for operators.
 ///
 /// @param memtableBytes          commits in memory that are not in a file yet
 /// @param blockCacheBytes        cached parts of files

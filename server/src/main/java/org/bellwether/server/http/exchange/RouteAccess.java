@@ -9,7 +9,7 @@ import org.bellwether.server.security.Right;
 import org.bellwether.server.security.UserStore;
 import org.jspecify.annotations.Nullable;
 
-/// Who may use a route, once the cluster requires clients to log in.
+/// The right that a route needs, once the cluster requires clients to log in.
 public enum RouteAccess {
     /// Every client, without a login. A login is not even checked, so that health checks work whatever they send.
     ANYBODY,

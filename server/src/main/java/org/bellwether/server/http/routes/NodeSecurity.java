@@ -6,7 +6,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.server.security.ClusterSecurity;
 import org.bellwether.server.tls.NodeTls;
 
-/// What the HTTP API needs to know about the security of its node. Used on the node's event loop.
+/// The security state of a node, as the HTTP API sees it. Used on the node's event loop.
 ///
 /// @param isSecurelyLinked whether the links with another node have certificates of the newest authority
 /// @param openClients      counts the connections on all ports that would end if the cluster required TLS and a login

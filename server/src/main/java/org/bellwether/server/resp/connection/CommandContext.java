@@ -4,8 +4,8 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.server.resp.protocol.CommandError;
 
-/// What a command needs if it runs for a connection and inside a script alike. A script may run on another node than that of its
-/// client, where there is no connection.
+/// The environment of a command that runs both for a connection and inside a script. A script may run on another node than
+/// that of its client, where there is no connection.
 public interface CommandContext {
     Limits limits();
 

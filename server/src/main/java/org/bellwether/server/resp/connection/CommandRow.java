@@ -252,7 +252,7 @@ public final class CommandRow {
     private Permission permission() {
         if (permission != null) return permission;
         if (action == null) return Permission.LOGIN;
-        throw new IllegalStateException("who may run " + name + "?");
+        throw new IllegalStateException("the command " + name + " states no permission");
     }
 
     private CommandInfo help() {

@@ -6,7 +6,7 @@ import org.bellwether.server.resp.pubsub.ChannelRights;
 import org.bellwether.server.security.Access;
 import org.jspecify.annotations.Nullable;
 
-/// What a user must be allowed before a command starts. Its requests to the store are checked in any case.
+/// The right that a user needs before a command starts. Its requests to the store are checked in any case.
 public enum Permission {
     /// Every client that has logged in may use the command. It tells nothing of keys.
     LOGIN,

@@ -147,7 +147,7 @@ public final class ServerState {
         this.writes = new WriteQueue(store, loop, clientPort.memory());
     }
 
-    /// Sets whose users can log in. Without this, the port is open to everybody who knows its password.
+    /// Sets the users that can log in. Without this call, only the password of the port protects it.
     ///
     /// @param takesTls whether the port can take connections with TLS
     public void secure(ClusterSecurity clusterSecurity, BooleanSupplier takesTls) {

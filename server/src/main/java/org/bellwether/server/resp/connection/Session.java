@@ -49,7 +49,7 @@ public final class Session implements CommandContext {
     /// Whether the first such command was `SENTINEL`, and a Sentinel has all later ones too.
     private boolean beganAsSentinel;
     private Login login;
-    /// Of the login. Each request reads it, so it is kept here.
+    /// The rights of the login. Each request reads them, so they are kept here.
     private Access access;
     private long strangerSinceNanos = openedNanos;
     /// Set by `READONLY`.

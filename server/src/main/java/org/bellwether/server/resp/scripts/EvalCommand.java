@@ -22,7 +22,7 @@ record EvalCommand(NodeScripts scripts, Source source,
     static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
     static final int FIRST_KEY = 3;
 
-    /// What the first argument is.
+    /// The meaning of the first argument.
     enum Source {
         TEXT, SHA, FUNCTION
     }

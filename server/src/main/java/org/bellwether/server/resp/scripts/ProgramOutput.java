@@ -6,7 +6,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 
-/// What a [ProgramCode] returns to the node that was asked. `docs/formats.md` has the encoding.
+/// The result of a [ProgramCode], for the node that the client has asked. `docs/formats.md` has the encoding.
 sealed interface ProgramOutput {
     int FORMAT = 1;
 

@@ -3,8 +3,8 @@ package org.bellwether.server.resp.scripts;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What a script declares in its first line, or a function when it is registered; in the order of Redis. The flags that
-/// begin with `ALLOW` have no effect here.
+/// The flags that a script declares in its first line, or a function when it is registered, in the order of Redis. The flags
+/// that begin with `ALLOW` have no effect here.
 enum ScriptFlag {
     NO_WRITES, ALLOW_OOM, ALLOW_STALE, NO_CLUSTER, ALLOW_CROSS_SLOT_KEYS;
 
