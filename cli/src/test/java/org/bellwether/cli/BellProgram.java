@@ -44,8 +44,8 @@ public final class BellProgram {
     private static final List<String> QUICK = List.of("-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC", "-Xmx256m", "--enable-native-access=ALL-UNNAMED",
             "-Dbellwether.password.rounds=1000",
-            // As in `./bell`. Otherwise Netty generates native calls at every start.
-            "--sun-misc-unsafe-memory-access=allow",
+            // As in `./bell`. Otherwise Netty generates native calls and loads the Flight Recorder at every start.
+            "--sun-misc-unsafe-memory-access=allow", "-Dio.netty.jfr.enabled=false",
             // Recorded profiles would make the JVM compile more than a short process needs.
             "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
     private static final String FOLDERS = "program-";
@@ -257,7 +257,8 @@ public final class BellProgram {
         }
     }
 
-    /// Makes the node load the classes for Redis clients, whatever it replies.
+    /// Makes the node load the classes for Redis clients, whatever it replies. It is a replica, so only a script that reads runs
+    /// on it. Without Lua in the cache, a leader on a busy machine loads it for longer than an election timeout.
     private static void sendRequests(Address resp) throws IOException {
         try (var socket = new Socket(resp.host(), resp.port())) {
             socket.setSoTimeout(60_000);
@@ -266,6 +267,9 @@ public final class BellProgram {
                     SET a 1
                     GET a
                     EVAL "return 1" 0
+                    EVAL_RO "if redis.call('get', KEYS[1]) == ARGV[1] then return 1 end" 1 a 1
+                    HSET h a 1
+                    HGET h a
                     INFO
                     QUIT
                     """.getBytes(UTF_8));
