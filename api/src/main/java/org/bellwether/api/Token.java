@@ -21,7 +21,7 @@ public record Token(long term, long index) {
             long term = AsciiNumbers.parseLong(text.substring(0, dot));
             long index = AsciiNumbers.parseLong(text.substring(dot + 1));
             return term < 1 || index < 1 ? null : new Token(term, index);
-        } catch (NumberFormatException notOne) {
+        } catch (NumberFormatException invalid) {
             return null;
         }
     }

@@ -27,12 +27,12 @@ public final class ClusterRecovery {
 
     private ClusterRecovery() {}
 
-    /// @param old       the lost cluster
-    /// @param fresh     the new cluster
+    /// @param lost      the cluster that has lost its majority
+    /// @param created   the new cluster
     /// @param committed index up to which entries were known to be committed
     /// @param last      index of the last entry; all entries up to it are kept, because clients may
     ///                  know of them
-    public record Summary(ClusterId old, ClusterId fresh, Member self, long revision, long keys,
+    public record Summary(ClusterId lost, ClusterId created, Member self, long revision, long keys,
             long committed, long last) {}
 
     /// @param defaultKind storage for a node that has saved no tables yet; null for the kind that
@@ -69,7 +69,7 @@ public final class ClusterRecovery {
             }
             DataFolder.deleteRemovalNote(dir);
             OfflineSecurity.record(dir, founding.security(), "recover",
-                    "revision " + summary.revision() + " of cluster " + summary.old());
+                    "revision " + summary.revision() + " of cluster " + summary.lost());
             return summary;
         } catch (IOException | StorageException | IllegalStateException broken) {
             throw new StartException("cannot recover " + dir + ": " + broken.getMessage()

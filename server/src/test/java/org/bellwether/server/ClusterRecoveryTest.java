@@ -54,13 +54,13 @@ class ClusterRecoveryTest {
     void aRecoveredNodeHasANewClusterId_andCanBeRecoveredAgain()
             throws StartException, IOException {
         var done = recover();
-        assertNotEquals(done.old(), done.fresh());
-        assertEquals(done.fresh(), TablesOwner.read(dir.resolve(Tables.FOLDER)));
-        assertEquals(done.fresh(), recover().old());
+        assertNotEquals(done.lost(), done.created());
+        assertEquals(done.created(), TablesOwner.read(dir.resolve(Tables.FOLDER)));
+        assertEquals(done.created(), recover().lost());
         var kept = dir.resolve(ClusterRecovery.OLD_LOG + "-1");
         try (var first = new FolderDisk(kept); var second = new FolderDisk(old)) {
-            assertEquals(done.old(), SegmentedLog.identify(first).cluster());
-            assertEquals(done.fresh(), SegmentedLog.identify(second).cluster());
+            assertEquals(done.lost(), SegmentedLog.identify(first).cluster());
+            assertEquals(done.created(), SegmentedLog.identify(second).cluster());
         }
     }
 
@@ -70,7 +70,7 @@ class ClusterRecoveryTest {
             throws StartException, IOException {
         Bootstrap.createCluster(List.of(new Bootstrap.Founder(other, "n2",
                 new Address("127.0.0.1", 3), new Address("127.0.0.1", 4))));
-        var theirs = ClusterRecovery.recover(other, StorageKind.MEMORY).fresh();
+        var theirs = ClusterRecovery.recover(other, StorageKind.MEMORY).created();
         var tables = dir.resolve(Tables.FOLDER);
         Files.move(other.resolve(Tables.FOLDER), tables);
         Files.delete(tables.resolve(TablesOwner.NAME));
@@ -108,7 +108,7 @@ class ClusterRecoveryTest {
     void aRecoveryKilledAfterTheLogWasMovedCanBeRepeated() throws StartException, IOException {
         Files.move(log, old);
         var done = recover();
-        assertNotEquals(done.old(), done.fresh());
+        assertNotEquals(done.lost(), done.created());
     }
 
     @Test

@@ -38,7 +38,7 @@ public final class RecoverCommand implements Runnable {
         try {
             var done = ClusterRecovery.recover(dir, storage);
             System.out.println("%s is now node %s of a new cluster, %s, of one node (before: %s)"
-                    .formatted(dir, done.self().name(), done.fresh(), done.old()));
+                    .formatted(dir, done.self().name(), done.created(), done.lost()));
             System.out.println("kept: %d keys at revision %d, log entries up to %d".formatted(
                     done.keys(), done.revision(), done.last()));
             System.out.println("known to be committed: up to %d; %d later ones may never have been"

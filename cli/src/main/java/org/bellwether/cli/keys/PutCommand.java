@@ -23,7 +23,7 @@ public final class PutCommand implements Runnable {
     @Option(names = "--ack", paramLabel = "WHO",
             description = "Voters that must have the write on disk: one of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})."
                     + " 'leader' prints a token; 'get --after TOKEN' then shows whether the write was kept.")
-    private Who ack = Who.quorum;
+    private AckLevel ack = AckLevel.quorum;
 
     @Mixin
     private ConditionOptions condition = new ConditionOptions();
@@ -32,7 +32,7 @@ public final class PutCommand implements Runnable {
     private NodeOptions nodes = new NodeOptions();
 
     // The names are the values of the option and of the HTTP parameter.
-    enum Who {
+    enum AckLevel {
         leader, quorum, all
     }
 

@@ -16,10 +16,10 @@ final class Poller<T> implements AutoCloseable {
     private final Thread thread;
     private volatile Answers<T> answers = new Answers<>(null, null, System.nanoTime());
 
-    /// @param nanos when the last answer arrived, or when the first request was sent
-    record Answers<T>(@Nullable T before, @Nullable T last, long nanos) {
+    /// @param lastNanos when the last answer arrived, or when the first request was sent
+    record Answers<T>(@Nullable T before, @Nullable T last, long lastNanos) {
         boolean isRecent() {
-            return System.nanoTime() - nanos < AGE_MAX.toNanos();
+            return System.nanoTime() - lastNanos < AGE_MAX.toNanos();
         }
     }
 

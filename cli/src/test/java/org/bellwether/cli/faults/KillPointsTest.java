@@ -12,8 +12,8 @@ import java.util.List;
 import org.bellwether.cli.Await;
 import org.bellwether.cli.Debugger;
 import org.bellwether.cli.KillPoint;
-import org.bellwether.cli.KillPoint.Scene;
-import org.bellwether.cli.KillPoint.Who;
+import org.bellwether.cli.KillPoint.Role;
+import org.bellwether.cli.KillPoint.Scenario;
 import org.bellwether.cli.TestCluster;
 import org.bellwether.cli.Traffic;
 import org.bellwether.cli.client.ClusterStatus.Row;
@@ -51,10 +51,10 @@ class KillPointsTest {
     void killsDuringWritesLoseNothing() throws Exception {
         try (var cluster = cluster();
                 var traffic = new Traffic(cluster, SEED, CLIENTS)) {
-            for (var point : Scene.WRITING.points())
+            for (var point : Scenario.WRITING.points())
                 killAt(cluster, traffic, point, () -> {
                 });
-            for (var point : Scene.STARTING.points())
+            for (var point : Scenario.STARTING.points())
                 killAtStart(cluster, traffic, point);
             traffic.expectOneStory();
             cluster.awaitLevel();
@@ -66,11 +66,11 @@ class KillPointsTest {
     void killsDuringElectionsAndMembershipChangesLoseNothing() throws Exception {
         try (var cluster = cluster();
                 var traffic = new Traffic(cluster, SEED + 1, CLIENTS)) {
-            for (var point : Scene.HANDING_OVER.points())
+            for (var point : Scenario.TRANSFER.points())
                 killAt(cluster, traffic, point, () -> {
                 });
             int voters = 3;
-            for (var point : Scene.LISTS.points()) {
+            for (var point : Scenario.MEMBERSHIP_CHANGE.points()) {
                 // A different value each time, because the outcome of the one before is unknown.
                 var target = "/v1/cluster/voters?target=" + ++voters;
                 killAt(cluster, traffic, point, () -> askAll(cluster, "PUT", target));
@@ -87,7 +87,7 @@ class KillPointsTest {
                 var traffic = new Traffic(cluster, SEED + 2, CLIENTS)) {
             int leader = cluster.awaitLeader(cluster.nodes());
             int victim = cluster.others(leader).getFirst();
-            var points = Scene.ROLLING.points();
+            var points = Scenario.COMPACTION.points();
             mark(cluster, points.getFirst());
             try (var there = cluster.arm(victim, points.getFirst())) {
                 fillUntil(cluster, leader, there);
@@ -113,7 +113,7 @@ class KillPointsTest {
                 var traffic = new Traffic(cluster, SEED + 3, CLIENTS)) {
             int leader = cluster.awaitLeader(cluster.nodes());
             int away = cluster.others(leader).getFirst();
-            var points = Scene.SNAPSHOT.points();
+            var points = Scenario.SNAPSHOT.points();
             mark(cluster, points.getFirst());
             cluster.kill(away);
             try (var _ = new Filling(cluster, leader)) {
@@ -140,7 +140,7 @@ class KillPointsTest {
     void nodeJoinsOnceAfterKillsAtEveryStepOfJoining() throws Exception {
         try (var cluster = cluster(1, 2)) {
             cluster.awaitLeader(cluster.nodes());
-            for (var point : Scene.JOINING.points()) {
+            for (var point : Scenario.JOINING.points()) {
                 try (var there = cluster.joinArmed(2, "n2", point)) {
                     there.awaitThere();
                     assertEquals(List.of("n1", "n2"), listed(cluster));
@@ -183,14 +183,14 @@ class KillPointsTest {
             Runnable drive) {
         int leader = cluster.awaitLeader(cluster.nodes());
         var followers = cluster.others(leader);
-        int victim = point.who == Who.LEADER ? leader : followers.getFirst();
+        int victim = point.role == Role.LEADER ? leader : followers.getFirst();
         mark(cluster, point);
-        int next = point.who == Who.SUCCESSOR ? victim : followers.getLast();
+        int next = point.role == Role.SUCCESSOR ? victim : followers.getLast();
         try (var there = cluster.arm(victim, point)) {
             // The node may be unable to do it at this moment, so the test tries again.
             for (int i = 0; i < TRIES && !there.isThereWithin(STEP); i++) {
                 drive.run();
-                if (point.scene == Scene.HANDING_OVER)
+                if (point.scenario == Scenario.TRANSFER)
                     askAll(cluster, "POST", "/v1/cluster/transfer?to=n" + next);
             }
             there.awaitThere();

@@ -24,7 +24,9 @@ final class ConsumerGroup {
     @SuppressWarnings("ArrayRecordComponent")
     record Consumer(byte[] name, long number, long seenMillis) {}
 
-    /// @param consumer its number
+    /// A pending entry.
+    ///
+    /// @param consumer the number of the consumer that has received it
     record Delivery(StreamId id, long consumer, long atMillis, long count) {}
 
     ConsumerGroup(StoredStream stream, byte[] name, long number) {
@@ -65,7 +67,7 @@ final class ConsumerGroup {
         tree.put(element.key(), element.value());
     }
 
-    // The position in the stream. A change counts after `save`.
+    // The position in the stream. A change is stored by `save`.
 
     /// Returns the ID of the last delivered entry.
     StreamId lastId() {

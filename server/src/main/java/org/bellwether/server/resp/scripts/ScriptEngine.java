@@ -116,7 +116,7 @@ final class ScriptEngine {
         return text.length() / 2 + STEPS_PER_TOKEN * tokens(text);
     }
 
-    /// Counts words and signs, also those in comments and strings.
+    /// Counts words and punctuation, also in comments and strings.
     private static long tokens(Bytes text) {
         long tokens = 0;
         boolean wasInWord = false;
