@@ -33,7 +33,6 @@ import org.bellwether.raft.Position;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
-import org.bellwether.transport.PeerMessage.MajorityChecksum;
 import org.jspecify.annotations.Nullable;
 
 /// Random messages and outcomes of every kind, determined by one seed.
