@@ -568,17 +568,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             context().close();
         } else if (!draining && !continuePending && decoder.isReceivingRequest()
                 && channel().config().isAutoRead()
-                && isLate(nowNanos, silence, timeouts)) {
+                && timeouts.isLate(head != null, nowNanos - decoder.requestStartNanos(), silence)) {
             refuse(ProblemResponse.of(HttpResponseStatus.REQUEST_TIMEOUT, "request_timeout",
                     "the request did not arrive completely in time; nothing was done"));
         }
-    }
-
-    private boolean isLate(long nowNanos, long silence, HttpTimeouts timeouts) {
-        long age = nowNanos - decoder.requestStartNanos();
-        return head == null
-                ? age > timeouts.head().toNanos()
-                : silence > timeouts.silence().toNanos() || age > timeouts.request().toNanos();
     }
 
     @Override

@@ -15,4 +15,15 @@ record HttpTimeouts(Duration head, Duration silence, Duration request, Duration 
     static final HttpTimeouts DEFAULT = new HttpTimeouts(Duration.ofSeconds(10),
             Duration.ofSeconds(10),
             Duration.ofSeconds(60), Duration.ofMinutes(5), Duration.ofSeconds(5));
+
+    /// Whether a request that has arrived in part takes too long.
+    ///
+    /// @param hasHead      whether its headers are complete
+    /// @param ageNanos     since its first byte
+    /// @param silenceNanos since its latest byte
+    boolean isLate(boolean hasHead, long ageNanos, long silenceNanos) {
+        return hasHead
+                ? silenceNanos > silence.toNanos() || ageNanos > request.toNanos()
+                : ageNanos > head.toNanos();
+    }
 }
