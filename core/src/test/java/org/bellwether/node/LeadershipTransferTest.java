@@ -17,6 +17,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.RemovedException;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.parts.ClusterConfig;
 import org.bellwether.raft.Message;
@@ -210,6 +211,25 @@ class LeadershipTransferTest {
             held.countDown();
             assertInstanceOf(Outcome.Applied.class, write.join());
             assertInstanceOf(Outcome.Applied.class, leave.join());
+        }
+    }
+
+    /// The leader starts the next change in the turn in which it answers the removal. The link must outlast that answer.
+    @Test
+    void leavingNodeGetsItsOutcomeAlthoughAnotherChangeFollows() throws Exception {
+        try (var cluster = new LocalCluster(folder, 3)) {
+            cluster.awaitReady();
+            var leader = cluster.leader();
+            var leaving = cluster.replica();
+            var held = leader.holdDisk();
+            long last = leader.lastIndex();
+            var leave = leaving.store.write(new Command.Remove(leaving.self.id()), TIMEOUT);
+            LocalCluster.await("the removal to be appended", () -> leader.lastIndex() > last);
+            var next = leader.store.write(new Command.SetLeaseReads(true), TIMEOUT);
+            held.countDown();
+            assertInstanceOf(Outcome.Applied.class, leave.join());
+            assertInstanceOf(Outcome.Applied.class, next.join());
+            assertInstanceOf(RemovedException.class, leaving.halted.join());
         }
     }
 

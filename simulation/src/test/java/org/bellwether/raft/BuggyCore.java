@@ -208,6 +208,8 @@ public final class BuggyCore {
             private Envelope numbered(Envelope envelope) {
                 if (!(envelope.message() instanceof Message.ReadRequest request)) return envelope;
                 asked = request.ticket();
+                // Starts at the core's random number. Otherwise a reply from before a restart would count: a second bug.
+                if (copies == 0) copies = asked;
                 return new Envelope(envelope.to(),
                         new Message.ReadRequest(request.term(), ++copies));
             }

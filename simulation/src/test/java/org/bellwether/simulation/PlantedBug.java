@@ -32,7 +32,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "none of them committed|while that at .* was not committed",
                         cores(BuggyCore::changesMembershipTooEarly)),
 
-                new PlantedBug("learner campaigns", 92,
+                new PlantedBug("learner campaigns", 111,
                         "is no voter in its own membership", cores(BuggyCore::campaignsAsLearner)),
 
                 new PlantedBug("sync skipped", 1, "which its disk has not synced",
@@ -68,11 +68,11 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "reports wrong tables, but they are correct",
                         Wiring.REAL.withChecksumQuorums(BiasedQuorum::new)),
 
-                new PlantedBug("lease starts when the replies arrive", 319,
+                new PlantedBug("lease starts when the replies arrive", 8,
                         "served by lease after|is not linearizable",
                         Wiring.REAL.withLeases(LateLease::new)),
 
-                new PlantedBug("lease outlives a transfer", 69,
+                new PlantedBug("lease outlives a transfer", 51,
                         "served by lease after|is not linearizable",
                         cores(BuggyCore::keepsLeaseInTransfer)),
 
@@ -80,7 +80,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "served by lease after|is not linearizable",
                         cores(BuggyCore::forgetsLeasePromise)),
 
-                new PlantedBug("lost acknowledged entries are ignored", 385, "no progress",
+                new PlantedBug("lost acknowledged entries are ignored", 238, "no progress",
                         cores(BuggyCore::ignoresLostEntries)),
 
                 new PlantedBug("replies to repeated requests are ignored", 13,
@@ -95,7 +95,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         cores(BuggyCore::installsOldSnapshots)
                                 .withScenario(Scenario.Kind.SNAPSHOT_OVERTAKEN)),
 
-                new PlantedBug("voter yields to the same candidate repeatedly", 2,
+                new PlantedBug("voter yields to the same candidate repeatedly", 11,
                         "a majority elects no leader",
                         cores(BuggyCore::yieldsRepeatedly)
                                 .withScenario(Scenario.Kind.CANDIDATE_WITHOUT_REPLIES)),
@@ -111,7 +111,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 .withStorages(Wiring.PerNode.each(StaleDurabilityStorage::new))
                                 .withScenario(Scenario.Kind.REPAIR_FROM_BEHIND)),
 
-                new PlantedBug("former leader forwards writes too late", 20,
+                new PlantedBug("former leader forwards writes too late", 48,
                         "took effect in another order",
                         Wiring.REAL.withOrders(MovingWrites::new)),
 

@@ -39,9 +39,9 @@ class PlantedBugsTest {
     ///
     /// @param first the first seed to try; like those of [PlantedBug], it changes with the core
     @ParameterizedTest
-    @CsvSource({"stale read, 91, is not linearizable", //
-            "ack before commit, 7, is not linearizable|contradict each other|has lost entries|acknowledged before were", //
-            "apply skipped on one node, 8, have equal tables|is not linearizable"})
+    @CsvSource({"stale read, 100, is not linearizable", //
+            "ack before commit, 10, is not linearizable|contradict each other|has lost entries|acknowledged before were", //
+            "apply skipped on one node, 14, have equal tables|is not linearizable"})
     void bugIsFoundWithoutTheInvariants(String name, long first, String verdicts) {
         var bug = PlantedBug.all().stream().filter(it -> it.name().equals(name)).findFirst()
                 .orElseThrow();

@@ -23,7 +23,11 @@ final class MembershipLinks {
     private @Nullable Membership linked;
     private @Nullable Membership applied;
     private @Nullable Entry appliedEntry;
-    private boolean linksAreOutdated;
+    /// The membership that was applied at the last heartbeat.
+    private @Nullable Membership recent;
+    /// The membership that was applied at the heartbeat before. Only its removals close links, because the reply to a node
+    /// that leaves needs time to arrive.
+    private @Nullable Membership settled;
     /// Whether a peer reported that this node was removed. This node's own log may never say so.
     private boolean expelled;
 
@@ -55,14 +59,16 @@ final class MembershipLinks {
     void apply(Entry entry, Membership membership) {
         appliedEntry = entry;
         applied = membership;
-        // The links change later: the reply to the caller may use a link that will close.
-        linksAreOutdated = true;
     }
 
-    /// Links this node to the members in effect. Until that membership is applied, it also keeps the links to the
+    /// Links this node to the members in effect. Until that membership has settled, it also keeps the links to the
     /// members before: a node that is being removed is still needed, above all if it leads.
     void follow(Membership inEffect) {
         if (inEffect.equals(linked)) return;
+        if (linked == null) {
+            recent = applied;
+            settled = applied;
+        }
         linked = inEffect;
         link(inEffect);
     }
@@ -75,19 +81,21 @@ final class MembershipLinks {
         return isOlder ? joinRecord.contacts() : inEffect.members();
     }
 
-    /// Called regularly.
+    /// Called at each heartbeat.
     void updateLinks() {
-        if (!linksAreOutdated || linked == null) return;
-        linksAreOutdated = false;
-        link(linked);
+        var before = settled;
+        settled = recent;
+        recent = applied;
+        if (linked != null && !Objects.equals(settled, before)) link(linked);
     }
 
     private void link(Membership inEffect) {
         var peers = new TreeMap<NodeId, Member>();
         if (inEffect.find(self) == null) addAll(peers, joinRecord.contacts());
+        if (settled != null) addAll(peers, settled.members());
         if (applied != null) addAll(peers, applied.members());
         addAll(peers, inEffect.members());
-        transport.connect(peers.values(), applied == null ? List.of() : applied.removed());
+        transport.connect(peers.values(), settled == null ? List.of() : settled.removed());
     }
 
     private static void addAll(Map<NodeId, Member> peers, List<Member> members) {
