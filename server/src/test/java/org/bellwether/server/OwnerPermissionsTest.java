@@ -20,8 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Only the owner can read the files of a node, however it was created.
 class OwnerPermissionsTest {
-    private static final Address HTTP = new Address("127.0.0.1", 1);
-    private static final Address PEER = new Address("127.0.0.1", 2);
+    private static final int FIRST_PORT = FreePorts.row(2);
+    private static final Address HTTP = new Address("127.0.0.1", FIRST_PORT);
+    private static final Address PEER = new Address("127.0.0.1", FIRST_PORT + 1);
     private static final String FOLDER = "rwx------";
     private static final String FILE = "rw-------";
 

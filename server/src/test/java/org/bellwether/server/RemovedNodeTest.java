@@ -30,8 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Reuses the folder of a node that was removed from its cluster.
 class RemovedNodeTest {
-    private static final Address HTTP = new Address("127.0.0.1", 1);
-    private static final Address PEER = new Address("127.0.0.1", 2);
+    private static final int FIRST_PORT = FreePorts.row(2);
+    private static final Address HTTP = new Address("127.0.0.1", FIRST_PORT);
+    private static final Address PEER = new Address("127.0.0.1", FIRST_PORT + 1);
 
     @TempDir
     Path folders;
