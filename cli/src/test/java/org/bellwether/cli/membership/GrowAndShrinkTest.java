@@ -94,18 +94,16 @@ class GrowAndShrinkTest {
         transfer(cluster, leader -> leader != before, "--node", cluster.http(before).toString());
     }
 
-    /// On a busy machine the outcome can be unknown, or the new leader can be too slow for its election. Then this method
-    /// checks the leader, and tries again.
+    /// On a busy machine the outcome can be unknown. Then this method checks the leader, and tries again.
     private static void transfer(TestCluster cluster, IntPredicate isDone, String... arguments) {
         var words = Stream.concat(Stream.of("transfer"), Stream.of(arguments))
                 .toArray(String[]::new);
         for (int asked = 0; asked < TRANSFERS_MAX; asked++) {
             var said = Typed.run(words);
-            boolean mayRepeat = said.contains("outcome unknown")
-                    || said.contains("another node was elected");
-            assertTrue(mayRepeat || said.contains(" leads in term"), said);
+            boolean isUnknown = said.contains("outcome unknown");
+            assertTrue(isUnknown || said.contains(" leads in term"), said);
             if (isDone.test(cluster.awaitLeader(cluster.nodes()))) return;
-            assertTrue(mayRepeat, said);
+            assertTrue(isUnknown, said);
         }
         fail(String.join(" ", words) + " came to nothing");
     }
