@@ -23,9 +23,19 @@ final class Candidate implements Role {
         return kind == Message.VoteKind.PRE_VOTE;
     }
 
+    /// Whether this node is the target of a transfer, and its vote requests have not left yet.
+    boolean awaitsDiskInTransfer() {
+        return kind == Message.VoteKind.TRANSFER && !ownVoteCounts;
+    }
+
     /// While this node is connected to a majority and there is no leader, it repeats its requests
-    /// after a short wait.
+    /// after a short wait. The target of a transfer has no competitor, so it gives its voters a
+    /// full election timeout.
     private void resetElectionTimer() {
+        if (kind == Message.VoteKind.TRANSFER) {
+            electionTicksLeft = core.config.electionTicksMin();
+            return;
+        }
         boolean connectedToMajority = core.electorate()
                 .isMajority(id -> id.equals(core.self) || core.connected.contains(id));
         int base = !connectedToMajority

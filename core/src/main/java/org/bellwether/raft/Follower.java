@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class Follower implements Role {
     private final Raft core;
     private @Nullable NodeId leader;
+    /// The target of a leadership transfer that has this node's vote, until it leads or its link closes.
+    private @Nullable NodeId transferTarget;
     private int electionTicksLeft;
     private int silentTicks;
 
@@ -66,12 +68,16 @@ final class Follower implements Role {
     }
 
     /// Raft §5.2: granting a vote resets the timer. But the candidate may fail, so a node that is
-    /// connected to a majority waits for less than a full timeout.
-    void grantedVote() {
+    /// connected to a majority waits for less than a full timeout. The target of a transfer gets as
+    /// much time as a leader: it was alive a moment ago, and the user has asked for this node.
+    void grantedVote(NodeId candidate, Message.VoteKind kind) {
         resetElectionTimer();
-        int wait = core.leaderContact.voteTicks();
-        if (isConnectedToMajority())
+        if (kind == Message.VoteKind.TRANSFER && core.connected.contains(candidate)) {
+            transferTarget = candidate;
+        } else if (isConnectedToMajority()) {
+            int wait = core.leaderContact.voteTicks();
             electionTicksLeft = Math.min(electionTicksLeft, wait + core.random.nextInt(wait));
+        }
     }
 
     boolean hearsLeader() {
@@ -142,6 +148,7 @@ final class Follower implements Role {
     private void leaderHeard(NodeId from) {
         if (leader == null) {
             leader = from;
+            transferTarget = null;
             if (core.pendingReads.hasUnconfirmed()) requestReadIndex();
         } else if (!leader.equals(from)) {
             throw new IllegalStateException("two leaders in term " + core.term() + ": " + leader
@@ -181,13 +188,16 @@ final class Follower implements Role {
 
     @Override
     public void connected(NodeId peer) {
-        if (leader == null && isConnectedToMajority()) shortenElectionTimer();
+        if (leader == null && transferTarget == null && isConnectedToMajority())
+            shortenElectionTimer();
     }
 
     @Override
     public void disconnected(NodeId peer) {
+        if (!peer.equals(leader) && !peer.equals(transferTarget)) return;
         // A request for a read index stays open and is repeated until a leader answers.
-        if (peer.equals(leader)) shortenElectionTimer();
+        transferTarget = null;
+        shortenElectionTimer();
     }
 
     // Reads. The leader tells which entry must be applied first.

@@ -160,6 +160,9 @@ public class Raft {
     /// read index gets an answer in any term: the index is valid for reads that arrived before the
     /// request was sent.
     private void replyToStale(NodeId from, Message message) {
+        // A reply would depose the old leader before this node may request votes, and the other
+        // voters would start an election of their own. The vote request tells the term.
+        if (role instanceof Candidate candidate && candidate.awaitsDiskInTransfer()) return;
         switch (message) {
             case Message.Append append -> out.send(from,
                     new Message.AppendReject(ballot.term(), append.previous(), Position.NONE));
@@ -207,7 +210,7 @@ public class Raft {
             // A candidate whose vote is still free has only sent pre-votes.
             if (role instanceof Candidate) becomeFollower(ballot.term(), null);
             updateBallot(new Ballot(ballot.term(), from));
-            if (role instanceof Follower follower) follower.grantedVote();
+            if (role instanceof Follower follower) follower.grantedVote(from, request.kind());
             out.sendWhenSynced(from, new Message.VoteReply(ballot.term(), request.kind(), true));
         } else {
             out.send(from, new Message.VoteReply(ballot.term(), request.kind(), false));

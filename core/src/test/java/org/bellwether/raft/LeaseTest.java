@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -174,6 +175,19 @@ class LeaseTest {
         assertEquals(0, questions[0]);
         n3.tick(4 * HINT);
         assertTrue(questions[0] > 0);
+    }
+
+    /// A vote shortens the election timer, but not the promise.
+    @Test
+    void voterThatVotedForItsLastLeaderCampaignsOnlyAfterItsPromise() {
+        n2.receive(leader, new Message.Heartbeat(1, 1_000, 0));
+        assertTrue(grants(n2, leader, Message.VoteKind.VOTE));
+        cores.wire.clear();
+        n2.tick(PATIENCE - 1);
+        assertEquals(List.of(), cores.wire);
+        n2.tick(4 * HINT);
+        assertTrue(cores.wire.stream()
+                .anyMatch(packet -> packet.message() instanceof Message.VoteRequest));
     }
 
     // The lease of the leader.

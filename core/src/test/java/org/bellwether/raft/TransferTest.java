@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Thesis §3.10: leadership transfer.
 class TransferTest {
+    private static final int ALMOST_A_TIMEOUT = Cores.CONFIG.electionTicksMin() - 5;
+
     private final Cores cores = new Cores(3).link();
     private final Core leader = cores.elect(cores.n(1));
 
@@ -117,6 +120,69 @@ class TransferTest {
         cores.settle();
         assertTrue(target.raft().leads());
         assertEquals(2, target.raft().term());
+    }
+
+    /// The heartbeats that reach the target meanwhile must not start another election.
+    @Test
+    void targetIsElectedAlthoughItsDiskIsSlow() {
+        transferWithSlowDisks(List.of(cores.n(3)));
+        expectTargetLeadsInNextTerm();
+    }
+
+    @Test
+    void targetIsElectedAlthoughTheDisksOfItsVotersAreSlow() {
+        transferWithSlowDisks(cores.others(cores.n(3)));
+        expectTargetLeadsInNextTerm();
+    }
+
+    private void transferWithSlowDisks(List<Core> slow) {
+        for (var core : slow)
+            core.diskWaits = true;
+        leader.step(new Event.Transfer(cores.n(3).id));
+        cores.run(ALMOST_A_TIMEOUT);
+        for (var core : slow) {
+            core.diskWaits = false;
+            core.sync();
+        }
+    }
+
+    /// For example because it loads the classes of a leader on a busy machine.
+    @Test
+    void targetIsElectedAlthoughItPausesAfterItsVoteRequests() {
+        var target = transferUntilVotesAreGranted();
+        for (int i = 0; i < ALMOST_A_TIMEOUT; i++) {
+            cores.others(target).forEach(Core::tick);
+            cores.settle(packet -> packet.to() != target);
+        }
+        expectTargetLeadsInNextTerm();
+    }
+
+    @Test
+    void targetThatDiesAfterItsVoteRequestsIsReplacedWithoutATimeout() {
+        cores.crash(transferUntilVotesAreGranted());
+        cores.run(Cores.CONFIG.electionTicksMin() / 4);
+        assertTrue(cores.up().stream().anyMatch(core -> core.raft().leads()));
+    }
+
+    @Test
+    void targetThatIsSilentAfterItsVoteRequestsIsReplacedAfterATimeout() {
+        var target = transferUntilVotesAreGranted();
+        cores.isolate(target);
+        cores.run(2 * Cores.CONFIG.electionTicksMin());
+        assertTrue(cores.others(target).stream().anyMatch(core -> core.raft().leads()));
+    }
+
+    /// Returns the target. The votes are on their way to it.
+    private Core transferUntilVotesAreGranted() {
+        leader.step(new Event.Transfer(cores.n(3).id));
+        cores.settle(packet -> !(packet.message() instanceof Message.VoteReply));
+        return cores.n(3);
+    }
+
+    private void expectTargetLeadsInNextTerm() {
+        cores.settle();
+        assertEquals(cores.n(3), cores.elect());
+        assertEquals(2, cores.n(3).raft().term());
     }
 
     @Test
