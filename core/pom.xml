@@ -26,7 +26,7 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- The storage contract's tests, for the implementations in other modules. -->
+      <!-- For the tests of other modules: the storage contract's tests, and free ports. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -38,6 +38,7 @@
             <configuration>
               <includes>
                 <include>org/bellwether/storage/**</include>
+                <include>org/bellwether/transport/Ports.class</include>
               </includes>
             </configuration>
           </execution>

@@ -197,6 +197,24 @@
     </plugins>
   </build>
   <profiles>
+    <!-- Where tests are not even compiled, as in ./bell, there is no jar of core's tests, and none is needed. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <!-- Free ports. -->
+        <dependency>
+          <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-core</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- Looks for inputs that break the parser, led by coverage; ParserFuzz says why it is not in every build. -->
     <profile>
       <id>jazzer</id>

@@ -38,6 +38,7 @@ class ArchitectureTest {
     private static final String ROOT = "org.bellwether";
     private static final JavaClasses OURS = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages(ROOT);
 
     private static final Pattern OUR_IMPORT = Pattern

@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.bellwether.api.Address;
+import org.bellwether.transport.Ports;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
@@ -229,7 +230,8 @@ public final class BellProgram {
         }
     }
 
-    /// Creates the cache from a node that joins a cluster: it uses the classes of a client and of a node.
+    /// Creates the cache from a node that joins a cluster and then leads it: it uses the classes of a client, a replica and
+    /// a leader.
     private void train(List<String> how) throws IOException {
         var dir = Files.createTempDirectory("bell-training");
         int port = Ports.row(5);
@@ -242,6 +244,9 @@ public final class BellProgram {
             try (var second = trainee(options, dir, "second", port + 2, "--join",
                     "127.0.0.1:" + port, "--resp", resp.toString())) {
                 second.awaitLine("n2 has caught up");
+                sendRequests(resp);
+                Await.until("n2 to lead", () -> Typed.run("transfer", "n2", "--node",
+                        "127.0.0.1:" + port).contains("n2 leads"));
                 sendRequests(resp);
                 second.signal("TERM");
                 second.awaitExit();
@@ -257,8 +262,8 @@ public final class BellProgram {
         }
     }
 
-    /// Makes the node load the classes for Redis clients, whatever it replies. It is a replica, so only a script that reads runs
-    /// on it. Without Lua in the cache, a leader on a busy machine loads it for longer than an election timeout.
+    /// Makes the node load the classes for Redis clients, whatever it replies. Without Lua in the cache, a leader on a busy
+    /// machine loads it for longer than an election timeout.
     private static void sendRequests(Address resp) throws IOException {
         try (var socket = new Socket(resp.host(), resp.port())) {
             socket.setSoTimeout(60_000);

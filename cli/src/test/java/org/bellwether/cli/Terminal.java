@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.bellwether.api.Address;
 import org.bellwether.cli.dev.DevCommand;
+import org.bellwether.transport.Ports;
 
 /// A shell in a folder where `./bell` works as in a checkout. `bell serve` and `bell dev` run until
 /// [#stopNodes], as in a terminal of their own.

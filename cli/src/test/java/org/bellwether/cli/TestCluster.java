@@ -32,6 +32,7 @@ import org.bellwether.server.Bootstrap.Founder;
 import org.bellwether.server.StartException;
 import org.bellwether.server.tls.ClientTls;
 import org.bellwether.server.tls.InitialSecurity;
+import org.bellwether.transport.Ports;
 
 /// A cluster of node processes on loopback, numbered from 1. By default there are three; more can join, and any can
 /// leave.

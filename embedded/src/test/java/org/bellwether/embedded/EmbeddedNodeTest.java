@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -36,6 +32,7 @@ import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.Revision;
 import org.bellwether.server.tls.ClientTls;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,7 +54,7 @@ class EmbeddedNodeTest {
     }
 
     private NodeConfig config(int number) {
-        return NodeConfig.in(dir.resolve("n" + number)).listen("127.0.0.1:" + freePort());
+        return NodeConfig.in(dir.resolve("n" + number)).listen("127.0.0.1:" + Ports.row(1));
     }
 
     private EmbeddedNode add(EmbeddedNode node) {
@@ -71,7 +68,7 @@ class EmbeddedNodeTest {
 
     @Test
     void secureClusterTakesNodesOfThisProcess_andOthersWithAToken() throws Exception {
-        var http = "127.0.0.1:" + freePort();
+        var http = "127.0.0.1:" + Ports.row(1);
         var first = add(EmbeddedNode.create(config(1).http(http).secure("a good password")));
         client(first).put(KEY, VALUE).join();
         var second = add(EmbeddedNode.join(config(2), client(first)));
@@ -90,19 +87,6 @@ class EmbeddedNodeTest {
                     .replaceAll(".*\"token\":\"|\"}", "");
             var third = add(EmbeddedNode.join(config(3).token(token), http));
             assertEquals(VALUE, client(third).get(KEY).join().orElseThrow().value());
-        }
-    }
-
-    /// Returns a port below those that the kernel uses for outgoing connections.
-    private static int freePort() {
-        var random = new SplittableRandom();
-        while (true) {
-            int port = random.nextInt(12_000, 31_000);
-            try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return port;
-            } catch (IOException taken) {
-                // Try another one.
-            }
         }
     }
 
@@ -223,7 +207,7 @@ class EmbeddedNodeTest {
 
     @Test
     void portsForClientsAreOpenedOnRequest() throws Exception {
-        var http = "127.0.0.1:" + freePort();
+        var http = "127.0.0.1:" + Ports.row(1);
         var node = add(EmbeddedNode.create(config(1).http(http)));
         client(node).put(KEY, VALUE).join();
         try (var browser = HttpClient.newHttpClient()) {
@@ -236,7 +220,7 @@ class EmbeddedNodeTest {
 
     @Test
     void nodeJoinsAClusterOfOtherProcessesOverHttp() throws Exception {
-        var http = "127.0.0.1:" + freePort();
+        var http = "127.0.0.1:" + Ports.row(1);
         var first = add(EmbeddedNode.create(config(1).http(http)));
         var second = add(EmbeddedNode.join(config(2), http));
         client(second).put(KEY, VALUE).join();

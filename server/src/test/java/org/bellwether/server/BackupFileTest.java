@@ -17,13 +17,14 @@ import java.util.List;
 import java.util.UUID;
 import org.bellwether.api.Address;
 import org.bellwether.disk.Folders;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Backups and restores that were interrupted at different steps.
 class BackupFileTest {
-    private static final int FIRST_PORT = FreePorts.row(2);
+    private static final int FIRST_PORT = Ports.row(2);
     private static final Address HTTP = new Address("127.0.0.1", FIRST_PORT);
     private static final Address PEER = new Address("127.0.0.1", FIRST_PORT + 1);
 
@@ -133,7 +134,7 @@ class BackupFileTest {
         restore(theirs);
         Folders.delete(ours.resolve(Tables.FOLDER));
         Files.move(theirs.resolve(Tables.FOLDER), ours.resolve(Tables.FOLDER));
-        int port = FreePorts.row(2);
+        int port = Ports.row(2);
         var config = new ServerConfig(ours, new Address("127.0.0.1", port),
                 new Address("127.0.0.1", port + 1), false).withStorage(StorageKind.MEMORY);
         var refused = assertThrows(StartException.class, () -> Server.start(config, _ -> {

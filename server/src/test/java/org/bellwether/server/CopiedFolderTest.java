@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Address;
 import org.bellwether.api.DuplicateNodeException;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A copy of the folder of a single node runs beside the original, at other addresses.
 @Timeout(120)
 class CopiedFolderTest {
-    private final int port = FreePorts.row(4);
+    private final int port = Ports.row(4);
 
     @TempDir
     Path dir;

@@ -16,13 +16,14 @@ import org.bellwether.disk.FolderDisk;
 import org.bellwether.raft.Membership;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.MemoryStorage;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A check must report every folder that a start refuses.
 class FolderCheckTest {
-    private static final int FIRST_PORT = FreePorts.row(2);
+    private static final int FIRST_PORT = Ports.row(2);
     private static final Address HTTP = new Address("127.0.0.1", FIRST_PORT);
     private static final Address PEER = new Address("127.0.0.1", FIRST_PORT + 1);
 

@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.bellwether.api.Address;
 import org.bellwether.server.Bootstrap.Founder;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class MetricsTest {
 
     @BeforeAll
     void start(@TempDir Path dir) throws Exception {
-        int port = FreePorts.row(4);
+        int port = Ports.row(4);
         var founders = new ArrayList<Founder>();
         for (var name : List.of("n1", "n2")) {
             founders.add(new Founder(dir.resolve(name), name, new Address("127.0.0.1", port++),

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.bellwether.api.Address;
+import org.bellwether.transport.Ports;
 import org.bellwether.transport.SnapshotHead;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Only the owner can read the files of a node, however it was created.
 class OwnerPermissionsTest {
-    private static final int FIRST_PORT = FreePorts.row(2);
+    private static final int FIRST_PORT = Ports.row(2);
     private static final Address HTTP = new Address("127.0.0.1", FIRST_PORT);
     private static final Address PEER = new Address("127.0.0.1", FIRST_PORT + 1);
     private static final String FOLDER = "rwx------";
@@ -87,7 +88,7 @@ class OwnerPermissionsTest {
     void onlyTheOwnerCanReadTheDataOfARunningNodeInASharedFolder() throws Exception {
         var node = Files.createDirectory(dir.resolve("node"));
         Files.setPosixFilePermissions(node, PosixFilePermissions.fromString("rwxr-xr-x"));
-        int port = FreePorts.row(2);
+        int port = Ports.row(2);
         Bootstrap.createCluster(List.of(new Bootstrap.Founder(node, "n1",
                 new Address("127.0.0.1", port), new Address("127.0.0.1", port + 1))));
         Server.start(new ServerConfig(node, null, null, false), why -> {

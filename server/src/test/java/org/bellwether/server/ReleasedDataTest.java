@@ -24,6 +24,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.StoreFutures;
 import org.bellwether.api.Versioned;
 import org.bellwether.server.BackupFile.NewCluster;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +46,7 @@ class ReleasedDataTest {
     }
 
     private ServerConfig config() {
-        int port = FreePorts.row(2);
+        int port = Ports.row(2);
         return new ServerConfig(dir.resolve("n1"), new Address("127.0.0.1", port),
                 new Address("127.0.0.1", port + 1), false);
     }

@@ -24,13 +24,14 @@ import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Persist;
 import org.bellwether.raft.Position;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Reuses the folder of a node that was removed from its cluster.
 class RemovedNodeTest {
-    private static final int FIRST_PORT = FreePorts.row(2);
+    private static final int FIRST_PORT = Ports.row(2);
     private static final Address HTTP = new Address("127.0.0.1", FIRST_PORT);
     private static final Address PEER = new Address("127.0.0.1", FIRST_PORT + 1);
 

@@ -41,6 +41,7 @@ import org.bellwether.server.tls.Certificates;
 import org.bellwether.server.tls.ClientTls;
 import org.bellwether.server.tls.InitialSecurity;
 import org.bellwether.server.tls.OtherCertificate;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,7 +55,7 @@ class SecureNodeTest {
 
     private final InitialSecurity initial = InitialSecurity.create(AUTHORITY, PASSWORD, true,
             System.currentTimeMillis());
-    private final int ports = FreePorts.row(3);
+    private final int ports = Ports.row(3);
     private final Address http = new Address("127.0.0.1", ports);
     private final Address resp = new Address("127.0.0.1", ports + 2);
     private final HttpClient client = ClientTls.trusting(AUTHORITY.certificatePem())

@@ -9,6 +9,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +21,7 @@ class StopTest {
     /// With many keys, applying the end of the log again takes most of the time of a start.
     @Test
     void stoppedNodeHasSavedItsTables(@TempDir Path dir) throws Exception {
-        int port = FreePorts.row(2);
+        int port = Ports.row(2);
         Bootstrap.createCluster(List.of(new Bootstrap.Founder(dir, "n1",
                 new Address("127.0.0.1", port), new Address("127.0.0.1", port + 1))));
         try (var server = Server.start(new ServerConfig(dir, null, null, false), why -> {

@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.bellwether.cli.BellProcess;
-import org.bellwether.cli.Ports;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -9,10 +9,10 @@ import java.util.List;
 import org.bellwether.api.Address;
 import org.bellwether.cli.Await;
 import org.bellwether.cli.BellProcess;
-import org.bellwether.cli.Ports;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.ServerProblem;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -11,11 +11,11 @@ import java.util.List;
 import org.bellwether.api.Address;
 import org.bellwether.cli.Await;
 import org.bellwether.cli.BellProcess;
-import org.bellwether.cli.Ports;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.terminal.Exit;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

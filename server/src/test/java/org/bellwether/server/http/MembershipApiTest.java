@@ -30,9 +30,9 @@ import org.bellwether.api.Address;
 import org.bellwether.raft.Membership;
 import org.bellwether.server.Bootstrap;
 import org.bellwether.server.Bootstrap.Founder;
-import org.bellwether.server.FreePorts;
 import org.bellwether.server.Server;
 import org.bellwether.server.ServerConfig;
+import org.bellwether.transport.Ports;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -79,7 +79,7 @@ class MembershipApiTest {
     }
 
     private static List<Server> cluster(Path dir, int nodes) throws Exception {
-        int port = FreePorts.row(2 * nodes);
+        int port = Ports.row(2 * nodes);
         var founders = new ArrayList<Founder>();
         for (int i = 1; i <= nodes; i++) {
             founders.add(new Founder(dir.resolve("n" + i), "n" + i,

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Address;
-import org.bellwether.server.FreePorts;
+import org.bellwether.transport.Ports;
 
 /// A `redis-server` from the `PATH` with one database and without persistence.
 public final class RealRedis implements AutoCloseable {
@@ -17,7 +17,7 @@ public final class RealRedis implements AutoCloseable {
 
     /// @param dir for its log
     public RealRedis(Path dir) throws IOException {
-        int port = FreePorts.row(1);
+        int port = Ports.row(1);
         address = new Address("127.0.0.1", port);
         process = new ProcessBuilder("redis-server", "--port", Integer.toString(port), "--bind",
                 "127.0.0.1", "--save", "", "--dir", dir.toString())

@@ -10,11 +10,11 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.server.Bootstrap;
-import org.bellwether.server.FreePorts;
 import org.bellwether.server.Server;
 import org.bellwether.server.ServerConfig;
 import org.bellwether.server.StartException;
 import org.bellwether.server.StorageKind;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ class ScriptClusterTest {
 
     @BeforeEach
     void create(@TempDir Path dir) throws Exception {
-        int port = FreePorts.row(8);
+        int port = Ports.row(8);
         var founders = new ArrayList<Bootstrap.Founder>();
         for (int i = 0; i <= WITHOUT_PORT; i++) {
             var founder = new Bootstrap.Founder(dir.resolve("n" + i), "n" + i,

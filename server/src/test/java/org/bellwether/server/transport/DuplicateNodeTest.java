@@ -13,6 +13,7 @@ import org.bellwether.api.Address;
 import org.bellwether.log.Identity;
 import org.bellwether.server.loop.EventLoops;
 import org.bellwether.server.tls.NodeTls;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -34,10 +35,8 @@ class DuplicateNodeTest {
         return new TestNode(loops, settings, TestNode.HANG);
     }
 
-    private static Address freeAddress() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new Address("127.0.0.1", socket.getLocalPort());
-        }
+    private static Address freeAddress() {
+        return new Address("127.0.0.1", Ports.row(1));
     }
 
     @Test

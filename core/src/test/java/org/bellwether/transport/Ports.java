@@ -1,4 +1,4 @@
-package org.bellwether.cli;
+package org.bellwether.transport;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,7 +58,7 @@ public final class Ports {
         return true;
     }
 
-    static boolean isFree(int port) {
+    public static boolean isFree(int port) {
         try (var probe = new ServerSocket()) {
             probe.setReuseAddress(true);
             probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
