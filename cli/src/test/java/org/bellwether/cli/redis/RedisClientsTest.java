@@ -14,7 +14,6 @@ import io.lettuce.core.masterreplica.MasterReplica;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.support.caching.CacheAccessor;
 import io.lettuce.core.support.caching.ClientSideCaching;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,39 +24,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.bellwether.api.Address;
 import org.bellwether.cli.Await;
 import org.bellwether.cli.PlainClient;
-import org.bellwether.cli.TestCluster;
-import org.bellwether.server.StartException;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.params.SetParams;
 
 /// Jedis and Lettuce use a cluster as if it was a Redis server.
 @Timeout(300)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class RedisClientsTest {
+class RedisClientsTest extends OnRedisCluster {
     private static final String EVENT = "__keyevent@0__:";
     private static final int READS = 200;
-
-    private TestCluster cluster;
-
-    @BeforeAll
-    void start(@TempDir Path dir) throws StartException {
-        cluster = TestCluster.withRedis(dir);
-        cluster.awaitLeader(cluster.nodes());
-        cluster.nodes().forEach(cluster::awaitReady);
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
-    }
 
     @Test
     void jedis() {

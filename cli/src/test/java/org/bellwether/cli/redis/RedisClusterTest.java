@@ -9,22 +9,15 @@ import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.bellwether.cli.Await;
-import org.bellwether.cli.TestCluster;
-import org.bellwether.server.StartException;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.CommandObjects;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
@@ -34,29 +27,9 @@ import redis.clients.jedis.RedisProtocol;
 
 /// Redis Cluster clients find the leader, read from replicas, and fail over to the next leader by themselves.
 @Timeout(300)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class RedisClusterTest {
+class RedisClusterTest extends OnRedisCluster {
     private static final int CLIENTS = 3;
     private static final int READS = 200;
-
-    private TestCluster cluster;
-
-    @BeforeAll
-    void start(@TempDir Path dir) throws StartException {
-        cluster = TestCluster.withRedis(dir);
-        cluster.awaitLeader(cluster.nodes());
-        cluster.nodes().forEach(cluster::awaitReady);
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
-    }
-
-    private void restart(int node) {
-        cluster.start(node);
-        cluster.awaitReady(node);
-    }
 
     private redis.clients.jedis.RedisClusterClient jedis(
             DefaultJedisClientConfig.Builder config) {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lettuce.core.RedisException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -16,41 +15,20 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bellwether.api.Address;
 import org.bellwether.cli.PlainClient;
-import org.bellwether.cli.TestCluster;
 import org.bellwether.cli.Traffic;
-import org.bellwether.server.StartException;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// Clients of single servers, one for each node; after an error they use the next node. Some increment a counter and
 /// some write while the leader is killed. Each write has its own key, because a write with unknown outcome may still be
 /// applied after the next one.
 @Timeout(300)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class RedisFailoverTest {
+class RedisFailoverTest extends OnRedisCluster {
     private static final int WRITERS = 4;
     private static final int COUNTERS = 3;
     private static final int READ_AT_ONCE = 500;
-
-    private TestCluster cluster;
-
-    @BeforeAll
-    void start(@TempDir Path dir) throws StartException {
-        cluster = TestCluster.withRedis(dir);
-        cluster.awaitLeader(cluster.nodes());
-        cluster.nodes().forEach(cluster::awaitReady);
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
-    }
 
     @Test
     void jedisKeepsAcknowledgedWritesAndCountsOnce() throws Exception {
@@ -103,8 +81,7 @@ class RedisFailoverTest {
         assertEquals(List.of(), List.copyOf(untrue));
         for (int node : cluster.others(leader))
             assertEquals(List.of(), missing(node, List.copyOf(acknowledged)), "at n" + node);
-        cluster.start(leader);
-        cluster.awaitReady(leader);
+        restart(leader);
         assertEquals(List.of(), missing(leader, List.copyOf(acknowledged)), "at n" + leader);
     }
 

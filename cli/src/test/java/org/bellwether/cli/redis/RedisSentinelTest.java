@@ -7,52 +7,25 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.masterreplica.MasterReplica;
 import io.lettuce.core.masterreplica.StatefulRedisMasterReplicaConnection;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.bellwether.cli.TestCluster;
-import org.bellwether.server.StartException;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisSentinelClient;
 
 /// Sentinel clients get the nodes as sentinels. They find the leader, and the next one after a kill under load.
 @Timeout(300)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class RedisSentinelTest {
+class RedisSentinelTest extends OnRedisCluster {
     private static final String NAME = "mymaster";
     private static final int CLIENTS = 3;
     private static final int READS = 200;
-
-    private TestCluster cluster;
-
-    @BeforeAll
-    void start(@TempDir Path dir) throws StartException {
-        cluster = TestCluster.withRedis(dir);
-        cluster.awaitLeader(cluster.nodes());
-        cluster.nodes().forEach(cluster::awaitReady);
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
-    }
-
-    private void restart(int node) {
-        cluster.start(node);
-        cluster.awaitReady(node);
-    }
 
     private RedisSentinelClient jedis() {
         var sentinels = cluster.nodes().stream()
