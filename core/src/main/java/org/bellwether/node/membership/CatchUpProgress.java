@@ -18,8 +18,8 @@ final class CatchUpProgress {
     private long ratedNanos;
     private long ratedBytes;
     private long bytesPerSecond;
-    /// How much was missing when the current kind of transfer began, and when that was.
-    private long missingAtStart = -1;
+    /// The balance when the current kind of transfer began, and when that was.
+    private @Nullable Long balanceAtStart;
     private long startedNanos;
     private boolean bySnapshot;
     private CatchUp latest = new CatchUp(0, 0, null);
@@ -48,7 +48,7 @@ final class CatchUpProgress {
                 logBytesAtStart = logBytes;
                 shareMin = 0;
                 ratedBytes = 0;
-                missingAtStart = -1;
+                balanceAtStart = null;
             }
             snapshotBytes = snapshot.bytes();
             missing += bytesLeft(snapshot);
@@ -56,8 +56,9 @@ final class CatchUpProgress {
         long received = snapshotBytes + logBytes - logBytesAtStart;
         rate(received, nowNanos);
         double share = received == 0 ? 0 : (double) received / (received + missing);
+        long balance = snapshotBytes - logBytesMissing;
         latest = new CatchUp(Math.max(shareMin, share), bytesPerSecond,
-                share < SHARE_MIN ? null : timeLeft(snapshot != null, missing, nowNanos));
+                share < SHARE_MIN ? null : timeLeft(snapshot != null, balance, missing, nowNanos));
     }
 
     /// All keys count as equally large.
@@ -76,16 +77,20 @@ final class CatchUpProgress {
     }
 
     /// Returns null if clients write as fast as the node catches up.
-    private @Nullable Duration timeLeft(boolean nowBySnapshot, long missing, long nowNanos) {
-        if (missingAtStart < 0 || bySnapshot != nowBySnapshot) {
+    ///
+    /// @param balance received bytes of the snapshot, less the missing bytes of the log. It gives the speed, because
+    ///     `missing` contains an estimate that grows when large keys follow small ones.
+    private @Nullable Duration timeLeft(boolean nowBySnapshot, long balance, long missing,
+            long nowNanos) {
+        if (balanceAtStart == null || bySnapshot != nowBySnapshot) {
             bySnapshot = nowBySnapshot;
-            missingAtStart = missing;
+            balanceAtStart = balance;
             startedNanos = nowNanos;
             return null;
         }
-        long less = missingAtStart - missing;
-        return less <= 0
+        long gained = balance - balanceAtStart;
+        return gained <= 0
                 ? null
-                : Duration.ofNanos((long) ((double) missing / less * (nowNanos - startedNanos)));
+                : Duration.ofNanos((long) ((double) missing / gained * (nowNanos - startedNanos)));
     }
 }

@@ -47,6 +47,16 @@ class CatchUpProgressTest {
         }
     }
 
+    /// After the small keys, the snapshot seems far smaller than it is.
+    @Test
+    void timeLeftIsKnownIfTheFirstKeysAreSmall() {
+        progress.update(new SnapshotSource.Progress(100, 1_000, 100, 7, 1), 0, 0, 0);
+        progress.update(new SnapshotSource.Progress(500, 1_000, 40_100, 7, 1), 0, 0, 4 * SECOND);
+        var left = progress.latest().left();
+        assertNotNull(left);
+        assertEquals(4, left.toSeconds());
+    }
+
     @Test
     void timeLeftIsUnknownIfClientsWriteAsFast() {
         for (int second = 0; second <= 9; second++)
