@@ -22,6 +22,7 @@ final class SimulatedDisk implements Disk {
     private final int latencyMicros;
     private final Map<String, Inode> names = new LinkedHashMap<>();
     private final List<NameChange> unsyncedNames = new ArrayList<>();
+    private final List<Throwable> refusals = new ArrayList<>();
     private Map<String, Inode> durableNames = new LinkedHashMap<>();
 
     private int slowBy = 1;
@@ -116,8 +117,16 @@ final class SimulatedDisk implements Disk {
         freed = 0;
     }
 
-    boolean isFull() {
-        return full;
+    /// Whether this disk threw the exception because it was full. It may have space again by now.
+    boolean threwWhileFull(Throwable thrown) {
+        return refusals.contains(thrown);
+    }
+
+    private DiskFullException refuse(String message) {
+        world.counts().count(FaultCounts.Kind.REFUSED_FOR_SPACE);
+        var refusal = new DiskFullException(message);
+        refusals.add(refusal);
+        return refusal;
     }
 
     void makeRoom() {
@@ -339,9 +348,8 @@ final class SimulatedDisk implements Disk {
                     ? bytes.length
                     : Math.max(0, at + bytes.length - inode.live.length);
             if (full && grows > freed) {
-                world.counts().count(FaultCounts.Kind.REFUSED_FOR_SPACE);
                 put(Arrays.copyOf(bytes, chance.between(0, bytes.length)), at);
-                throw new DiskFullException("simulated: no space left");
+                throw refuse("simulated: no space left");
             }
             freed -= Math.min(freed, grows);
             put(bytes, at);
@@ -378,9 +386,8 @@ final class SimulatedDisk implements Disk {
                 throw failure;
             }
             if (full && copiesOnWrite && !inode.unsynced.isEmpty() && chance.percent(20)) {
-                world.counts().count(FaultCounts.Kind.REFUSED_FOR_SPACE);
                 forgetUnsynced();
-                throw new DiskFullException("simulated: no space left to sync");
+                throw refuse("simulated: no space left to sync");
             }
             for (var written : inode.unsynced)
                 keep(inode, written, written.at(), written.at() + written.bytes().length);

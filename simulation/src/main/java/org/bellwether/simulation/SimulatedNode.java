@@ -21,7 +21,6 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.Result;
-import org.bellwether.disk.Disk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
@@ -456,7 +455,7 @@ final class SimulatedNode {
                 && String.valueOf(why.getMessage()).contains("has not answered");
         // A log restart needs a new file at once, and a start may have to write the log's end again.
         // No other operation may fail because of a full disk.
-        boolean noRoom = why instanceof Disk.DiskFullException && disks.log.isFull()
+        boolean noRoom = disks.log.threwWhileFull(why)
                 && Arrays.stream(why.getStackTrace()).map(StackTraceElement::getMethodName)
                         .anyMatch(Set.of("restart", "open")::contains);
         if (!disks.haveFailed() && !impatient && !noRoom)

@@ -3,6 +3,7 @@ package org.bellwether.simulation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -106,6 +107,17 @@ class SimulatedDiskTest {
         disk.makeRoom();
         write("a", 2, "3456");
         assertEquals(".13456", text("a"));
+    }
+
+    /// A node may learn of the failure only after space was freed.
+    @Test
+    void diskKnowsItsOwnRefusalsForSpace() throws IOException {
+        write("a", 0, "..");
+        disk.fill(false, false);
+        var refusal = assertThrows(DiskFullException.class, () -> write("a", 2, "3456"));
+        assertFalse(disk.threwWhileFull(new DiskFullException(refusal.getMessage())));
+        disk.makeRoom();
+        assertTrue(disk.threwWhileFull(refusal));
     }
 
     @Test
