@@ -69,7 +69,7 @@ final class Follower implements Role {
 
     /// Raft §5.2: granting a vote resets the timer. But the candidate may fail, so a node that is
     /// connected to a majority waits for less than a full timeout. The target of a transfer gets as
-    /// much time as a leader: it was alive a moment ago, and the user has asked for this node.
+    /// much time as a leader: it was alive a moment ago, and the leader has chosen it.
     void grantedVote(NodeId candidate, Message.VoteKind kind) {
         resetElectionTimer();
         if (kind == Message.VoteKind.TRANSFER && core.connected.contains(candidate)) {
@@ -195,8 +195,8 @@ final class Follower implements Role {
     @Override
     public void disconnected(NodeId peer) {
         if (!peer.equals(leader) && !peer.equals(transferTarget)) return;
-        // A request for a read index stays open and is repeated until a leader answers.
         transferTarget = null;
+        // A request for a read index stays open and is repeated until a leader answers.
         shortenElectionTimer();
     }
 
