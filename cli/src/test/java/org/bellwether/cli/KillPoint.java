@@ -131,7 +131,7 @@ public enum KillPoint {
             "storage.rocksdb.RocksStorage.flush",
             "the node serves the new tables, but a crash would restore the old ones"),
 
-    SNAPSHOT_DURABLE_LOG_OLD(Scenario.SNAPSHOT, Role.FOLLOWER, "log.SegmentedLog.restart", "",
+    SNAPSHOT_DURABLE_LOG_OLD(Scenario.SNAPSHOT, Role.FOLLOWER, "log.SegmentedLog.beginRestart", "",
             "the tables are saved, and newer than the log"),
 
     LOG_RESTART_BEGINS(Scenario.SNAPSHOT, Role.FOLLOWER, "log.SegmentedLog.finishRestart", "",
