@@ -29,6 +29,8 @@ import org.bellwether.server.StartException;
 import org.bellwether.server.StartableFolder;
 import org.bellwether.server.StorageKind;
 import org.bellwether.storage.TableFormat;
+import org.bellwether.storage.rocksdb.RocksConfig;
+import org.bellwether.storage.rocksdb.RocksStorage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -184,6 +186,19 @@ class CrashedFolderTest {
                 dir -> assertTrue(List.of("seat").containsAll(names(dir)),
                         () -> "something is left in " + dir),
                 StartableFolder::requireStarts), seed);
+    }
+
+    /// RocksDB refuses a path that this process still has open, even if its files were deleted.
+    @Test
+    void tablesThatFailedToOpenCanBeOpenedAgain() throws Exception {
+        Act open = dir -> RocksStorage.open(dir, RocksConfig.DEFAULT).close();
+        var tables = new Case("tables", Files::createDirectory, open, dir -> {
+            Folders.delete(dir);
+            open.on(dir);
+        }, open::on);
+        int operations = attempt(tables, 0, false);
+        for (int at = 1; at <= operations; at++)
+            attempt(tables, at, false);
     }
 
     /// Runs the case without a fault, then with a fault at some of the operations, each time in a new folder.

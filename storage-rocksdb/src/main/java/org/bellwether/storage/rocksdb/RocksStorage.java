@@ -80,11 +80,14 @@ public final class RocksStorage implements Storage {
             tuning.close();
             folder.close();
         });
+        Database opened = null;
         try {
             folder.removeLeftovers();
-            this.database = openActive();
+            opened = openActive();
+            this.database = opened;
             folder.reserve();
         } catch (StorageException refused) {
+            if (opened != null) opened.references.release();
             tuning.close();
             throw refused;
         }
