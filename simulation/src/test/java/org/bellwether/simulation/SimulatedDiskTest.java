@@ -115,7 +115,7 @@ class SimulatedDiskTest {
         write("a", 0, "..");
         disk.fill(false, false);
         var refusal = assertThrows(DiskFullException.class, () -> write("a", 2, "3456"));
-        assertFalse(disk.threwWhileFull(new DiskFullException(refusal.getMessage())));
+        assertFalse(disk.threwWhileFull(new DiskFullException("another disk")));
         disk.makeRoom();
         assertTrue(disk.threwWhileFull(refusal));
     }
