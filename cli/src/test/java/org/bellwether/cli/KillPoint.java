@@ -36,7 +36,7 @@ public enum KillPoint {
             "only one of the two copies of the ballot is new"),
 
     VOTE_NOT_STORED(Scenario.TRANSFER, Role.FOLLOWER, "raft.Raft.updateBallot",
-            "raft.Raft.voteRequested",
+            "raft.Voting.grant",
             "a vote is decided, but not stored"),
 
     LEADER_STARTS_TRANSFER(Scenario.TRANSFER, Role.LEADER, "raft.Leader.startTransfer", "",

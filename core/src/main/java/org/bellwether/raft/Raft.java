@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// transfer (thesis, chapters 3 and 9), and with reads by read index (Raft §8) and by lease
 /// (§6.4.1, ADR 12). Two rules are additions: a follower starts a pre-vote at once when its link
 /// from the leader closes, and a leader hands over when its disk hangs. State that belongs to one
-/// role is in [Follower], [Candidate] and [Leader]. This class holds the state and the rules that
-/// all roles share.
+/// role is in [Follower], [Candidate] and [Leader]; [Voting] answers vote requests. This class holds
+/// the state and the other rules that all roles share.
 ///
 /// *Threads.* One at a time. *Failure.* A broken invariant throws [IllegalStateException]; the node
 /// stops.
@@ -33,6 +33,7 @@ public class Raft {
     final TreeSet<NodeId> connected = new TreeSet<>();
     final LeaderContact leaderContact;
 
+    private final Voting voting;
     private Ballot ballot;
     private Ballot syncedBallot;
     private long syncedIndex;
@@ -69,6 +70,7 @@ public class Raft {
         this.config = config;
         this.random = random;
         this.leaderContact = new LeaderContact(config);
+        this.voting = new Voting(this);
         this.lastReadRequest = (long) random.nextInt(Integer.MAX_VALUE) << Integer.SIZE;
         this.log = new RaftLog(base, termStarts, last, commitIndex, tail, memberships);
         this.ballot = ballot;
@@ -135,7 +137,7 @@ public class Raft {
     void received(NodeId from, Message message) {
         switch (message) {
             case Message.VoteRequest request -> {
-                voteRequested(from, request);
+                voting.requested(from, request);
                 return;
             }
             // A granted pre-vote carries the next term, which no node has entered yet.
@@ -177,52 +179,6 @@ public class Raft {
                 {
                 }
         }
-    }
-
-    /// Raft §5.2 and §5.4.1, thesis §4.2.3 and §9.6. The candidate decides by its own membership
-    /// whether this vote counts: a new voter may not know yet that it is one, and its vote may be
-    /// needed (thesis §4.2.2).
-    private void voteRequested(NodeId from, Message.VoteRequest request) {
-        boolean upToDate = request.last().isAtLeastAsUpToDateAs(log.last());
-        // A node that hears a leader grants no vote and does not adopt the new term, so a node that
-        // was disconnected cannot disturb the cluster when it returns. A leader counts as hearing
-        // itself. Exception: if the leader itself asks for a vote in a later term, it does not lead
-        // any longer.
-        boolean hasLeader = request.kind() != Message.VoteKind.TRANSFER
-                && (hearsLeader() && !from.equals(role.leader())
-                        || mustWithholdVote() && !from.equals(leaderContact.lastLeader()));
-        if (request.kind() == Message.VoteKind.PRE_VOTE) {
-            boolean granted = request.term() > ballot.term() && upToDate && !hasLeader;
-            if (granted && role instanceof Follower follower) follower.grantedPreVote(from);
-            out.send(from, new Message.VoteReply(granted ? request.term() : ballot.term(),
-                    request.kind(), granted));
-            return;
-        }
-        if (request.term() > ballot.term()) {
-            if (hasLeader) {
-                out.send(from, new Message.VoteReply(ballot.term(), request.kind(), false));
-                return;
-            }
-            becomeFollower(request.term(), null);
-        }
-        boolean free = ballot.vote() == null || ballot.vote().equals(from);
-        if (request.term() == ballot.term() && free && upToDate) {
-            // A candidate whose vote is still free has only sent pre-votes.
-            if (role instanceof Candidate) becomeFollower(ballot.term(), null);
-            updateBallot(new Ballot(ballot.term(), from));
-            if (role instanceof Follower follower) follower.grantedVote(from, request.kind());
-            out.sendWhenSynced(from, new Message.VoteReply(ballot.term(), request.kind(), true));
-        } else {
-            out.send(from, new Message.VoteReply(ballot.term(), request.kind(), false));
-        }
-    }
-
-    private boolean hearsLeader() {
-        return switch (role) {
-            case Leader _ -> true;
-            case Follower follower -> follower.hearsLeader();
-            case Candidate _ -> false;
-        };
     }
 
     // The promise on which a leader's lease depends (docs/lease-safety.md has the proof).
@@ -440,6 +396,10 @@ public class Raft {
 
     private long matchOf(Leader leader, NodeId id) {
         return id.equals(self) ? syncedIndex : leader.matchOf(id);
+    }
+
+    Role role() {
+        return role;
     }
 
     Electorate electorate() {
