@@ -149,11 +149,7 @@ class TransferTest {
     /// For example because it loads the classes of a leader on a busy machine.
     @Test
     void targetIsElectedAlthoughItPausesAfterItsVoteRequests() {
-        var target = transferUntilVotesAreGranted();
-        for (int i = 0; i < ALMOST_A_TIMEOUT; i++) {
-            cores.others(target).forEach(Core::tick);
-            cores.settle(packet -> packet.to() != target);
-        }
+        pause(transferUntilVotesAreGranted());
         expectTargetLeadsInNextTerm();
     }
 
@@ -170,6 +166,33 @@ class TransferTest {
         cores.isolate(target);
         cores.run(2 * Cores.CONFIG.electionTicksMin());
         assertTrue(cores.others(target).stream().anyMatch(core -> core.raft().leads()));
+    }
+
+    /// A new link usually hints that an election can succeed now.
+    @Test
+    void newLinkDoesNotShortenTheWaitForTheTarget() {
+        var target = transferUntilVotesAreGranted();
+        cores.closeLink(leader, cores.n(2));
+        cores.openLinks(leader);
+        pause(target);
+        expectTargetLeadsInNextTerm();
+    }
+
+    @Test
+    void clusterHasALeaderAlthoughTheDiskOfTheTargetHangs() {
+        var target = cores.n(3);
+        target.diskWaits = true;
+        leader.step(new Event.Transfer(target.id));
+        cores.run(2 * Cores.CONFIG.electionTicksMin());
+        assertTrue(cores.others(target).stream()
+                .anyMatch(core -> core.raft().acceptsProposals()));
+    }
+
+    private void pause(Core paused) {
+        for (int i = 0; i < ALMOST_A_TIMEOUT; i++) {
+            cores.others(paused).forEach(Core::tick);
+            cores.settle(packet -> packet.to() != paused);
+        }
     }
 
     /// Returns the target. The votes are on their way to it.
