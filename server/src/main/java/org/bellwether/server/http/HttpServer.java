@@ -164,7 +164,7 @@ public final class HttpServer implements AutoCloseable {
         wasRequired = true;
         var refusal = ProblemResponse.notReady("the cluster requires TLS from now on");
         for (var connection : port.connections())
-            if (!connection.isEncrypted()) connection.drain(refusal);
+            if (TlsDetector.isPlain(connection.channel())) connection.drain(refusal);
     }
 
     /// Adds the limits of the node's memory to `/v1/cluster`. Called before [#bind].

@@ -45,6 +45,14 @@ public final class TlsDetector extends ByteToMessageDecoder {
         accepted.pipeline().addLast(new TlsDetector(tls, true, refusal));
     }
 
+    /// Whether the connection is known to be without TLS. One that has sent nothing yet may still begin a handshake; if it
+    /// does not, its first byte is checked against the settings of that time.
+    public static boolean isPlain(Channel channel) {
+        var pipeline = channel.pipeline();
+        return pipeline.get(SslHandler.class) == null && pipeline.get(SniHandler.class) == null
+                && pipeline.get(TlsDetector.class) == null;
+    }
+
     /// Returns null if the connection has no TLS.
     public static @Nullable SSLSession sessionOf(Channel channel) {
         var handler = channel.pipeline().get(SslHandler.class);
