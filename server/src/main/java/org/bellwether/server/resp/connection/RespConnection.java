@@ -20,7 +20,6 @@ import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.protocol.RespWriter;
 import org.bellwether.server.resp.pubsub.PushConnection;
 import org.bellwether.server.security.Login;
-import org.bellwether.server.tls.TlsDetector;
 import org.jspecify.annotations.Nullable;
 
 /// One connection of a Redis client. It passes the requests from [RequestReader] to [RequestDispatcher], and lets
@@ -436,7 +435,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     /// Whether the connection is without TLS, although the cluster requires it.
     boolean lacksTls() {
-        return server.requiresTls() && TlsDetector.isPlain(channel());
+        return server.requiresTls() && !isEncrypted();
     }
 
     @Override
