@@ -98,9 +98,14 @@ class SecureNodeTest {
         return ask(method, target, "admin:" + PASSWORD);
     }
 
+    private static Socket connect(Address to) throws IOException {
+        var socket = new Socket(to.host(), to.port());
+        socket.setSoTimeout((int) HANG.toMillis());
+        return socket;
+    }
+
     private static String sendPlain(Address to, String request) throws IOException {
-        try (var socket = new Socket(to.host(), to.port())) {
-            socket.setSoTimeout((int) HANG.toMillis());
+        try (var socket = connect(to)) {
             socket.getOutputStream().write(request.getBytes(US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), US_ASCII);
         }
@@ -127,6 +132,44 @@ class SecureNodeTest {
             assertEquals("https://" + http,
                     asAdmin("GET", "/version").headers().firstValue("KV-Leader").orElseThrow());
         }
+    }
+
+    @Test
+    void requiringTlsClosesPlainConnections_butNotThoseBeforeTheirHandshake() throws Exception {
+        var config = config("n1");
+        Bootstrap.createSingleNodeCluster(config, "n1", 3, InitialSecurity
+                .create(AUTHORITY, PASSWORD, false, System.currentTimeMillis()).settings());
+        try (var _ = start(config)) {
+            assertEquals(201, asAdmin("PUT", "/v1/kv/k").statusCode());
+            // A port accepts in order, so a silent connection is known when the plain one is answered.
+            try (var silentHttp = connect(http);
+                    var silentResp = connect(resp);
+                    var plainHttp = connect(http);
+                    var plainResp = connect(resp)) {
+                var livez = "GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n";
+                assertReply("HTTP/1.1 200", plainHttp, livez);
+                assertReply("+PONG", plainResp, "PING\r\n");
+
+                assertEquals(200, asAdmin("POST", "/v1/security/require").statusCode());
+                plainHttp.getInputStream().readAllBytes();
+                plainResp.getInputStream().readAllBytes();
+
+                assertReply("HTTP/1.1 200", withTls(silentHttp), livez);
+                assertReply("+OK", withTls(silentResp), "AUTH admin \"" + PASSWORD + "\"\r\n");
+            }
+        }
+    }
+
+    private static Socket withTls(Socket plain) throws IOException {
+        return ClientTls.trusting(AUTHORITY.certificatePem()).context().getSocketFactory()
+                .createSocket(plain, "127.0.0.1", plain.getPort(), true);
+    }
+
+    private static void assertReply(String beginning, Socket socket, String request)
+            throws IOException {
+        socket.getOutputStream().write(request.getBytes(US_ASCII));
+        assertEquals(beginning,
+                new String(socket.getInputStream().readNBytes(beginning.length()), US_ASCII));
     }
 
     @Test

@@ -73,7 +73,8 @@ public final class RespServer implements AutoCloseable {
 
     /// Sets the users that can log in on this port. Called before [#bind].
     public void secure(ClusterSecurity security, NodeTls nodeTls) {
-        state.secure(security, () -> nodeTls.current() != null);
+        state.secure(security,
+                channel -> nodeTls.current() != null && TlsDetector.isPlain(channel));
         tls = nodeTls;
     }
 

@@ -433,11 +433,6 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         return session().login();
     }
 
-    /// Whether the connection is without TLS, although the cluster requires it.
-    boolean lacksTls() {
-        return server.requiresTls() && !isEncrypted();
-    }
-
     @Override
     public boolean isResp3() {
         return out().isResp3();

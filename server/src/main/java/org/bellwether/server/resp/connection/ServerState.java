@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyValueStore;
@@ -63,7 +63,7 @@ public final class ServerState {
 
     private final TurnLimit turnLimit;
     private ClusterSecurity security;
-    private BooleanSupplier hasCertificate = () -> false;
+    private Predicate<Channel> hasDeclinedTls = _ -> false;
     private List<RespConnection> active = new ArrayList<>();
     private Duration idleTimeout = Duration.ZERO;
     private @Nullable Bytes lastRandomKey;
@@ -149,10 +149,10 @@ public final class ServerState {
 
     /// Sets the users that can log in. Without this call, only the password of the port protects it.
     ///
-    /// @param takesTls whether the port can take connections with TLS
-    public void secure(ClusterSecurity clusterSecurity, BooleanSupplier takesTls) {
+    /// @param hasDeclinedTls whether a connection is known to be without TLS, although the port offers it
+    public void secure(ClusterSecurity clusterSecurity, Predicate<Channel> hasDeclinedTls) {
         security = clusterSecurity;
-        hasCertificate = takesTls;
+        this.hasDeclinedTls = hasDeclinedTls;
         security.onChange(_ -> connections()
                 .forEach(connection -> connection.session().onSecurityChanged()));
     }
@@ -171,8 +171,9 @@ public final class ServerState {
                 : usual;
     }
 
-    boolean requiresTls() {
-        return security.requiresLogin() && hasCertificate.getAsBoolean();
+    /// Whether the connection is without TLS, although the cluster requires it.
+    boolean lacksTls(Channel channel) {
+        return security.requiresLogin() && hasDeclinedTls.test(channel);
     }
 
     // The turn of the event loop.

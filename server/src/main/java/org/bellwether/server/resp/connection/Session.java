@@ -235,7 +235,7 @@ public final class Session implements CommandContext {
     /// @param done called with the error reply, or with null if the password is right; some tenths of a second later if it
     ///             is compared with that of a user for the first time
     public void logIn(byte[] user, byte[] password, Consumer<@Nullable String> done) {
-        if (connection.lacksTls()) {
+        if (server.lacksTls(connection.channel())) {
             done.accept("ERR this port takes TLS only");
             connection.endAfterThis();
             return;
@@ -310,7 +310,7 @@ public final class Session implements CommandContext {
         access = login.access();
         connection.blocking().onSecurityChanged();
         boolean listens = !subscriptions.isEmpty() || tracking.options() != null;
-        if (!connection.lacksTls() && (access == before || !listens)) return;
+        if (!server.lacksTls(connection.channel()) && (access == before || !listens)) return;
         subscriptions.end();
         tracking.end();
         connection.dismiss();
