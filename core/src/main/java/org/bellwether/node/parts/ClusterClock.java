@@ -40,18 +40,32 @@ public final class ClusterClock {
     public void applied(Stamp stamp, boolean own, long nowNanos) {
         logged = stamp;
         isSet |= own;
-        long saidNanos = Math.min(stamp.elapsedMillis(), MILLIS_MAX) * NANOS;
-        if (own && elapsedNanos >= saidNanos || isSet && stamp.hasDate()) return;
+        long saidNanos = nanosOf(stamp.elapsedMillis());
+        if (isSet && stamp.hasDate()) {
+            // An earlier leader's clock may have been ahead. No key would expire while this one waited for that time.
+            if (elapsedNanos + passed(nowNanos) < saidNanos) set(saidNanos, nowNanos);
+            return;
+        }
+        if (own && elapsedNanos >= saidNanos) return;
         long since = stamp.hasDate()
                 ? Math.max(0, wall() - stamp.dateMillis())
                 : 0;
         set(saidNanos + since * NANOS, nowNanos);
     }
 
-    /// Receives the leader's [Stamp#elapsedMillis].
+    /// Receives the leader's [Stamp#elapsedMillis]. A new leader's may be behind the log until it has applied the last entry.
     public void heard(long elapsedMillis, long nowNanos) {
         isSet = true;
-        set(Math.min(elapsedMillis, MILLIS_MAX) * NANOS, nowNanos);
+        set(nanosOf(Math.max(elapsedMillis, logged.elapsedMillis())), nowNanos);
+    }
+
+    private static long nanosOf(long millis) {
+        return Math.min(millis, MILLIS_MAX) * NANOS;
+    }
+
+    /// Returns the nanoseconds since the last reading.
+    private long passed(long nowNanos) {
+        return elapsedNanos == 0 ? 0 : Math.max(0, nowNanos - readAtNanos);
     }
 
     private void set(long elapsed, long nowNanos) {
@@ -61,7 +75,7 @@ public final class ClusterClock {
 
     /// Returns the time now, never less than in the log. The date is the one that the log gives for it.
     public Stamp now(long nowNanos) {
-        long passed = elapsedNanos == 0 ? 0 : Math.max(0, nowNanos - readAtNanos);
+        long passed = passed(nowNanos);
         long next = elapsedNanos == 0 ? wall() * NANOS : elapsedNanos + passed;
         if (!logged.hasDate()) {
             long slewed = passed / SLEW;

@@ -165,4 +165,23 @@ class ClusterClockTest {
         clock.applied(new Stamp(START + 20, START + 20), false, millis * NANOS);
         assertEquals(START + 10 + MINUTE, now(), "an entry that arrives late sets nothing back");
     }
+
+    /// A node that starts with a wall clock that is ahead may lead too briefly to tell the others its time. If their clocks
+    /// waited for its entries' time, no key would expire until then (seed 2612265607 of the simulation).
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clockRunsOnFromAnEntryThatIsAheadOfIt(boolean own) {
+        clock.heard(START, millis * NANOS);
+        clock.applied(new Stamp(START + HOUR, START), own, millis * NANOS);
+        pass(MINUTE);
+        assertEquals(new Stamp(START + HOUR + MINUTE, START + MINUTE), stamp());
+    }
+
+    @Test
+    void clockRunsOnFromTheLogIfTheLeaderIsBehindIt() {
+        clock.applied(new Stamp(START + HOUR, START), false, millis * NANOS);
+        clock.heard(START, millis * NANOS);
+        pass(MINUTE);
+        assertEquals(START + HOUR + MINUTE, now());
+    }
 }
