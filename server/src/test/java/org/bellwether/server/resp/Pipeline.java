@@ -158,8 +158,7 @@ final class Pipeline {
             var command = answered.get(i);
             var their = i < theirs.replies.size() ? theirs.replies.get(i) : "nothing";
             var our = i < ours.replies.size() ? ours.replies.get(i) : "nothing";
-            if (!Likeness.alike(command, client.queued(), their, our)
-                    && !isKnown(command, their, our))
+            if (!Likeness.alike(command, client.queued(), their, our))
                 return told(command, their, our);
             client.heard(command, our);
         }
@@ -168,12 +167,6 @@ final class Pipeline {
         if (!theirs.pushes.equals(ours.pushes))
             return told(List.of("pushes"), theirs.pushes, ours.pushes);
         return null;
-    }
-
-    /// For a missing key, Redis does not check the other arguments.
-    private static boolean isKnown(List<String> command, Object their, Object our) {
-        return command.getFirst().equalsIgnoreCase("getex") && "null".equals(their)
-                && String.valueOf(our).startsWith("-ERR");
     }
 
     private String told(List<String> command, Object their, Object our) {

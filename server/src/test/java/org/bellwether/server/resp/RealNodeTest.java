@@ -48,6 +48,21 @@ class RealNodeTest {
     }
 
     @Test
+    void getexReportsAnInvalidTimeOnlyIfTheKeyIsAString_andChangesNothing() throws Exception {
+        assertEquals("null", client.say("GETEX k EX 0"));
+        assertEquals("-ERR syntax error", client.say("GETEX k EX"));
+        for (var value : List.of("v", "v".repeat(2 << 20))) {
+            assertEquals("+OK", client.call("SET", "k", value, "PXAT", "9000000000000"));
+            assertEquals("-ERR invalid expire time in 'getex' command", client.say("GETEX k EX 0"));
+            assertEquals("-ERR value is not an integer or out of range",
+                    client.say("GETEX k PX soon"));
+            assertEquals(9_000_000_000_000L, client.say("PEXPIRETIME k"));
+        }
+        assertEquals(1L, client.say("SADD set member"));
+        assertEquals(client.say("GET set"), client.say("GETEX set EX 0"));
+    }
+
+    @Test
     void dateCanBeAsFarAwayAsInRedis() throws Exception {
         assertEquals("+OK", client.say("SET k v"));
         assertEquals(1L, client.say("PEXPIREAT k 9223372036854770000"));

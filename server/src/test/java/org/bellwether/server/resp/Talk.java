@@ -98,11 +98,6 @@ final class Talk {
             client.heard(command, replies.ours());
             return null;
         }
-        // For a missing key, Redis does not check the other arguments.
-        boolean knownOfGetex = command.getFirst().equalsIgnoreCase("getex")
-                && "null".equals(replies.theirs())
-                && String.valueOf(replies.ours()).startsWith("-ERR");
-        if (knownOfGetex) return null;
         return client.sawKeyComeAndGo(command, replies.theirs()) ? "" : difference(replies);
     }
 

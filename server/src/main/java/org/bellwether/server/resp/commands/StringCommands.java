@@ -163,9 +163,26 @@ final class StringCommands {
         int i = 2;
         while (i < arguments.count())
             i = option.parse(i);
-        var expiry = Objects.requireNonNull(option.expiry("getex"), "there is an option");
-        return new CommandPlan(new Command.Expire(key, expiry, When.ALWAYS, true),
-                ReplyFormats.VALUE);
+        try {
+            var expiry = Objects.requireNonNull(option.expiry("getex"), "there is an option");
+            return new CommandPlan(new Command.Expire(key, expiry, When.ALWAYS, true),
+                    ReplyFormats.VALUE);
+        } catch (CommandError invalidTime) {
+            return errorUnlessAbsent(key, invalidTime);
+        }
+    }
+
+    /// Redis looks up the key before it checks the time. The command changes nothing, because "never" is not earlier than
+    /// any time.
+    private static CommandPlan errorUnlessAbsent(Bytes key, CommandError error) {
+        var lookup = new Command.Expire(key, Expiry.NEVER, When.EARLIER, true);
+        return new CommandPlan(lookup, (result, out) -> {
+            if (ReplyFormats.value(result) == null) {
+                out.nullBulkString();
+            } else {
+                out.error(error.reply());
+            }
+        });
     }
 
     // Edits.
