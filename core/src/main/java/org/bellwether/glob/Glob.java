@@ -58,12 +58,12 @@ public final class Glob {
     }
 
     /// @return null if the pattern has more than [#TOKENS_MAX] tokens
-    static @Nullable public Glob compile(byte[] pattern) {
+    public static @Nullable Glob compile(byte[] pattern) {
         return compile(pattern, false);
     }
 
     /// For the names of parameters and commands.
-    static @Nullable public Glob compileIgnoringCase(byte[] pattern) {
+    public static @Nullable Glob compileIgnoringCase(byte[] pattern) {
         return compile(pattern, true);
     }
 

@@ -271,7 +271,7 @@ public final class ClusterCommands {
     /// Sends a Redis Cluster client to the leader. Such a client learns of a new leader only in this way.
     ///
     /// @return the error reply; null if this node serves the requests
-    static @Nullable public String redirection(Session session, List<RespRequest> requests) {
+    public static @Nullable String redirection(Session session, List<RespRequest> requests) {
         var server = session.server();
         if (!server.config().cluster() || server.store().node().leads()) return null;
         for (var request : requests) {

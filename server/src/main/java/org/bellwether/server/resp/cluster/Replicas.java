@@ -37,7 +37,7 @@ public record Replicas(NodeView node, ClusterView cluster, boolean forCluster,
     }
 
     /// The same without a [ClusterView], which is expensive to create.
-    static @Nullable public Member leader(NodeView node, boolean forCluster) {
+    public static @Nullable Member leader(NodeView node, boolean forCluster) {
         var leader = node.leaderServes() ? node.leader() : null;
         return leader == null || addressOrNull(leader, forCluster) == null ? null : leader;
     }

@@ -61,7 +61,7 @@ public enum ReplyFormats implements ReplyFormat {
     };
 
     /// The value in a result: the current one of a read, or the old one of a write.
-    static @Nullable public Versioned value(Result result) {
+    public static @Nullable Versioned value(Result result) {
         return switch (result) {
             case Result.Found(var found) -> found;
             case Result.Before(var before) -> before;
