@@ -144,6 +144,8 @@ class SecureNodeTest {
             // A port accepts in order, so a silent connection is known when the plain one is answered.
             try (var silentHttp = connect(http);
                     var silentResp = connect(resp);
+                    var lateHttp = connect(http);
+                    var lateResp = connect(resp);
                     var plainHttp = connect(http);
                     var plainResp = connect(resp)) {
                 var livez = "GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n";
@@ -155,7 +157,12 @@ class SecureNodeTest {
                 plainResp.getInputStream().readAllBytes();
 
                 assertReply("HTTP/1.1 200", withTls(silentHttp), livez);
-                assertReply("+OK", withTls(silentResp), "AUTH admin \"" + PASSWORD + "\"\r\n");
+                var encrypted = withTls(silentResp);
+                assertReply("-NOAUTH Authentication required.\r\n", encrypted, "GET k\r\n");
+                assertReply("+OK", encrypted, "AUTH admin \"" + PASSWORD + "\"\r\n");
+                // Having connected earlier does not let a client go on without TLS.
+                assertReply("HTTP/1.1 400", lateHttp, livez);
+                assertReply("-ERR this port takes TLS only", lateResp, "GET k\r\n");
             }
         }
     }
