@@ -16,8 +16,8 @@ import org.bellwether.api.Address;
 import org.bellwether.cli.dev.DevCommand;
 import org.bellwether.transport.Ports;
 
-/// A shell in a folder where `./bell` works as in a checkout. `bell serve` and `bell dev` run until
-/// [#stopNodes], as in a terminal of their own.
+/// A shell in which `./bell` works as in a checkout, and `bell` as after an installation.
+/// `bell serve` and `bell dev` run until [#stopNodes], as in a terminal of their own.
 ///
 /// All ports are free ones: those that a command names are replaced, and the default ones are added as
 /// options.
@@ -25,7 +25,7 @@ public final class Terminal implements AutoCloseable {
     private static final int PORTS_PER_KIND = 9;
     private static final Pattern PORT = Pattern.compile("\\b(74|75|64)([01])([1-9])\\b");
     private static final Pattern NODE = Pattern
-            .compile("(?:[A-Z_]+=\\S+ )?\\./bell (serve|dev)(?! add| restart)\\b");
+            .compile("(?:[A-Z_]+=\\S+ )?(?:\\./)?bell (serve|dev)(?! add| restart)\\b");
     private static final String END = "-- exit code ";
 
     private final Path dir;
@@ -56,6 +56,7 @@ public final class Terminal implements AutoCloseable {
         if (!program.toFile().setExecutable(true)) throw new IOException("cannot run " + program);
         var builder = new ProcessBuilder("bash").directory(dir.toFile()).redirectErrorStream(true);
         builder.environment().put("BELLWETHER_NODE_FLAGS", BellProgram.flagsOfNodes());
+        builder.environment().put("PATH", dir + File.pathSeparator + System.getenv("PATH"));
         shell = builder.start();
         input = shell.outputWriter(UTF_8);
         // They print less, or more, if the output is no terminal.
@@ -106,7 +107,7 @@ public final class Terminal implements AutoCloseable {
 
     private Said startNode(String typed) {
         var words = new ArrayList<>(Arrays.asList(typed.replaceFirst("#.*", "")
-                .replaceFirst(".*\\./bell ", "").strip().split("\\s+")));
+                .replaceFirst(".*?\\bbell ", "").strip().split("\\s+")));
         boolean isDev = words.getFirst().equals("dev");
         for (var option : isDev
                 ? List.of("--http-port 7401", "--peer-port 7501", "--resp-port 6401")
