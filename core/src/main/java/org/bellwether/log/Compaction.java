@@ -1,10 +1,8 @@
 package org.bellwether.log;
 
 import java.io.IOException;
-import java.util.List;
 import org.bellwether.disk.Disk;
 import org.bellwether.disk.Disk.DiskFullException;
-import org.bellwether.raft.Entry;
 import org.jspecify.annotations.Nullable;
 
 /// Removes whole segments from the beginning of a log.
@@ -18,11 +16,9 @@ final class Compaction {
     private final Disk disk;
     private final Identity identity;
     private final SegmentChain segments;
-    private final List<Entry> memberships;
+    private final MembershipIndex memberships;
 
-    /// @param memberships the bootstrap record, the membership in effect at the base, and every later
-    ///                    one
-    Compaction(Disk disk, Identity identity, SegmentChain segments, List<Entry> memberships) {
+    Compaction(Disk disk, Identity identity, SegmentChain segments, MembershipIndex memberships) {
         this.disk = disk;
         this.identity = identity;
         this.segments = segments;
@@ -38,17 +34,15 @@ final class Compaction {
         if (count == 0) return null;
         var first = segments.get(count).header;
         var base = new LogBase(identity, first.previous(), first.baseOffset(),
-                first.previousChecksum(), membershipAt(first.previous().index()),
-                memberships.getFirst(), false);
+                first.previousChecksum(), memberships.at(first.previous().index()),
+                memberships.bootstrap(), false);
         try {
             base.write(disk);
         } catch (DiskFullException full) {
             return null;
         }
+        memberships.compactTo(base);
         var names = segments.removeFirst(count);
-        // The bootstrap record stays, because the logs of new nodes begin with it.
-        memberships.removeIf(entry -> entry.index() > 1
-                && entry.index() < base.membership().index());
         // The names are not synced: if a file comes back after a crash, the base tells that it is
         // obsolete.
         for (var name : names)
@@ -66,12 +60,5 @@ final class Compaction {
             count++;
         }
         return count;
-    }
-
-    private Entry membershipAt(long index) {
-        for (var entry : memberships.reversed()) {
-            if (entry.index() <= index) return entry;
-        }
-        throw new IllegalStateException("the log does not begin with a membership");
     }
 }

@@ -15,8 +15,8 @@ import org.bellwether.raft.Position;
 /// @param last        the last position of the log; `base` if it is empty
 /// @param commitIndex known to be committed; not before `base`
 /// @param tail        the entries after `commitIndex`, which may or may not be committed
-/// @param memberships the entries with a membership, in order: the bootstrap record, which every
-///     log keeps, then the one in effect at `base` if it is another, then all later ones
+/// @param memberships entries with a membership, in order: the bootstrap record, which every log
+///     keeps, then the one in effect at `commitIndex` if it is another, then all later ones
 public record Recovered(Ballot ballot, Position base, List<Position> termStarts, Position last,
         long commitIndex, List<Entry> tail, List<Entry> memberships) {
 

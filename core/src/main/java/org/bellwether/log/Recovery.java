@@ -34,7 +34,7 @@ final class Recovery {
     private final List<String> truncated = new ArrayList<>();
     private final List<String> compacted = new ArrayList<>();
     private final List<Position> termStarts = new ArrayList<>();
-    private final List<Entry> memberships = new ArrayList<>();
+    private final List<Long> membershipIndexes = new ArrayList<>();
     private Position last = Position.NONE;
     private int lastChecksum;
     private long commitIndex;
@@ -61,7 +61,8 @@ final class Recovery {
     /// @param lastChecksum checksum of the last record, for the chain
     /// @param tornTail     null if there are only zeros after the last record
     record Found(List<Segment> segments, List<String> truncated, List<String> compacted,
-            List<Position> termStarts, List<Entry> memberships, Position last, int lastChecksum,
+            List<Position> termStarts, List<Long> membershipIndexes, Position last,
+            int lastChecksum,
             long commitIndex, @Nullable TornTail tornTail) {}
 
     Found run() throws IOException {
@@ -73,7 +74,7 @@ final class Recovery {
                     "the ballot is of term %d, older than the log, which ends at %s"
                             .formatted(slot.ballot().term(), last));
         }
-        return new Found(segments, truncated, compacted, termStarts, memberships, last,
+        return new Found(segments, truncated, compacted, termStarts, membershipIndexes, last,
                 lastChecksum,
                 Math.min(Math.max(commitIndex, slot.commitIndex()), last.index()), tornTail);
     }
@@ -90,7 +91,6 @@ final class Recovery {
         nextBaseOffset = from.offset();
         commitIndex = last.index();
         termStarts.add(last);
-        memberships.addAll(from.memberships());
     }
 
     private void readSegments() throws IOException {
@@ -208,13 +208,10 @@ final class Recovery {
         nextBaseOffset = segment.endOffset();
     }
 
-    private void accept(Segment segment, RecordHeader header) throws IOException {
+    private void accept(Segment segment, RecordHeader header) {
         var position = header.position();
         if (termStarts.isEmpty() || position.term() > last.term()) termStarts.add(position);
-        if (header.kind() == Entry.Kind.MEMBERSHIP) {
-            var entry = reader.entry(header);
-            if (entry != null) memberships.add(entry);
-        }
+        if (header.kind() == Entry.Kind.MEMBERSHIP) membershipIndexes.add(position.index());
         last = position;
         lastChecksum = header.checksum();
         commitIndex = Math.max(commitIndex, header.commitIndex());

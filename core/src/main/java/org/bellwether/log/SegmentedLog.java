@@ -44,8 +44,7 @@ public final class SegmentedLog implements LogStore {
     private final RecordWriter writer;
     private final SpareSegment spare;
     private final SegmentChain segments;
-    /// The bootstrap record, the membership in effect at the base, and every later one.
-    private final List<Entry> memberships = new ArrayList<>();
+    private final MembershipIndex memberships;
     private final Compaction compaction;
     private final LogRestart restart;
     private @Nullable BallotFile ballotFile;
@@ -87,6 +86,7 @@ public final class SegmentedLog implements LogStore {
         this.writer = new RecordWriter(codec);
         this.spare = new SpareSegment(disk, config);
         this.segments = new SegmentChain(disk, reader);
+        this.memberships = new MembershipIndex(segments);
         this.compaction = new Compaction(disk, expected, segments, memberships);
         this.restart = new LogRestart(disk, config.segmentBytes(), spare);
     }
@@ -140,18 +140,18 @@ public final class SegmentedLog implements LogStore {
                 finishRestart(kept);
             } else {
                 if (kept != null) base = kept.position();
-                takeOver(found);
+                takeOver(found, kept);
             }
             recovered = new Recovered(ballots.ballot(), base, found.termStarts(), last, commitIndex,
-                    readTail(), List.copyOf(memberships));
+                    readTail(), memberships.from(commitIndex));
             return recovered;
         });
     }
 
     /// Makes durable what was found: some of it may not be on the disk yet.
-    private void takeOver(Recovery.Found found) throws IOException {
+    private void takeOver(Recovery.Found found, @Nullable LogBase kept) throws IOException {
         segments.reset(found.segments());
-        memberships.addAll(found.memberships());
+        memberships.reset(kept, found.membershipIndexes());
         last = found.last();
         lastChecksum = found.lastChecksum();
         commitIndex = found.commitIndex();
@@ -200,6 +200,13 @@ public final class SegmentedLog implements LogStore {
     public List<Entry> read(long fromIndex, int bytesMax) throws IOException {
         requireUsable();
         return failingForGood(() -> segments.read(fromIndex, bytesMax));
+    }
+
+    /// Returns the entry with the membership in effect at this index, from the disk if need be. For
+    /// an index before the membership that is in effect at the base, returns the bootstrap record.
+    public Entry membershipAt(long index) throws IOException {
+        requireUsable();
+        return failingForGood(() -> memberships.at(index));
     }
 
     @Override
@@ -269,7 +276,7 @@ public final class SegmentedLog implements LogStore {
         lastChecksum = synced.checksum;
         var active = segments.active();
         active.truncate(last.index() + 1, syncedOffset - active.header.baseOffset());
-        memberships.removeIf(entry -> entry.index() > last.index());
+        memberships.truncateFrom(last.index() + 1);
     }
 
     /// Called when everything up to the current end is synced.
@@ -375,7 +382,7 @@ public final class SegmentedLog implements LogStore {
         long end = segment.end();
         var removed = segments.removeAfter(segment);
         segment.truncate(fromIndex, position);
-        memberships.removeIf(entry -> entry.index() >= fromIndex);
+        memberships.truncateFrom(fromIndex);
         recordEnd();
         steps.addFirst(() -> finishTruncation(removed, end));
         steps.addFirst(() -> writeSlot(ballots().ballot(),
@@ -431,7 +438,7 @@ public final class SegmentedLog implements LogStore {
             writeSlot(new Ballot(at.term(), null), PendingTruncation.NONE);
         // Offsets continue, so a synced offset of the old log proves nothing against the new one.
         var plan = new LogBase(identity, at, segments.active().endOffset(), 0, membership,
-                memberships.getFirst(), true);
+                memberships.bootstrap(), true);
         plan.write(disk);
         segments.close();
         recordEnd();
@@ -440,8 +447,7 @@ public final class SegmentedLog implements LogStore {
 
     private void finishRestart(LogBase plan) throws IOException {
         segments.reset(List.of(restart.finish(plan)));
-        memberships.clear();
-        memberships.addAll(plan.memberships());
+        memberships.reset(plan, List.of());
         base = plan.position();
         last = base;
         lastChecksum = plan.checksum();

@@ -380,6 +380,7 @@ public class Raft {
         for (long i = commitIndex + 1; i <= index; i++)
             uncommittedBytes -= log.entry(i).bytes();
         commitIndex = index;
+        log.dropMembershipsBefore(index);
     }
 
     /// The second half of the commit rule (Raft §5.4.2, figure 8): a leader must not commit an

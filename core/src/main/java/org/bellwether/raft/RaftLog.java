@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The core's view of its own log: the term of every entry (stored as the positions where terms
-/// start), the recent entries, and the memberships. All other entries are on disk only.
+/// start), the recent entries, and the latest memberships. All other entries are on disk only.
 ///
 /// If the log was compacted, it begins after its *base*: the position of the last removed entry.
 /// Everything up to the base is committed and applied.
@@ -13,7 +13,7 @@ final class RaftLog {
     private Position base;
     /// If the log was compacted, the first one is the base.
     private final List<Position> termStarts;
-    /// The membership in effect at the base, and every later one.
+    /// The last committed membership, and every later one. Each may hold a megabyte of scripts.
     private final List<AppendedMembership> memberships = new ArrayList<>();
     private Position last;
 
@@ -239,7 +239,8 @@ final class RaftLog {
         windowFirst = newBase.index() + 1;
     }
 
-    private void dropMembershipsBefore(long index) {
+    /// Forgets the memberships before the one in effect at this index, which must be committed.
+    void dropMembershipsBefore(long index) {
         while (memberships.size() > 1 && memberships.get(1).index <= index)
             memberships.removeFirst();
     }
@@ -254,7 +255,7 @@ final class RaftLog {
         return bootstrap;
     }
 
-    /// The membership before the current one; null if there is none.
+    /// The membership before the current one. May be null once the current one is committed.
     @Nullable
     Membership previousMembership() {
         int count = memberships.size();

@@ -234,12 +234,13 @@ class CrashTest {
             assertEquals(whole.subList((int) recovered.commitIndex(), whole.size()),
                     recovered.tail());
             assertEquals(termStarts(base, found), recovered.termStarts());
-            assertEquals(texts(memberships(whole, baseIndex)), texts(recovered.memberships()));
+            assertEquals(texts(memberships(whole, (int) recovered.commitIndex())),
+                    texts(recovered.memberships()));
             if (baseIndex > 0) assertEquals(List.of(), log.read(baseIndex, 1));
             model.promise(state.based(baseIndex, baseIndex), recovered.ballot());
         }
 
-        /// The bootstrap record, the membership in effect at the base, and every later one.
+        /// The bootstrap record, the membership in effect at `base`, and every later one.
         private static List<Entry> memberships(List<Entry> log, int base) {
             var memberships = new ArrayList<Entry>();
             for (var entry : log) {

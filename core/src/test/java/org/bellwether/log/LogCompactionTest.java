@@ -20,6 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.bellwether.raft.Ballot;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Persist;
@@ -98,7 +99,13 @@ class LogCompactionTest {
             assertEquals(base, recovered.base());
             assertEquals(texts(written(base)), texts(after(base, reopened)));
             assertEquals(termStarts(base), recovered.termStarts());
-            assertEquals(texts(memberships(base)), texts(recovered.memberships()));
+            assertEquals(texts(memberships(recovered.commitIndex())),
+                    texts(recovered.memberships()));
+            for (long index = base.index(); index <= LAST; index++) {
+                var inEffect = memberships(index).reversed().stream().filter(upTo(index)).limit(1);
+                assertEquals(texts(inEffect.toList()),
+                        texts(List.of(reopened.membershipAt(Math.max(1, index)))));
+            }
             assertEquals(new Position(2, LAST), recovered.last());
             assertTrue(recovered.commitIndex() >= base.index());
             assertEquals(texts(written().subList((int) recovered.commitIndex(), LAST)),
@@ -112,12 +119,16 @@ class LogCompactionTest {
         return base.term() == 1 ? List.of(base, new Position(2, 100)) : List.of(base);
     }
 
-    /// The bootstrap record, the membership in effect at the base, and every later one.
-    private static List<Entry> memberships(Position base) {
+    private static Predicate<Entry> upTo(long index) {
+        return entry -> entry.index() <= Math.max(1, index);
+    }
+
+    /// The bootstrap record, the membership in effect at this index, and every later one.
+    private static List<Entry> memberships(long from) {
         var expected = new ArrayList<Entry>(List.of(BOOTSTRAP));
         long inEffect = 0;
         for (long index : new long[]{20, 60, 190}) {
-            if (index <= base.index()) inEffect = index;
+            if (index <= from) inEffect = index;
         }
         for (long index : new long[]{20, 60, 190}) {
             if (index >= inEffect) expected.add(written().get((int) index - 1));

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -49,19 +48,21 @@ final class NodeFolder implements AutoCloseable {
     private final List<Address> formerAddresses;
 
     private NodeFolder(ServerConfig config, FolderDisk folder, Identity identity, SegmentedLog log,
-            Recovered recovered) throws StartException {
+            Recovered recovered) throws StartException, IOException {
         this.dir = config.dir();
         this.folder = folder;
         this.identity = identity;
         this.log = log;
-        var listed = joinRecord(dir, identity, recovered);
+        // The node's own address and port 0 are no former addresses.
+        var history = MemberHistory.read(log, recovered, identity.node(), FORMER_ADDRESSES_MAX + 2);
+        var listed = joinRecord(dir, identity, recovered, history);
         this.listed = listed.self();
         this.latestSecurity = Membership.decode(recovered.memberships().getLast().payload())
                 .security();
         this.http = config.http() == null ? listed.self().http() : config.http();
         this.peer = config.peer() == null ? listed.self().peer() : config.peer();
         this.joinRecord = at(config.endpoints().publicAddresses(http, peer), listed);
-        this.formerAddresses = formerAddresses(recovered, self());
+        this.formerAddresses = formerAddresses(history, self());
         TablesOwner.requireCluster(dir.resolve(Tables.FOLDER), identity.cluster());
         this.tables = tables(dir, config);
         this.disk = newThread("disk");
@@ -69,19 +70,17 @@ final class NodeFolder implements AutoCloseable {
     }
 
     /// Returns where other nodes have reached this one, the last ones first, if the log still knows.
-    private static List<Address> formerAddresses(Recovered recovered, Member self) {
-        return recovered.memberships().reversed().stream()
-                .map(entry -> Membership.decode(entry.payload()).find(self.id()))
-                .filter(Objects::nonNull).map(Member::peer)
-                .filter(address -> address.port() != 0 && !address.equals(self.peer())).distinct()
+    private static List<Address> formerAddresses(List<Member> history, Member self) {
+        return history.stream().map(Member::peer)
+                .filter(address -> address.port() != 0 && !address.equals(self.peer()))
                 .limit(FORMER_ADDRESSES_MAX).toList();
     }
 
     /// Returns the node's own address and its contacts: from the latest membership that lists the
     /// node, because a later one without it may not be committed; else from the files of its
     /// joining.
-    private static JoinRecord joinRecord(Path dir, Identity identity, Recovered recovered)
-            throws StartException {
+    private static JoinRecord joinRecord(Path dir, Identity identity, Recovered recovered,
+            List<Member> history) throws StartException {
         var latest = Membership.decode(recovered.memberships().getLast().payload());
         if (!latest.cluster().equals(identity.cluster())) {
             throw new StartException(dir + " belongs to cluster " + identity.cluster()
@@ -93,14 +92,9 @@ final class NodeFolder implements AutoCloseable {
             throw new StartException(removed.getMessage() + RecoveryAdvice.afterRemoval(dir),
                     removed);
         }
-        for (var entry : recovered.memberships().reversed()) {
-            var listed = Membership.decode(entry.payload()).find(identity.node());
-            if (listed != null) {
-                return new JoinRecord(listed, latest.members(),
-                        security(recovered, storedJoinRecord(dir, identity)));
-            }
-        }
         var kept = storedJoinRecord(dir, identity);
+        if (!history.isEmpty())
+            return new JoinRecord(history.getFirst(), latest.members(), security(recovered, kept));
         if (kept != null)
             return new JoinRecord(kept.self(), kept.contacts(), security(recovered, kept));
         throw new StartException(dir + " belongs to node " + identity.node()

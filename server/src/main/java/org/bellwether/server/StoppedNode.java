@@ -10,7 +10,6 @@ import org.bellwether.log.LogConfig;
 import org.bellwether.log.Recovered;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.node.state.LogReplay;
-import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Position;
 import org.bellwether.storage.MemoryStorage;
@@ -128,10 +127,10 @@ final class StoppedNode implements AutoCloseable {
     }
 
     /// Describes the state that the tables have now.
-    SnapshotHead head() {
+    SnapshotHead head() throws IOException {
         var storage = storage();
-        return new SnapshotHead(positionOf(storage.appliedIndex()).term(), membership(),
-                storage.metadata());
+        return new SnapshotHead(positionOf(storage.appliedIndex()).term(),
+                log.membershipAt(storage.appliedIndex()), storage.metadata());
     }
 
     private Position positionOf(long applied) {
@@ -140,15 +139,6 @@ final class StoppedNode implements AutoCloseable {
             if (each.index() <= applied) start = each;
         }
         return new Position(start.term(), applied);
-    }
-
-    /// The membership as of the last entry that the tables contain.
-    private Entry membership() {
-        Entry last = recovered.memberships().getFirst();
-        for (var entry : recovered.memberships()) {
-            if (entry.index() <= storage().appliedIndex()) last = entry;
-        }
-        return last;
     }
 
     /// Returns the last index that this node knows to be committed. If it is the only voter, that
@@ -167,12 +157,9 @@ final class StoppedNode implements AutoCloseable {
     /// Returns this node's entry in the latest membership that lists it, because it may have been
     /// removed since. Null if no membership in the log lists it.
     @Nullable
-    Member self() {
-        for (var entry : recovered.memberships().reversed()) {
-            var listed = Membership.decode(entry.payload()).find(identity.node());
-            if (listed != null) return listed;
-        }
-        return null;
+    Member self() throws IOException {
+        var history = MemberHistory.read(log, recovered, identity.node(), 1);
+        return history.isEmpty() ? null : history.getFirst();
     }
 
     /// Returns the membership of the new cluster if the tables were already converted for one, else
