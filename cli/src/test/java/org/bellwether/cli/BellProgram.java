@@ -84,6 +84,12 @@ public final class BellProgram {
         return words;
     }
 
+    /// Returns the command that a shell script runs in place of `bell`.
+    public static String inShell() {
+        return Stream.concat(Stream.of(JAVA), words(List.of()).stream())
+                .map(word -> "'" + word + "'").collect(Collectors.joining(" "));
+    }
+
     /// Returns the JVM options for nodes of `bell dev`. It reads them from an environment variable, separated by blanks.
     static String flagsOfNodes() {
         return Default.PROGRAM.flags().stream().filter(flag -> !flag.contains(" "))

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 ///
 /// An HTML comment before a block can say `untested: REASON`, or `Ctrl-C`: the nodes that the earlier
 /// blocks started are stopped first, as the text asks for.
-record ManualPage(List<Step> steps) {
+public record ManualPage(List<Step> steps) {
     private static final Pattern BLOCK = Pattern.compile(
             "(?ms)(?:^<!-- (untested: [^>]+|Ctrl-C) -->\\s+)?^ *```(sh|console)\\n(.*?)^ *```$");
     /// A newline outside the text between `<<END` and `END`.
@@ -22,9 +22,19 @@ record ManualPage(List<Step> steps) {
 
     /// @param output the lines that the page shows below the command; empty if it shows none
     /// @param stops  whether all running nodes are stopped before the command
-    record Step(String command, String output, boolean stops) {}
+    public record Step(String command, String output, boolean stops) {}
 
-    static ManualPage read(Path file) throws IOException {
+    /// Returns the text of the only block that has this language and contains this part.
+    public static String block(Path file, String language, String part) throws IOException {
+        var found = Pattern.compile("(?ms)^```" + language + "\\n(.*?)^```$")
+                .matcher(Files.readString(file)).results().map(block -> block.group(1))
+                .filter(text -> text.contains(part)).toList();
+        if (found.size() != 1)
+            throw new AssertionError(file + " has " + found.size() + " blocks with " + part);
+        return found.getFirst();
+    }
+
+    public static ManualPage read(Path file) throws IOException {
         var steps = new ArrayList<Step>();
         var blocks = BLOCK.matcher(Files.readString(file));
         while (blocks.find()) {

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.bellwether.api.Address;
 import org.bellwether.cli.dev.DevCommand;
 import org.bellwether.transport.Ports;
@@ -39,9 +38,6 @@ public final class Terminal implements AutoCloseable {
 
     Terminal(Path dir) throws IOException {
         this.dir = dir;
-        var words = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        words.addAll(BellProgram.words(List.of()));
         var program = Files.writeString(dir.resolve("bell"), """
                 #!/usr/bin/env bash
                 case "$1 $*" in
@@ -50,8 +46,7 @@ public final class Terminal implements AutoCloseable {
                   *) set -- "$@" --node %2$s ;;
                 esac
                 exec %1$s "$@"
-                """.formatted(words.stream().map(word -> "'" + word + "'")
-                .collect(Collectors.joining(" ")), withOwnPorts("127.0.0.1:7401"),
+                """.formatted(BellProgram.inShell(), withOwnPorts("127.0.0.1:7401"),
                 withOwnPorts("127.0.0.1:7501")));
         if (!program.toFile().setExecutable(true)) throw new IOException("cannot run " + program);
         var builder = new ProcessBuilder("bash").directory(dir.toFile()).redirectErrorStream(true);

@@ -14,14 +14,14 @@ import org.bellwether.cli.Terminal;
 
 /// Machines for a test: network namespaces with the addresses 10.77.0.1 and so on, on one bridge. They are inside a user
 /// namespace, so they need no privileges, and reach nothing else. Each machine has a data folder of its own.
-final class Machines implements AutoCloseable {
+public final class Machines implements AutoCloseable {
     private final Path dir;
     /// The first has the bridge. Each ends when the process of the test does.
     private final List<Process> namespaces = new ArrayList<>();
     private final List<BellProcess> started = new ArrayList<>();
 
     /// Skips the test if this machine does not allow it.
-    Machines(Path dir, int count) throws IOException, InterruptedException {
+    public Machines(Path dir, int count) throws IOException, InterruptedException {
         this.dir = dir;
         assumeTrue(Stream.of("unshare", "nsenter", "ip").allMatch(Terminal::has)
                 && new ProcessBuilder("unshare", "-Urn", "ip", "link", "add", "type", "veth")
@@ -47,23 +47,23 @@ final class Machines implements AutoCloseable {
         assertEquals('\n', holder.getInputStream().read());
     }
 
-    static String address(int machine) {
+    public static String address(int machine) {
         return "10.77.0." + machine;
     }
 
-    Path folder(int machine) {
+    public Path folder(int machine) {
         return dir.resolve("machine" + machine);
     }
 
     /// Returns the words that run a program on this machine.
-    List<String> on(int machine) {
+    public List<String> on(int machine) {
         return List.of("nsenter", "--preserve-credentials", "-U", "-n", "-t",
                 Long.toString(namespaces.get(machine).pid()), "env",
                 "BELLWETHER_DIR=" + folder(machine));
     }
 
     /// Runs a script that must succeed, and returns its output.
-    String shell(int machine, String script) throws IOException, InterruptedException {
+    public String shell(int machine, String script) throws IOException, InterruptedException {
         var command = new ArrayList<>(on(machine));
         command.addAll(List.of("bash", "-c", script));
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -75,7 +75,7 @@ final class Machines implements AutoCloseable {
     /// Starts `bell`.
     ///
     /// @param line as a user types it, without quotes: variables or a program such as `faketime`, `bell`, and its arguments
-    BellProcess start(int machine, String line) {
+    public BellProcess start(int machine, String line) {
         var words = List.of(line.strip().split(" +", -1));
         int bell = words.indexOf("bell");
         var process = BellProcess.startAsTyped(
@@ -86,7 +86,7 @@ final class Machines implements AutoCloseable {
     }
 
     /// Runs `bell` to its end, and returns its output.
-    String run(int exit, int machine, String line) {
+    public String run(int exit, int machine, String line) {
         var process = start(machine, line);
         assertEquals(exit, process.awaitExit(), () -> line + ":\n" + process.text());
         return process.text();
