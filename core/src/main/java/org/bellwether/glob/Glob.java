@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 public final class Glob {
     /// Limit for literal bytes, `?` and sets; stars do not count.
     public static final int TOKENS_MAX = 1024;
+    /// The error reply for a pattern above that limit.
+    public static final String TOO_LONG = "ERR the pattern is too long";
 
     /// Memory of the headers of both arrays of a table.
     private static final int TABLE_BYTES = 40;

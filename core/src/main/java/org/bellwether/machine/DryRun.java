@@ -50,6 +50,11 @@ public final class DryRun {
         return isSpoiled;
     }
 
+    /// Called if the entries will not contain the effects of the last program.
+    public void spoil() {
+        isSpoiled = true;
+    }
+
     /// Performs a command that the entries will contain.
     ///
     /// @return null if the commands are too much for one turn of the loop; then this [#isSpoiled]

@@ -21,6 +21,7 @@ import org.bellwether.api.Draft;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.machine.Machine;
@@ -29,6 +30,8 @@ import org.bellwether.node.parts.ClusterConfig;
 import org.bellwether.node.parts.MaintenanceConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Programs on real nodes. Their code is a word that [#run] knows.
 class ProgramsTest {
@@ -41,6 +44,10 @@ class ProgramsTest {
         long number = numberIn(draft.perform(new Read.Get(KEY)));
         var word = code.toUtf8();
         if (word.equals("read")) return digits(number);
+        if (word.equals("delete")) {
+            draft.perform(new Command.Delete(KEY));
+            return digits(number);
+        }
         var written = draft.perform(new Command.Put(KEY, digits(number + 1)));
         switch (word) {
             case "discard" -> draft.discard();
@@ -136,6 +143,68 @@ class ProgramsTest {
             assertEquals(2, numberIn(read(node, new Read.Size())));
             assertTrue(textIn(read(node, new Read.Program(Bytes.utf8("add")))).contains("only"));
             assertEquals(1, numberIn(read(node, new Read.Get(KEY))));
+        }
+    }
+
+    private static void assertRefusedForSpace(Outcome outcome) {
+        assertTrue(outcome instanceof Outcome.Refused(Refusal.StorageFull _), outcome::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"disk", "tables"})
+    void withoutSpace_programsOnlyReadAndDelete(String full) throws Exception {
+        try (var cluster = new LocalCluster(folder, 1)) {
+            cluster.awaitReady();
+            var node = cluster.leader();
+            assertEquals(1, numberIn(send(node, "add").join()));
+            if (full.equals("disk")) {
+                node.disk.full = true;
+                var filler = new Command.Put(Bytes.utf8("filler"), Bytes.wrap(new byte[200_000]));
+                await("a refused write",
+                        () -> node.store.write(filler, TIMEOUT).join() instanceof Outcome.Refused);
+                assertRefusedForSpace(node.store
+                        .write(new Command.SetScripts(ScriptRecord.NONE.next(KEY)), TIMEOUT)
+                        .join());
+            } else {
+                node.storage.lacksRoom = true;
+            }
+            var sent = Stream.of("add", "read", "add", "delete", "read")
+                    .map(word -> send(node, word)).toList();
+            assertRefusedForSpace(sent.get(0).join());
+            assertEquals(1, numberIn(sent.get(1).join()));
+            assertRefusedForSpace(sent.get(2).join());
+            assertEquals(1, numberIn(sent.get(3).join()));
+            assertEquals(0, numberIn(sent.get(4).join()));
+        }
+    }
+
+    private static long liveHeapBytes() {
+        System.gc();
+        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+    }
+
+    /// Each change of the scripts is a membership with all of them.
+    @Test
+    void earlierVersionsOfTheScriptsTakeNoMemory_alsoAfterARestart() throws Exception {
+        int changes = 100;
+        int bytes = Limits.SCRIPTS_BYTES_MAX / 2;
+        try (var cluster = new LocalCluster(folder, 1)) {
+            cluster.awaitReady();
+            var node = cluster.leader();
+            long heapMax = liveHeapBytes() + (long) changes * bytes / 2;
+            var scripts = ScriptRecord.NONE;
+            for (int i = 0; i < changes; i++) {
+                scripts = scripts.next(Bytes.wrap(new byte[bytes + i]));
+                node.store.write(new Command.SetScripts(scripts), TIMEOUT).join().orThrow();
+            }
+            assertTrue(liveHeapBytes() < heapMax);
+            node.stop();
+            cluster.start(node.self);
+            cluster.awaitReady();
+            assertTrue(liveHeapBytes() < heapMax);
+            var restarted = cluster.leader();
+            assertEquals(scripts,
+                    CompletableFuture.supplyAsync(restarted.node::scripts, restarted.loop).join());
         }
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// LuaGlobals globals = engine.seal(table, KEYS, ARGV);
 /// LuaChunk chunk = LuaEngine.compile(source, "@user_script", limits);
 ///
-/// engine.begin(globals, limits, seed);           // for each run
+/// engine.begin(globals, limits, randomState);    // for each run
 /// engine.setGlobal(KEYS, state.newTable());
 /// Object result = engine.run(chunk);
 /// ```
@@ -81,12 +81,18 @@ public final class LuaEngine {
     /// run before it. Tables and closures that the host has kept stay usable, unless a
     /// [LuaLimitException] ended a run that could reach them.
     ///
-    /// @param randomSeed has the effect of `math.randomseed`
-    public void begin(LuaGlobals globals, LuaLimits limits, int randomSeed) {
+    /// @param randomState of `math.random`, which uses its lower 48 bits
+    public void begin(LuaGlobals globals, LuaLimits limits, long randomState) {
         state.reset(LuaLimits.NONE);
         switchGlobals(globals);
         state.reset(limits);
-        libraries.reset(randomSeed);
+        libraries.reset(randomState);
+    }
+
+    /// Returns the state with which the next run continues the random numbers of this one. A call of
+    /// `math.randomseed` does not affect it.
+    public long randomState() {
+        return libraries.randomState();
     }
 
     /// Changes the globals within a run, and clears the per-run globals. All closures see the

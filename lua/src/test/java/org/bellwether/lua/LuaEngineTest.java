@@ -37,6 +37,18 @@ class LuaEngineTest {
     }
 
     @Test
+    void nextRunCanContinueTheRandomNumbers_whateverSeedAScriptHasSet() {
+        var one = LuaTestHost
+                .compile("local n = math.random() math.randomseed(1) math.random() return n");
+        engine.begin(runner.globals, LuaTestHost.LIMITS, 99);
+        var second = engine.run(LuaTestHost.compile("math.random() return math.random()"));
+        engine.begin(runner.globals, LuaTestHost.LIMITS, 99);
+        engine.run(one);
+        engine.begin(runner.globals, LuaTestHost.LIMITS, engine.randomState());
+        assertEquals(second, engine.run(one));
+    }
+
+    @Test
     void uncaughtErrorCarriesItsValueAndLine() {
         engine.begin(runner.globals, LuaTestHost.LIMITS, 0);
         LuaChunk chunk = LuaTestHost.compile("local function f()\nhost.raise({7})\nend\nf()");

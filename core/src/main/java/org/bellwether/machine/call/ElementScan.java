@@ -85,7 +85,7 @@ public final class ElementScan {
         if (match == null) return;
         call.work().add(PATTERN_STEPS + (long) PATTERN_BYTE_STEPS * match.length);
         pattern = Glob.compile(match);
-        if (pattern == null) throw new CallError("ERR the pattern is too long");
+        if (pattern == null) throw new CallError(Glob.TOO_LONG);
     }
 
     public StoredCollection collection() {

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipChanges {
     private static final Outcome NO_ROOM = new Outcome.Refused(new Refusal.StorageFull(
             "the leader's disk has no space left for the log, not even for a membership change"));
+    private static final Outcome NO_ROOM_FOR_SCRIPTS = new Outcome.Refused(new Refusal.StorageFull(
+            "the leader's disk has no space for more scripts; deletes and reads still work"));
 
     private final NodeParts parts;
     private final Limits limits;
@@ -97,6 +99,8 @@ public final class MembershipChanges {
                 case Decision.Refuse(var why) ->
                     answerFirst(new Outcome.Refused(new Refusal.Conflict(why)));
                 case Decision.Answer(var result) -> answerFirst(applied(result));
+                case Decision.Append(var next) when addsScriptsToFullDisk(core, next) ->
+                    answerFirst(NO_ROOM_FOR_SCRIPTS);
                 case Decision.Append(var next) when hasRoomFor(next) ->
                     append(core, next, pending.removeFirst());
                 case Decision.AppendFirst(var next) when hasRoomFor(next) ->
@@ -117,6 +121,12 @@ public final class MembershipChanges {
 
     private void answerFirst(Outcome outcome) {
         pending.removeFirst().answer(outcome);
+    }
+
+    /// Each load writes all scripts again, which would use up the space that is reserved for deletes.
+    private boolean addsScriptsToFullDisk(Raft core, Membership next) {
+        return !context.logHasRoom() && next.scripts().content().length() > core.membership()
+                .scripts().content().length();
     }
 
     private boolean hasRoomFor(Membership next) {

@@ -26,6 +26,7 @@ final class ProgramTurn {
     private final ProgramRunner runner;
     private final AppendTurn turn;
     private final Stamp stamp;
+    private final @Nullable ReservedSpace reserve;
     /// The writes to append, in order.
     private final List<PendingWrite> accepted = new ArrayList<>();
     /// Programs that are not appended, and their outcomes.
@@ -36,12 +37,15 @@ final class ProgramTurn {
     private long steps;
     private boolean isFull;
 
-    /// @param stamp of all entries of this turn
-    ProgramTurn(Machine machine, ProgramRunner runner, AppendTurn turn, Stamp stamp) {
+    /// @param stamp   of all entries of this turn
+    /// @param reserve null if there is space for any write
+    ProgramTurn(Machine machine, ProgramRunner runner, AppendTurn turn, Stamp stamp,
+            @Nullable ReservedSpace reserve) {
         this.machine = machine;
         this.runner = runner;
         this.turn = turn;
         this.stamp = stamp;
+        this.reserve = reserve;
     }
 
     /// Whether this turn takes the write. After the first one that it does not take, it takes none.
@@ -77,6 +81,12 @@ final class ProgramTurn {
         var replacement = new PendingWrite(CommandCodec.encode(effects), effects, write.ack,
                 write.hops, write.deadlineNanos,
                 applied -> write.answer(withOutput(applied, run.outcome())));
+        var noSpace = reserve == null ? null : reserve.admit(replacement);
+        if (noSpace != null) {
+            refused.put(write, noSpace);
+            state.spoil();
+            return true;
+        }
         // Otherwise the program runs again in the next turn.
         if (!turn.accepts(replacement)) return false;
         accepted.add(replacement);

@@ -12,7 +12,6 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
-import org.bellwether.log.LogStore;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
@@ -178,7 +177,9 @@ public final class Writes {
         if (inbox.isEmpty()) return;
         var leader = core.leader();
         if (leading != null && core.acceptsProposals()) {
-            if (!context.logHasRoom() || !parts.storage().hasRoom()) keepOnlyDeletes();
+            boolean hasRoom = context.logHasRoom() && parts.storage().hasRoom();
+            var reserve = hasRoom ? null : new ReservedSpace(context);
+            if (reserve != null) reserve.filter(inbox);
             if (parts.storage().isCongested()) {
                 // Congestion ends when the storage has caught up, so the writes wait. A full disk stays full.
                 if (parts.storage().isFull()) {
@@ -187,30 +188,11 @@ public final class Writes {
                 }
             } else if (leading.acceptsWrites(core) && !isBatchFilling()
                     && appended.work() < Limits.APPENDED_WORK_BYTES) {
-                append(core, leading);
+                append(core, leading, reserve);
             }
         } else if (!core.leads() && leader != null && parts.transport().isLinked(leader)
                 && !order.holdsBack(core.term())) {
             forward(core, leader);
-        }
-    }
-
-    /// On a full disk, keeps the deletes that fit into the reserved space, and refuses all other writes.
-    private void keepOnlyDeletes() {
-        long bytes = 0;
-        for (var write : inbox.takeAll()) {
-            // Counted as if each write became an entry of its own.
-            long more = LogStore.recordBytes(Payload.HEADER_BYTES + Payload.COMMAND_HEADER_BYTES
-                    + write.command.length);
-            if (write.onlyRemoves && context.logHasRoomFor(bytes + more)) {
-                bytes += more;
-                inbox.add(write);
-            } else {
-                write.answer(new Outcome.Refused(new Refusal.StorageFull(write.onlyRemoves
-                        ? "the leader's disk has no space left for the log; reads still work"
-                        : "the leader has no space for more data, on its disk or in memory; deletes"
-                                + " and reads still work")));
-            }
         }
     }
 
@@ -230,12 +212,14 @@ public final class Writes {
         return true;
     }
 
-    private void append(Raft core, LeaderTerm leading) {
+    /// @param reserve null if there is space for any write
+    private void append(Raft core, LeaderTerm leading, @Nullable ReservedSpace reserve) {
         long last = core.last().index();
         estimator.forgetApplied(last);
         var turn = new AppendTurn(limits, estimator, parts.storage().appliedIndex() == last);
         var stamp = leading.stamp();
-        var programs = new ProgramTurn(parts.machine(), context.programRunner(), turn, stamp);
+        var programs = new ProgramTurn(parts.machine(), context.programRunner(), turn, stamp,
+                reserve);
         var taken = order.holdsBack(core.term())
                 ? inbox.takeForwardedWhile(programs::accepts)
                 : inbox.takeWhile(programs::accepts);

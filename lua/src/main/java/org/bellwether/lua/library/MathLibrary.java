@@ -8,6 +8,7 @@ import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaString;
 import org.bellwether.lua.value.LuaTable;
 import org.bellwether.lua.value.LuaValues;
+import org.jspecify.annotations.Nullable;
 
 /// The table `math`. It uses [StrictMath], whose results are equal on every processor.
 final class MathLibrary {
@@ -18,6 +19,8 @@ final class MathLibrary {
 
     /// The state of POSIX's `lrand48`, which Redis uses.
     private long randomState;
+    /// The state before the run's first `math.randomseed`; null if it has not called that.
+    private @Nullable Long stateBeforeSeed;
 
     LuaTable create(LuaState state) {
         LuaTable library = state.newTable();
@@ -58,7 +61,17 @@ final class MathLibrary {
         return library;
     }
 
-    void seed(int seed) {
+    void reset(long state) {
+        randomState = state;
+        stateBeforeSeed = null;
+    }
+
+    long unseededState() {
+        return stateBeforeSeed == null ? randomState : stateBeforeSeed;
+    }
+
+    private void seed(int seed) {
+        stateBeforeSeed = unseededState();
         randomState = (long) seed << 16 | 0x330E;
     }
 

@@ -58,9 +58,14 @@ public final class StandardLibraries {
     }
 
     /// Forgets all that a run can change in the libraries.
-    public void reset(int randomSeed) {
-        math.seed(randomSeed);
+    public void reset(long randomState) {
+        math.reset(randomState);
         json.reset();
+    }
+
+    /// Returns the state of `math.random`, apart from what `math.randomseed` has caused.
+    public long randomState() {
+        return math.unseededState();
     }
 
     private static Object missingGlobal(LuaArguments arguments) {

@@ -145,7 +145,7 @@ public final class LuaState {
     public void useStack(int bytes) {
         stackBytes += bytes;
         if (stackBytes > STACK_BYTES_MAX) {
-            throw error("stack overflow");
+            throw error("stack overflow").asStackOverflow();
         }
     }
 

@@ -72,6 +72,13 @@ class ScriptsTest extends FakeNodeFixture {
                     local s = string.rep('x', 2^20) return {s, s, s, s, s}            | 4194304 bytes of replies
                     local t = {} for i = 1, 60 do t = {t, t} end return t             | 2000000 steps
                     for i = 1, 3 do redis.pcall('set', i, string.rep('x', 2^20)) end  | 2097152 bytes in its writes
+                    redis.call('hset', 'h', 'f', string.rep('x', 2^20 + 1))           | 1048576 bytes in 'hset'
+                    redis.pcall('set', 'v', string.rep('x', 2^20 + 1))                | 1048576 bytes in 'set'
+                    pcall(redis.call, 'get', string.rep('k', 9000))                   | 8192 bytes in 'get'
+                    redis.call('setbit', 'b', 2^31, 1)                                | 33554432 bytes in 'setbit'
+                    redis.call('setrange', 'b', 2^26, 1)                              | 33554432 bytes in 'setrange'
+                    redis.call('setbit', 'b', 2^24, 1) redis.call('get', 'b')         | 1048576 bytes in 'get'
+                    redis.call('publish', 'news', string.rep('x', 2^21))              | 1056768 bytes in 'publish'
                     """)
     void scriptOverALimitIsStopped_andLeavesNothing(String script, String limit) throws Exception {
         try (var subscriber = node.connect()) {
@@ -82,6 +89,90 @@ class ScriptsTest extends FakeNodeFixture {
             assertEquals(1L, inScript(client, "publish news 2"));
             assertEquals(List.of("message", "news", "2"), subscriber.read());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"',
+            textBlock = """
+                    redis.call('lrange', 'l', 0, -1)           | 4194304 bytes in 'lrange'
+                    while redis.call('lpop', 'l') do end       | 4194304 bytes in the replies to its commands
+                    """)
+    void scriptThatTakesTooMuchFromAListIsStopped(String script, String limit) throws Exception {
+        for (int i = 0; i < 10; i++)
+            client.call("RPUSH", "jobs", "x".repeat(600_000));
+        assertStartsWith("-ERR the script exceeded the limit of " + limit,
+                client.eval("redis.call('rename', 'jobs', 'l') " + script));
+        assertEquals(10L, client.say("LLEN jobs"));
+    }
+
+    @Test
+    void commandOverALimitStopsTheTransactionOfAScript() throws Exception {
+        client.say("SETBIT long 20000000 1");
+        client.say("MULTI");
+        client.eval("redis.call('set', 'k', 1)");
+        client.say("GET long");
+        client.say("DEL long");
+        assertStartsWith("-ERR the script exceeded the limit of", client.say("EXEC"));
+        assertEquals(List.of("long"), client.say("KEYS *"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            'keys', '*'                                      | ERR This Redis command is not allowed
+            'info'                                           | ERR This Redis command is not allowed
+            'set', '', 1                                     | ERR the key is empty
+            'hscan', 'h', 0, 'match', string.rep('?', 2000)  | ERR the pattern is too long
+            """)
+    void errorThatRedisLacksDropsTheWrites_unlessTheScriptHandlesIt(String command, String error)
+            throws Exception {
+        var write = "redis.call('hincrby', 'h', 'f', 1) ";
+        var reply = client.eval(write + "redis.call(" + command + ")").toString();
+        assertStartsWith("-" + error, reply);
+        assertTrue(reply.endsWith("; nothing was changed"), reply);
+        assertEquals(0L, client.say("DBSIZE"));
+
+        assertStartsWith("-" + error, client.eval(write + "return redis.pcall(" + command + ")"));
+        assertStartsWith("-ERR own",
+                client.eval(write + "pcall(redis.call, " + command + ") error('own', 0)"));
+        assertEquals("2", client.say("HGET h f"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"',
+            textBlock = """
+                    error('undo stack overflow', 0)                                  | ERR undo stack overflow
+                    local function f() return 1 + f() end pcall(f) error('own', 0)   | ERR own
+                    redis.call('lpush', 'k', 1)                                      | WRONGTYPE
+                    redis.call('incrby', 'k', 'x')                                   | ERR value is not an integer
+                    redis.call('lset', 'absent', 0, 1)                               | ERR no such key
+                    """)
+    void errorThatRedisHasKeepsItsTextAndTheEarlierWrites(String script, String error)
+            throws Exception {
+        assertStartsWith("-" + error, client.eval("redis.call('set', 'k', 1) " + script));
+        assertEquals("1", client.say("GET k"));
+    }
+
+    @Test
+    void functionThatIsReplacedWhileItsReadsWaitRunsAsWrites_inTheOrderOfThePipeline()
+            throws Exception {
+        var library = "#!lua name=lib\nredis.register_function{function_name = 'f', callback ="
+                + " function() return redis.call('%s', 'k') end, flags = {%s}}";
+        client.call("FUNCTION", "LOAD", library.formatted("incr", ""));
+        var writing = node.store(FakeStore::scripts).content();
+        client.call("FUNCTION", "LOAD", "REPLACE", library.formatted("get", "'no-writes'"));
+
+        node.hold();
+        client.line("FCALL f 0").line("FCALL f 0").line("GET k").line("FCALL f 0");
+        node.awaitHeld(2);
+        node.store(store -> {
+            store.holds = false;
+            store.write(new Command.SetScripts(store.scripts().next(writing)), FakeNode.HANG,
+                    _ -> {});
+            return store;
+        });
+        node.letGo();
+        for (var expected : List.of(1L, 2L, "2", 3L))
+            assertEquals(expected, client.read());
     }
 
     @Test
@@ -123,7 +214,10 @@ class ScriptsTest extends FakeNodeFixture {
                 client.eval(
                         "redis.call('set', 'k', 1, 'px', 5000) return redis.call('pttl', 'k')"));
         var random = "return {math.random(2^30), math.random(2^30)}";
-        assertNotEquals(client.eval(random), client.eval(random));
+        var seeded = client.eval("math.randomseed(7) " + random);
+        var first = client.eval(random);
+        assertEquals(seeded, client.eval("math.randomseed(7) " + random));
+        assertNotEquals(first, client.eval(random));
     }
 
     @Test

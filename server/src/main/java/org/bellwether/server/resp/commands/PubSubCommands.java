@@ -96,7 +96,8 @@ final class PubSubCommands {
         int bytesMax = context.limits().messageBytesMax();
         if (bytes > bytesMax) {
             throw new CommandError("ERR message of " + bytes + " bytes, its channel included, is"
-                    + " over the limit of " + bytesMax);
+                    + " over the limit of " + bytesMax,
+                    new Refusal.OverLimit("message", bytes, bytesMax, "bytes"));
         }
         out.integer(context.publish(channel, message));
     }

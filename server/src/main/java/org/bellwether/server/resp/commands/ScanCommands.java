@@ -57,7 +57,7 @@ final class ScanCommands {
 
     private static Glob compile(byte[] pattern) {
         var glob = Glob.compile(pattern);
-        if (glob == null) throw new CommandError("ERR the pattern is too long");
+        if (glob == null) throw new CommandError(Glob.TOO_LONG);
         return glob;
     }
 

@@ -224,8 +224,10 @@ final class StringCommands {
         var bytes = arguments.bytes(3);
         long length = offset + bytes.length();
         int lengthMax = Limits.STRING_BYTES_MAX;
-        if (!bytes.isEmpty() && (length < 0 || length > lengthMax))
-            throw new CommandError(tooLong(lengthMax));
+        if (!bytes.isEmpty() && (length < 0 || length > lengthMax)) {
+            throw new CommandError(tooLong(lengthMax), new Refusal.OverLimit("value",
+                    length < 0 ? Long.MAX_VALUE : length, lengthMax, "bytes"));
+        }
         return edit(arguments, new Amendment.Overwrite((int) Math.min(offset, lengthMax), bytes),
                 NEW_LENGTH);
     }

@@ -30,6 +30,9 @@ public sealed interface Action {
     interface ScriptStarter extends Task {
         /// Whether the request is a read, as far as this node knows the script at this moment.
         boolean onlyReads(Session session, Arguments arguments);
+
+        /// Whether that can change while a read waits: a function can be replaced by one that writes.
+        boolean isReplaceable();
     }
 
     /// An answer that needs no connection, so scripts can call its command.

@@ -22,6 +22,8 @@ final class PendingRequests {
     private long replyBytesPerKey;
     private long readsStarted;
     private long readsAnswered;
+    /// Whether one of the started reads was sent again as a write.
+    private boolean hasRepeatedRead;
 
     PendingRequests(RespBounds bounds, ClientMemory memory) {
         this.bounds = bounds;
@@ -88,7 +90,10 @@ final class PendingRequests {
         };
     }
 
+    /// A read that may turn into a write runs only beside others of that kind, which can all follow it in their order.
     private boolean mayJoinReads(RespRequest next) {
+        if (hasRepeatedRead || next.isReplaceable() != started.getFirst().isReplaceable())
+            return false;
         return next.onlyReads() && startedKeys < bounds.readsMax() && hasRoomForReply();
     }
 
@@ -114,6 +119,14 @@ final class PendingRequests {
         startedKeys += request.keyCount();
     }
 
+    void onReadRepeated() {
+        hasRepeatedRead = true;
+    }
+
+    boolean hasRepeatedRead() {
+        return hasRepeatedRead;
+    }
+
     /// A read that waits for data counts only from its result on, because invalidations wait for running reads.
     void onWaitEnded(RespRequest request) {
         if (request.isRead()) readsStarted++;
@@ -132,6 +145,7 @@ final class PendingRequests {
 
     RespRequest removeFirst() {
         var first = started.removeFirst();
+        hasRepeatedRead &= !started.isEmpty();
         startedBytes -= first.bytes();
         startedKeys -= first.keyCount();
         long size = first.keyCount() == 1

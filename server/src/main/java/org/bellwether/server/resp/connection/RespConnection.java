@@ -464,6 +464,14 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         pending.onWaitEnded(request);
     }
 
+    void onReadRepeated() {
+        pending.onReadRepeated();
+    }
+
+    boolean hasRepeatedRead() {
+        return pending.hasRepeatedRead();
+    }
+
     /// Whether a command waits for data or for replicas.
     public boolean isBlocked() {
         var first = pending.first();

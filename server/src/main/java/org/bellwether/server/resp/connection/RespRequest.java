@@ -198,6 +198,17 @@ public final class RespRequest implements ReadCaller {
         }
     }
 
+    /// Sends a request again that has run as a read, and has turned out to be a write; see [Action.ScriptStarter#isReplaceable].
+    public void repeatAsWrite(Command command, ReplyFormat format) {
+        connection.onReadRepeated();
+        write(command, format);
+    }
+
+    /// Whether an earlier request that runs together with this one was [repeated][#repeatAsWrite].
+    public boolean followsRepeatedRead() {
+        return connection.hasRepeatedRead();
+    }
+
     public void read(Read read, ReplyFormat format) {
         this.format = format;
         read(read, this);
@@ -434,6 +445,11 @@ public final class RespRequest implements ReadCaller {
         if (!(action instanceof Action.RunsScript(var starter)))
             return action instanceof Action.Reads;
         return startedAsRead == null ? starter.onlyReads(session(), arguments) : startedAsRead;
+    }
+
+    /// Whether the request may turn out to be a write after it has started as a read.
+    boolean isReplaceable() {
+        return action instanceof Action.RunsScript(var starter) && starter.isReplaceable();
     }
 
     /// Whether the request runs together with writes.

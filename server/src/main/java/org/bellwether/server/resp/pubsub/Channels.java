@@ -56,7 +56,7 @@ public final class Channels implements Messages.Listener {
     public Glob compile(Bytes pattern) {
         var known = patterns.get(pattern);
         var glob = known == null ? Glob.compile(pattern.array()) : known.glob;
-        if (glob == null) throw new CommandError("ERR the pattern is too long");
+        if (glob == null) throw new CommandError(Glob.TOO_LONG);
         return glob;
     }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import org.bellwether.api.Command;
 import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.RespRequest;
@@ -32,6 +33,11 @@ record EvalCommand(NodeScripts scripts, Source source,
         if (isReadOnly) return true;
         var flags = flags(session.server().store(), arguments);
         return flags != null && flags.contains(ScriptFlag.NO_WRITES);
+    }
+
+    @Override
+    public boolean isReplaceable() {
+        return source == Source.FUNCTION && !isReadOnly;
     }
 
     private @Nullable Set<ScriptFlag> flags(KeyValueStore store, Arguments arguments) {
@@ -64,10 +70,25 @@ record EvalCommand(NodeScripts scripts, Source source,
         ReplyFormat format = (result, out) -> {
             if (program.accept(result, out)) program.writeNextReply(out);
         };
-        if (request.onlyReads())
-            request.read(new Read.Program(code), format);
-        else
+        if (!request.onlyReads()) {
             request.write(new Command.Program(code), format);
+        } else if (isReplaceable()) {
+            request.setFormat(format);
+            request.read(new Read.Program(code), (Outcome read) -> {
+                if (read instanceof Outcome.Applied && mustRepeatAsWrite(request))
+                    request.repeatAsWrite(new Command.Program(code), format);
+                else
+                    request.accept(read);
+            });
+        } else {
+            request.read(new Read.Program(code), format);
+        }
+    }
+
+    /// Called when a read has run. It has waited until this node was up to date, so the function may be newer than the one whose
+    /// flags made it a read. Later calls of the connection follow it, because they must see its writes.
+    private boolean mustRepeatAsWrite(RespRequest request) {
+        return request.followsRepeatedRead() || !onlyReads(request.session(), request.arguments());
     }
 
     /// @throws CommandError if the arguments are invalid

@@ -188,7 +188,7 @@ public final class FunctionCommands {
                 if (++i == arguments.count())
                     throw new CommandError("ERR library name argument was not given");
                 pattern = Glob.compileIgnoringCase(arguments.get(i));
-                if (pattern == null) throw new CommandError("ERR the pattern is too long");
+                if (pattern == null) throw new CommandError(Glob.TOO_LONG);
             } else {
                 throw new CommandError("ERR Unknown argument " + arguments.text(i));
             }

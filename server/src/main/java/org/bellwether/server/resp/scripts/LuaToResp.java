@@ -39,7 +39,7 @@ final class LuaToResp {
         return text.substring(0, end);
     }
 
-    /// @throws ScriptLimitException if the reply is too long or too deep
+    /// @throws ScriptStoppedException if the reply is too long or too deep
     void write(@Nullable Object value) {
         state.chargeSteps(VALUE_STEPS);
         switch (value) {
@@ -57,7 +57,7 @@ final class LuaToResp {
 
     private void writeTable(LuaTable table) {
         if (++depth > Limits.SCRIPT_REPLY_DEPTH_MAX) {
-            throw new ScriptLimitException(
+            throw ScriptStoppedException.limit(
                     Limits.SCRIPT_REPLY_DEPTH_MAX + " nested tables in its reply");
         }
         state.chargeSteps(TABLE_STEPS);
@@ -67,7 +67,7 @@ final class LuaToResp {
 
     private void requireRoom(LuaString text) {
         if ((long) out.pendingBytes() + text.length() > Limits.ANSWER_BYTES_MAX)
-            throw ScriptLimitException.output();
+            throw ScriptStoppedException.output();
     }
 
     /// Charges for a string that is written character by character.

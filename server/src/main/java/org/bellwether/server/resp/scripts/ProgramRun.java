@@ -12,6 +12,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
+import org.bellwether.glob.Glob;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.CommandContext;
 import org.bellwether.server.resp.connection.CommandFlag;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class ProgramRun implements CommandContext {
     private static final String NO_WRITES = "ERR Write commands are not allowed from read-only"
             + " scripts.";
+    private static final String NOT_ALLOWED = "ERR This Redis command is not allowed from script";
+    private static final Refusal PATTERN_TOO_LONG = new Refusal.Rejected(Glob.TOO_LONG);
     private static final String DENIED = "ERR The user executing the script can't ";
     /// Finding a command, planning it, and converting its reply.
     private static final int COMMAND_STEPS = 20;
@@ -78,15 +81,15 @@ final class ProgramRun implements CommandContext {
         draft.addSteps(steps);
     }
 
-    /// @throws ScriptLimitException if the program has used up its steps
+    /// @throws ScriptStoppedException if the program has used up its steps
     void charge(long steps) {
         draft.addSteps(steps);
-        if (stepsLeft() < 0) throw ScriptLimitException.steps();
+        if (stepsLeft() < 0) throw ScriptStoppedException.steps();
     }
 
     void addOutput(long bytes) {
         outputBytes += bytes + FIELD_BYTES;
-        if (outputBytes > Limits.ANSWER_BYTES_MAX) throw ScriptLimitException.output();
+        if (outputBytes > Limits.ANSWER_BYTES_MAX) throw ScriptStoppedException.output();
     }
 
     // Commands.
@@ -99,15 +102,23 @@ final class ProgramRun implements CommandContext {
 
     /// Performs a command that stands beside a script in a transaction.
     ///
-    /// @throws CommandError as the reply
+    /// @throws CommandError           as the reply
+    /// @throws ScriptStoppedException if the command exceeds a limit
     void performQueued(CommandInfo command, Arguments arguments, RespWriter out) {
         var planner = plannerOf(command.actionFor(arguments));
         if (planner == null) throw new IllegalArgumentException(command.name() + " has no plan");
         isResp3 = out.isResp3();
-        var plan = planner.planInDatabase(this, arguments);
+        CommandPlan plan;
+        try {
+            plan = planner.planInDatabase(this, arguments);
+        } catch (CommandError refused) {
+            stopAtLimit(refused.limit(), command);
+            throw refused;
+        }
         var forbidden = access.check(plan.step());
         plan.format().writeStep(
-                forbidden == null ? perform(plan.step()) : new Outcome.Refused(forbidden), out);
+                forbidden == null ? perform(plan.step(), command) : new Outcome.Refused(forbidden),
+                out);
     }
 
     /// @param flags      null if the script declares none
@@ -124,34 +135,63 @@ final class ProgramRun implements CommandContext {
         }
     }
 
-    /// Performs a command for `redis.call`.
+    /// Performs a command for `redis.call`, and writes its reply.
     ///
-    /// @throws CommandError as the reply
-    void call(Arguments arguments, RespWriter out) {
+    /// @return false if the reply is an error that Redis does not have
+    /// @throws ScriptStoppedException if the command exceeds a limit
+    boolean call(Arguments arguments, RespWriter out) {
         charge(COMMAND_STEPS);
         var command = host.commands().find(arguments);
-        if (command == null) throw new CommandError("ERR Unknown Redis command called from script");
+        if (command == null) {
+            out.error("ERR Unknown Redis command called from script");
+            return true;
+        }
+        try {
+            return call(command, arguments, out);
+        } catch (CommandError refused) {
+            stopAtLimit(refused.limit(), command);
+            out.error(refused.reply());
+            return true;
+        }
+    }
+
+    private boolean call(CommandInfo command, Arguments arguments, RespWriter out) {
         if (!command.accepts(arguments.count()))
             throw new CommandError("ERR Wrong number of args calling Redis command from script");
-        if (command.is(CommandFlag.NOSCRIPT)) throw notAllowed(command);
+        if (command.is(CommandFlag.NOSCRIPT)) throw new CommandError(NOT_ALLOWED);
         var denial = command.denialBeforeStart(access, arguments);
         if (denial != null) throw denied(denial.kind());
         var action = command.actionFor(arguments);
         if (action instanceof Action.Immediate(Action.SimpleAnswer answer)) {
             answer.writeIn(this, arguments, out);
-            return;
+            return true;
         }
         var planner = plannerOf(action);
-        if (planner == null) throw notAllowed(command);
+        if (planner == null) {
+            boolean listsKeys = command.is(CommandFlag.READONLY) && command.keys().isEmpty();
+            out.error(NOT_ALLOWED + (listsKeys ? ": scripts cannot list keys" : ""));
+            return false;
+        }
         if (isReadOnly && command.is(CommandFlag.WRITE)) throw new CommandError(NO_WRITES);
         isResp3 = out.isResp3();
         var plan = planner.planInDatabase(this, arguments);
         if (access.check(plan.step()) != null) throw denied(Denial.Kind.KEY);
-        var outcome = perform(plan.step());
+        var outcome = perform(plan.step(), command);
         if (readKeys != null && plan.step() instanceof Read read
                 && outcome instanceof Outcome.Applied(var _, var at))
             track(readKeys, read, at);
         plan.format().writeStep(outcome, out);
+        return !(outcome instanceof Outcome.Refused(var why)) || existsInRedis(why);
+    }
+
+    private static boolean existsInRedis(Refusal refusal) {
+        return switch (refusal) {
+            case Refusal.ConditionFailed _, Refusal.Arithmetic _, Refusal.Forbidden _ -> true;
+            case Refusal.Rejected _ -> !refusal.equals(PATTERN_TOO_LONG);
+            case Refusal.Malformed _ -> refusal.equals(Refusal.WRONG_TYPE);
+            case Refusal.OverLimit _, Refusal.Conflict _, Refusal.StorageFull _, Refusal.Lost _, Refusal.Forgotten _ ->
+                false;
+        };
     }
 
     /// Whether the user may run a command, for `redis.acl_check_cmd`; null if there is no such command.
@@ -170,26 +210,22 @@ final class ProgramRun implements CommandContext {
         return action instanceof Action.Writes(var planner, var _) ? planner : null;
     }
 
-    private Outcome perform(Step step) {
+    private Outcome perform(Step step, CommandInfo command) {
         var outcome = draft.perform(step);
-        // Going on would keep only a part of the writes that belong together.
-        if (outcome instanceof Outcome.Refused(Refusal.OverLimit over)
-                && over.what().equals("transaction"))
-            throw new ScriptLimitException(over.limit() + " " + over.unit() + " in its writes");
         charge(0);
+        if (outcome instanceof Outcome.Refused(Refusal.OverLimit over)) stopAtLimit(over, command);
         return outcome;
+    }
+
+    /// A limit also stops a script that uses `redis.pcall`: going on would keep only a part of the writes that belong together.
+    private static void stopAtLimit(Refusal.@Nullable OverLimit over, CommandInfo command) {
+        if (over != null) throw ScriptStoppedException.limit(over, command.name());
     }
 
     private void track(Set<Bytes> tracked, Read read, Revision at) {
         if (tracked.isEmpty()) readAt = at;
         for (var key : read.keys())
             if (tracked.add(key)) addOutput(key.length());
-    }
-
-    private static CommandError notAllowed(CommandInfo command) {
-        boolean listsKeys = command.is(CommandFlag.READONLY) && command.keys().isEmpty();
-        return new CommandError("ERR This Redis command is not allowed from script"
-                + (listsKeys ? ": scripts cannot list keys" : ""));
     }
 
     private static CommandError denied(Denial.Kind kind) {

@@ -37,6 +37,8 @@ final class RedisApi {
     private @Nullable ProgramRun run;
     /// The steps of the Lua state that `run` has counted.
     private long countedSteps;
+    /// The last error that was raised for a command that Redis would have performed.
+    private @Nullable LuaError unsupported;
 
     RedisApi(LuaState state) {
         this.state = state;
@@ -59,7 +61,14 @@ final class RedisApi {
     void end() {
         countSteps();
         run = null;
+        unsupported = null;
         if (replies.pendingBytes() > 0) replies.takeBytes();
+    }
+
+    /// Whether this error is the refusal of a command that Redis would have performed.
+    @SuppressWarnings("ReferenceEquality")
+    boolean isUnsupported(LuaError error) {
+        return error == unsupported;
     }
 
     /// Whether the script has called `redis.setresp(3)`.
@@ -127,16 +136,14 @@ final class RedisApi {
         var program = Objects.requireNonNull(run);
         countSteps();
         long before = program.stepsLeft();
-        try {
-            program.call(command, replies);
-        } catch (CommandError refused) {
-            replies.error(refused.reply());
-        }
+        boolean isSupported = program.call(command, replies);
         chargeState(before - program.stepsLeft());
         var reply = replies.takeBytes();
         var value = new RespToLua(state, reply).read();
-        if (raises && reply[0] == '-') throw state.raise(value);
-        return value;
+        if (!raises || reply[0] != '-') return value;
+        var error = state.raise(value);
+        if (!isSupported) unsupported = error;
+        throw error;
     }
 
     /// Takes steps that the program has counted from the script's budget too.

@@ -177,7 +177,7 @@ public final class ScriptCommands {
         var script = Script.of(arguments.bytes(2));
         try {
             scripts.engine().compile(script, null);
-        } catch (ScriptLimitException exceeded) {
+        } catch (ScriptStoppedException exceeded) {
             throw new CommandError(exceeded.reply());
         }
         return script;

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class ScriptEngine {
     private static final LuaString KEYS = LuaString.of("KEYS");
     private static final LuaString ARGV = LuaString.of("ARGV");
-    private static final String STACK_OVERFLOW = "stack overflow";
     /// Estimates for compiling.
     private static final int STEPS_PER_TOKEN = 8;
     private static final int COMPILED_BYTES_PER_TOKEN = 48;
@@ -41,6 +40,8 @@ final class ScriptEngine {
     private final LuaGlobals scriptGlobals;
     private final LuaGlobals functionGlobals;
     private final LuaGlobals libraryGlobals;
+    /// All runs draw from one sequence, so that no two of them get the same numbers.
+    private long randomState = ThreadLocalRandom.current().nextLong();
 
     /// Keeps Lua's types out of the classes that every node loads.
     record Compiled(LuaChunk chunk) {}
@@ -80,7 +81,7 @@ final class ScriptEngine {
 
     /// @param run pays for the work; null outside of a program
     /// @throws CommandError         for a syntax error
-    /// @throws ScriptLimitException if the script is too long
+    /// @throws ScriptStoppedException if the script is too long
     Compiled compile(Script script, @Nullable ProgramRun run) {
         try {
             return compile(script.sha(), script.text(), "@user_script", run);
@@ -132,10 +133,10 @@ final class ScriptEngine {
         return new LuaLimits(steps, Limits.SCRIPT_MEMORY_BYTES_MAX);
     }
 
-    private static ScriptLimitException limitOf(LuaLimitException exceeded) {
+    private static ScriptStoppedException limitOf(LuaLimitException exceeded) {
         return switch (exceeded.resource()) {
-            case STEPS -> ScriptLimitException.steps();
-            case MEMORY -> new ScriptLimitException(
+            case STEPS -> ScriptStoppedException.steps();
+            case MEMORY -> ScriptStoppedException.limit(
                     Limits.SCRIPT_MEMORY_BYTES_MAX + " bytes of memory");
         };
     }
@@ -161,7 +162,7 @@ final class ScriptEngine {
             throw new CommandError("ERR Error registering functions: " + messageOf(failed));
         } catch (LuaLimitException exceeded) {
             throw new CommandError(limitOf(exceeded).reply());
-        } catch (ScriptLimitException exceeded) {
+        } catch (ScriptStoppedException exceeded) {
             throw new CommandError(exceeded.reply());
         }
     }
@@ -170,7 +171,7 @@ final class ScriptEngine {
 
     /// Writes the reply of a script, which may be an error.
     ///
-    /// @throws ScriptLimitException if the script exceeds a limit
+    /// @throws ScriptStoppedException if the script exceeds a limit, or ends with another error that Redis does not have
     void runScript(Compiled script, ScriptCall call, RespWriter out) {
         run(scriptGlobals, call, out, () -> {
             lua.setGlobal(KEYS, keys(call));
@@ -194,22 +195,23 @@ final class ScriptEngine {
             Supplier<@Nullable Object> body) {
         var run = call.run();
         run.charge(0);
-        lua.begin(globals, limits(run.stepsLeft()), ThreadLocalRandom.current().nextInt());
+        lua.begin(globals, limits(run.stepsLeft()), randomState);
         api.begin(run);
         try {
             var result = body.get();
             new LuaToResp(state, api.isResp3(), out).write(result);
         } catch (LuaError failed) {
             api.countSteps();
-            if (failed.value() instanceof LuaString text
-                    && text.toString().endsWith(STACK_OVERFLOW))
-                throw new ScriptLimitException("nested calls (" + STACK_OVERFLOW + ")");
+            if (failed.isStackOverflow())
+                throw ScriptStoppedException.limit("nested calls (stack overflow)");
+            if (api.isUnsupported(failed)) throw new ScriptStoppedException(messageOf(failed));
             out.error(messageOf(failed) + " script: " + call.name().toUtf8() + ", on "
                     + failed.chunkName() + ":" + failed.line() + ".");
         } catch (LuaLimitException exceeded) {
             throw limitOf(exceeded);
         } finally {
             api.end();
+            randomState = lua.randomState();
             // Releases the arguments.
             state.reset(LuaLimits.NONE);
             lua.switchGlobals(globals);

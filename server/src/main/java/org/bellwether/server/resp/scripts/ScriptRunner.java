@@ -6,11 +6,13 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Draft;
 import org.bellwether.api.Limits;
 import org.bellwether.api.ProgramRunner;
+import org.bellwether.server.connections.RateLimitedLogger;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.CommandError;
 import org.bellwether.server.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// Runs the programs that [ClientProgram] makes.
 public final class ScriptRunner implements ProgramRunner {
@@ -22,6 +24,8 @@ public final class ScriptRunner implements ProgramRunner {
     private final ScriptHost host;
     private final NodeScripts scripts;
     private final RespWriter out = RespWriter.onHeap();
+    private final RateLimitedLogger log = new RateLimitedLogger(
+            LoggerFactory.getLogger(ScriptRunner.class));
 
     public ScriptRunner(ScriptHost host, NodeScripts scripts) {
         this.host = host;
@@ -35,10 +39,12 @@ public final class ScriptRunner implements ProgramRunner {
         out.setResp3(program.options().isResp3());
         try {
             var output = runAll(program, run).encode();
-            if (output.length() > Limits.ANSWER_BYTES_MAX) throw ScriptLimitException.output();
+            if (output.length() > Limits.ANSWER_BYTES_MAX) throw ScriptStoppedException.output();
             return output;
-        } catch (ScriptLimitException stopped) {
+        } catch (ScriptStoppedException stopped) {
             draft.discard();
+            // Some libraries repeat a script for ever, and show its error nowhere.
+            log.warn("stopped a script: {}", stopped.reply());
             return new ProgramOutput.Stopped(stopped.reply()).encode();
         } finally {
             out.takeBytes();

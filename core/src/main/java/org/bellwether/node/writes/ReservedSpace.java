@@ -1,0 +1,52 @@
+package org.bellwether.node.writes;
+
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
+import org.bellwether.log.LogStore;
+import org.bellwether.machine.Payload;
+import org.bellwether.node.parts.NodeContext;
+import org.bellwether.node.parts.PendingWrite;
+import org.jspecify.annotations.Nullable;
+
+/// Admits the writes of one turn while the leader has no space for more data: those that only remove, as long as they fit into
+/// the reserved part of the log.
+final class ReservedSpace {
+    private static final Outcome NO_DATA = new Outcome.Refused(new Refusal.StorageFull(
+            "the leader has no space for more data, on its disk or in memory; deletes and reads"
+                    + " still work"));
+    private static final Outcome NO_LOG = new Outcome.Refused(new Refusal.StorageFull(
+            "the leader's disk has no space left for the log; reads still work"));
+
+    private final NodeContext context;
+    private long bytes;
+
+    ReservedSpace(NodeContext context) {
+        this.context = context;
+    }
+
+    /// Refuses the waiting writes that cannot be admitted. Programs stay, because only their effects tell what they do.
+    void filter(Inbox inbox) {
+        for (var write : inbox.takeAll()) {
+            var refusal = write.program == null ? admit(write) : null;
+            if (refusal == null) {
+                inbox.add(write);
+            } else {
+                write.answer(refusal);
+            }
+        }
+    }
+
+    /// Takes the space for a write.
+    ///
+    /// @return its outcome if it is refused; otherwise null
+    @Nullable
+    Outcome admit(PendingWrite write) {
+        if (!write.onlyRemoves) return NO_DATA;
+        // Counted as if each write became an entry of its own.
+        long more = LogStore.recordBytes(
+                Payload.HEADER_BYTES + Payload.COMMAND_HEADER_BYTES + write.command.length);
+        if (!context.logHasRoomFor(bytes + more)) return NO_LOG;
+        bytes += more;
+        return null;
+    }
+}

@@ -1,0 +1,47 @@
+package org.bellwether.server.resp.scripts;
+
+import java.io.Serial;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Refusal;
+
+/// Stops a program and drops its writes. A script cannot catch it.
+///
+/// A script for Redis expects only the errors that Redis has. If another one ended it halfway, the writes so far would be a
+/// state that its author has never planned for, such as a job that has left one list and reached no other.
+final class ScriptStoppedException extends RuntimeException {
+    @Serial
+    private static final long serialVersionUID = 1;
+
+    /// @param error begins with an error code
+    ScriptStoppedException(String error) {
+        super(error + "; nothing was changed", null, false, false);
+    }
+
+    /// @param limit completes "the limit of"
+    static ScriptStoppedException limit(String limit) {
+        return new ScriptStoppedException("ERR the script exceeded the limit of " + limit);
+    }
+
+    /// @param command that has exceeded the limit
+    static ScriptStoppedException limit(Refusal.OverLimit over, String command) {
+        var amount = over.limit() + " " + over.unit();
+        return limit(switch (over.what()) {
+            case "transaction" -> amount + " in its writes";
+            case "answer" -> amount + " in the replies to its commands";
+            default -> "%s in '%s' (%s of %d %s)".formatted(amount, command, over.what(),
+                    over.actual(), over.unit());
+        });
+    }
+
+    static ScriptStoppedException steps() {
+        return limit(Limits.PROGRAM_STEPS_MAX + " steps");
+    }
+
+    static ScriptStoppedException output() {
+        return limit(Limits.ANSWER_BYTES_MAX + " bytes of replies and messages");
+    }
+
+    String reply() {
+        return String.valueOf(getMessage());
+    }
+}
