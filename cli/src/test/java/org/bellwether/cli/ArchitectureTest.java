@@ -132,6 +132,7 @@ class ArchitectureTest {
             module("server.security").uses("fields", "disk", "api").outside(JDK, JDK_SECURITY,
                     SLF4J,
                     "io.avaje.."),
+            module("server.json").outside(JDK, "io.avaje.."),
             module("server.tls").uses("server.security", "api").outside(JDK, JDK_SECURITY, NETTY,
                     SLF4J, "org.bouncycastle.."),
             module("server.http.exchange").uses("server.connections", "server.security", "api")
@@ -192,8 +193,8 @@ class ArchitectureTest {
                             "storage", "storage.rocksdb", "log", "disk", "raft", "api")
                     .outside(JDK, "com.sun.management..", SLF4J, NETTY,
                             "com.fasterxml.uuid.."),
-            module("embedded").uses("server", "server.security", "server.tls", "api").outside(JDK,
-                    JDK_SECURITY, "io.avaje.."),
+            module("embedded").uses("server", "server.security", "server.tls", "server.json", "api")
+                    .outside(JDK, JDK_SECURITY),
             module("simulation.history").outside(JDK),
             module("simulation.collections").uses("simulation.history", "api").outside(JDK),
             module("simulation").uses("simulation.history", "simulation.collections", "node",
@@ -202,13 +203,13 @@ class ArchitectureTest {
                     "storage", "log", "disk", "raft", "api").outside(JDK, SLF4J),
             module("cli.terminal").uses("server").outside(JDK),
             cliPart("cli.options").uses("server", "server.security", "server.tls"),
-            cliPart("cli.client").uses("server", "server.security", "server.tls")
+            cliPart("cli.client").uses("server", "server.json", "server.security", "server.tls")
                     .outside(JDK_SECURITY, "io.avaje.."),
             cliPart("cli.dev").uses("cli.client", "cli.options", "server", "disk"),
             cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server",
                     "server.tls"),
             commands("cli.serve").uses("server", "server.security", "server.tls").outside(SLF4J),
-            commands("cli.keys").outside("io.avaje.."),
+            commands("cli.keys").uses("server.json").outside("io.avaje.."),
             commands("cli.monitoring"),
             commands("cli.membership"),
             commands("cli.security").uses("cli.serve", "server", "server.security", "server.tls",

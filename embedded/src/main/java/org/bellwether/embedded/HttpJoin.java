@@ -2,7 +2,6 @@ package org.bellwether.embedded;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.avaje.jsonb.Jsonb;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -30,14 +29,13 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.server.json.JsonValues;
 import org.bellwether.server.security.JoinToken;
 import org.bellwether.server.tls.ClientTls;
 import org.jspecify.annotations.Nullable;
 
 /// Asks a node in another process to add a new node to its cluster.
 final class HttpJoin implements JoinRequest, AutoCloseable {
-    private static final Jsonb JSON = Jsonb.builder().build();
-
     private final Address member;
     private final @Nullable JoinToken token;
     private final HttpClient client;
@@ -107,7 +105,7 @@ final class HttpJoin implements JoinRequest, AutoCloseable {
             return new Outcome.Refused(new Refusal.Conflict(
                     "the cluster is secure: set the token of `bell invite` with NodeConfig.token"));
         }
-        var fields = (Map<?, ?>) JSON.type(Object.class).fromJson(response.body());
+        var fields = JsonValues.parseObject(response.body().getBytes(UTF_8));
         if (fields.get("security_version") instanceof Number version) {
             security = new SecurityRecord(version.longValue(),
                     Bytes.wrap(Base64.getDecoder().decode(text(fields, "security_b64"))));

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -29,9 +30,16 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueClient;
+import org.bellwether.api.Limits;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.Revision;
+import org.bellwether.server.Bootstrap;
+import org.bellwether.server.security.Right;
+import org.bellwether.server.security.Rule;
+import org.bellwether.server.security.SecuritySettings;
+import org.bellwether.server.security.User;
 import org.bellwether.server.tls.ClientTls;
+import org.bellwether.server.tls.InitialSecurity;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +96,25 @@ class EmbeddedNodeTest {
             var third = add(EmbeddedNode.join(config(3).token(token), http));
             assertEquals(VALUE, client(third).get(KEY).join().orElseThrow().value());
         }
+    }
+
+    @Test
+    void nodeJoinsOverHttp_whenTheUsersFillTheSettings() throws Exception {
+        var initial = InitialSecurity.create(null, "a good password", true,
+                System.currentTimeMillis());
+        var settings = Objects.requireNonNull(SecuritySettings.of(initial.settings()));
+        var rules = List.of(new Rule(Right.READ, Bytes.utf8("p".repeat(8_000))));
+        for (int i = 0; i < 65; i++)
+            settings = settings.withUser(new User("u" + i, true, List.of(), rules));
+        var full = initial.settings().next(settings.encode());
+        assertTrue(full.content().length() > Limits.SECURITY_BYTES_MAX - 8_000);
+        var http = "127.0.0.1:" + Ports.row(1);
+        var config = config(1).http(http);
+        Bootstrap.createSecureCluster(config.forServer(true), "n1", full);
+        client(add(EmbeddedNode.start(config))).put(KEY, VALUE).join();
+
+        var second = add(EmbeddedNode.join(config(2).token(initial.token().text()), http));
+        assertEquals(VALUE, client(second).get(KEY).join().orElseThrow().value());
     }
 
     private static void await(String what, BooleanSupplier condition) {

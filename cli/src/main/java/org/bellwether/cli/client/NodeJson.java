@@ -1,6 +1,5 @@
 package org.bellwether.cli.client;
 
-import io.avaje.json.JsonException;
 import io.avaje.jsonb.Jsonb;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Objects;
 import org.bellwether.cli.client.NodeClient.Answer;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.json.JsonValues;
 
 /// Reads the JSON answers of nodes, and tolerates missing fields. Writes JSON for `--json`.
 public final class NodeJson {
@@ -27,12 +27,11 @@ public final class NodeJson {
     /// @throws Failure if the text is not a JSON object
     public static Map<?, ?> object(byte[] text) {
         try {
-            if (JSON.type(Object.class).fromJson(text) instanceof Map<?, ?> fields) return fields;
-        } catch (JsonException | IllegalStateException garbled) {
+            return JsonValues.parseObject(text);
+        } catch (IllegalArgumentException garbled) {
             throw new Failure(Exit.UNAVAILABLE,
                     "not the answer of a Bellwether node: " + garbled.getMessage());
         }
-        throw new Failure(Exit.UNAVAILABLE, "not the answer of a Bellwether node");
     }
 
     /// Writes an object of texts, numbers, lists and maps on one line.

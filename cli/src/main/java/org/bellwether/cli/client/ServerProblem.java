@@ -1,18 +1,15 @@
 package org.bellwether.cli.client;
 
-import io.avaje.json.JsonException;
-import io.avaje.jsonb.Jsonb;
 import java.util.Map;
 import java.util.Objects;
 import org.bellwether.cli.client.NodeClient.Answer;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.json.JsonValues;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the error answer of a node (`application/problem+json`).
 public final class ServerProblem {
-    private static final Jsonb JSON = Jsonb.builder().build();
-
     private ServerProblem() {}
 
     public static String of(Answer answer) {
@@ -23,7 +20,7 @@ public final class ServerProblem {
                 return Objects.toString(detail == null ? fields.get("title") : detail,
                         "HTTP " + answer.status());
             }
-        } catch (JsonException | IllegalStateException garbled) {
+        } catch (IllegalArgumentException garbled) {
             return "HTTP " + answer.status() + ", " + garbled.getMessage();
         }
         String reason = answer.text().strip();
@@ -33,9 +30,8 @@ public final class ServerProblem {
     /// Returns the fields, or null if the answer has another type.
     private static @Nullable Map<?, ?> fields(Answer answer) {
         return answer.header("Content-Type").startsWith("application/problem+json")
-                && JSON.type(Object.class).fromJson(answer.body()) instanceof Map<?, ?> fields
-                        ? fields
-                        : null;
+                ? JsonValues.parseObject(answer.body())
+                : null;
     }
 
     /// Returns the failure for an answer that is no success, with its exit code.
@@ -61,7 +57,7 @@ public final class ServerProblem {
         try {
             var fields = fields(answer);
             return fields != null && "token_too_old".equals(fields.get("code"));
-        } catch (JsonException | IllegalStateException garbled) {
+        } catch (IllegalArgumentException garbled) {
             return false;
         }
     }

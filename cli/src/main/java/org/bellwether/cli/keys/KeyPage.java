@@ -6,14 +6,11 @@ import io.avaje.json.JsonException;
 import io.avaje.json.JsonReader;
 import io.avaje.json.stream.JsonStream;
 import java.util.Base64;
-import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.json.JsonValues;
 
 /// One page of keys as `bell list` prints it.
-///
-/// The JSON library refuses strings of more than 50,000 characters. So keys and values are read as they are in the
-/// text, and decoded here.
 ///
 /// @param next cursor of the next page; empty for the last one
 record KeyPage(String lines, int keys, String next) {
@@ -39,7 +36,7 @@ record KeyPage(String lines, int keys, String next) {
                         }
                         in.endArray();
                     }
-                    case "next" -> next = in.readString();
+                    case "next" -> next = JsonValues.readString(in);
                     default -> in.skipValue();
                 }
             }
@@ -59,8 +56,7 @@ record KeyPage(String lines, int keys, String next) {
             switch (name) {
                 case "key", "value", "key_b64", "value_b64" -> {
                     if (name.startsWith("value")) line.append('\t');
-                    var quoted = in.readRaw();
-                    var text = quoted.substring(1, quoted.length() - 1);
+                    var text = JsonValues.readString(in);
                     if (name.endsWith("_b64"))
                         appendBytes(line, Base64.getDecoder().decode(text));
                     else
@@ -72,26 +68,9 @@ record KeyPage(String lines, int keys, String next) {
         in.endObject();
     }
 
-    /// @param json the content of a JSON string
-    private static void appendText(StringBuilder line, String json) {
-        for (int i = 0; i < json.length(); i++) {
-            char c = json.charAt(i);
-            if (c == '\\') {
-                c = json.charAt(++i);
-                if (c == 'u') {
-                    c = (char) Integer.parseInt(json, i + 1, i + 5, 16);
-                    i += 4;
-                } else {
-                    c = switch (c) {
-                        case 'b' -> '\b';
-                        case 'f' -> '\f';
-                        case 'n' -> '\n';
-                        case 'r' -> '\r';
-                        case 't' -> '\t';
-                        default -> c;
-                    };
-                }
-            }
+    private static void appendText(StringBuilder line, String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
             if (Character.isISOControl(c))
                 appendBytes(line, Character.toString(c).getBytes(UTF_8));
             else
@@ -101,9 +80,8 @@ record KeyPage(String lines, int keys, String next) {
 
     /// Returns a key as a listing prints it.
     static String printable(String key) {
-        var json = NodeJson.quote(key);
         var line = new StringBuilder();
-        appendText(line, json.substring(1, json.length() - 1));
+        appendText(line, key);
         return line.toString();
     }
 

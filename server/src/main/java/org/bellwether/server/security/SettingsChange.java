@@ -8,6 +8,7 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// another change came first. Used on the node's event loop.
 public final class SettingsChange {
     private static final int ATTEMPTS_MAX = 10;
+    /// Users leave space for some invitations, so that a cluster with full settings can still add nodes.
+    private static final int USERS_BYTES_MAX = Limits.SECURITY_BYTES_MAX - 1024;
 
     private final KeyValueStore store;
     private final UnaryOperator<SecuritySettings> change;
@@ -78,6 +81,13 @@ public final class SettingsChange {
                 return;
             }
             next = before.next(changed.encode());
+            int bytes = next.content().length();
+            if (bytes > USERS_BYTES_MAX && bytes > before.content().length()
+                    && !changed.users().equals(settings.users())) {
+                refuse(new Refusal.OverLimit("users and certificates", bytes, USERS_BYTES_MAX,
+                        "bytes"));
+                return;
+            }
         } catch (IllegalArgumentException refused) {
             refuse(new Refusal.Malformed(String.valueOf(refused.getMessage())));
             return;
