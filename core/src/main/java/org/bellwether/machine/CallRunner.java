@@ -48,6 +48,7 @@ final class CallRunner {
     private final int replyBytesMax;
     private final TurnBudget budget;
     private long steps;
+    private long heldBytesMax = Long.MAX_VALUE;
 
     /// Creates a runner for entries, and for reads on the event loop.
     CallRunner(Limits limits, TurnBudget budget) {
@@ -82,6 +83,11 @@ final class CallRunner {
 
     Limits limits() {
         return limits;
+    }
+
+    /// Limits the memory of each later call. That is only for calls whose outcome no other node computes.
+    void setHeldBytesMax(long bytes) {
+        heldBytesMax = bytes;
     }
 
     /// Returns the work of all calls so far.
@@ -153,7 +159,7 @@ final class CallRunner {
     private Invocation timerCall(ChangedKeyspace keyspace, Location key, RedisCommand similar) {
         var call = new RedisCall(similar, List.of(key.key(), Bytes.EMPTY), false);
         return new Invocation(call, keyspace, new Setting(key.database(),
-                keyspace.now().clockMillis(), 0, new Work(Long.MAX_VALUE, budget), replyBytesMax,
+                keyspace.now().clockMillis(), 0, new Work(Long.MAX_VALUE, Long.MAX_VALUE, budget), replyBytesMax,
                 limits));
     }
 
@@ -162,7 +168,8 @@ final class CallRunner {
     }
 
     private Work workFor(RedisCall call) {
-        return new Work(stepsMax + (long) Limits.ARGUMENT_STEPS * call.arguments().size(), budget);
+        return new Work(stepsMax + (long) Limits.ARGUMENT_STEPS * call.arguments().size(),
+                heldBytesMax, budget);
     }
 
     private @Nullable Refusal run(Handler handler, Invocation invocation) {

@@ -30,6 +30,7 @@ public final class DryRun {
 
     private final EntryExecution execution;
     private final Limits limits;
+    private final long heldBytesMax;
     private final TurnBudget budget = TurnBudget.unlimited();
     private boolean isSpoiled;
 
@@ -40,9 +41,11 @@ public final class DryRun {
     /// @param steps   see [Draft#steps]
     public record Run(Outcome outcome, Command.@Nullable Transaction effects, long steps) {}
 
-    DryRun(ChangedKeyspace keyspace, Limits limits, int version) {
+    /// @param heldBytesMax for each command of a program
+    DryRun(ChangedKeyspace keyspace, Limits limits, int version, long heldBytesMax) {
         this.execution = new EntryExecution(keyspace, limits, version, budget);
         this.limits = limits;
+        this.heldBytesMax = heldBytesMax;
     }
 
     /// Whether this holds changes that a program has taken back, or a part of a command. Nothing more can be performed then.
@@ -61,6 +64,7 @@ public final class DryRun {
     public @Nullable Outcome perform(byte[] encoded) {
         if (isSpoiled) return null;
         budget.setStepsMax(Limits.TURN_CALL_STEPS);
+        execution.setHeldBytesMax(Long.MAX_VALUE);
         try {
             return execution.perform(CommandCodec.decode(encoded));
         } catch (TurnOverException tooLong) {
@@ -74,6 +78,7 @@ public final class DryRun {
         if (isSpoiled) throw new IllegalStateException("a program has discarded its changes");
         var draft = new RecordingDraft(mayWrite);
         execution.beginTransaction();
+        execution.setHeldBytesMax(heldBytesMax);
         budget.setStepsMax(budget.steps() + Limits.PROGRAM_STEPS_MAX);
         Refusal refusal;
         try {

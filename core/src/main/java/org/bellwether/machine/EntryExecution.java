@@ -52,6 +52,11 @@ final class EntryExecution {
         this.notifier = keyspace.notifier();
     }
 
+    /// See [CallRunner#setHeldBytesMax].
+    void setHeldBytesMax(long bytes) {
+        calls.setHeldBytesMax(bytes);
+    }
+
     boolean hasCollections() {
         return keyspace.catalog().hasSpaces();
     }

@@ -59,6 +59,7 @@ public final class Machine implements ChangeFeed {
     private final RowStorage storage;
     private final int versionMax;
     private final Limits limits;
+    private final long heldBytesMax;
     private final AppliedKeyspace applied;
     private final KeyReader reader;
     private long expiredKeys;
@@ -68,9 +69,15 @@ public final class Machine implements ChangeFeed {
         this(storage, VERSION, Limits.DEFAULT);
     }
 
-    /// @param versionMax newest supported version of the rules; differs from [#VERSION] only in tests
-    /// @param limits     the longest value must be the same on every node
     public Machine(RowStorage storage, int versionMax, Limits limits) {
+        this(storage, versionMax, limits, Long.MAX_VALUE);
+    }
+
+    /// @param versionMax   newest supported version of the rules; differs from [#VERSION] only in tests
+    /// @param limits       the longest value must be the same on every node
+    /// @param heldBytesMax the memory of one long read, and of one command of a program; may differ between nodes
+    public Machine(RowStorage storage, int versionMax, Limits limits, long heldBytesMax) {
+        this.heldBytesMax = heldBytesMax;
         this.storage = storage;
         this.versionMax = versionMax;
         this.limits = limits;
@@ -216,7 +223,7 @@ public final class Machine implements ChangeFeed {
     private DryRun dryRunAt(Stamp now) {
         var keyspace = new ChangedKeyspace(storage, applied.catalog(), 0, now,
                 new ChangeNotifier(false, now));
-        return new DryRun(keyspace, limits, version());
+        return new DryRun(keyspace, limits, version(), heldBytesMax);
     }
 
     @Override
@@ -266,9 +273,9 @@ public final class Machine implements ChangeFeed {
     ///
     /// @param stepsMax see [Limits#CALL_STEPS_MAX]
     public Outcome read(View view, Read.Plain read, long stepsMax, int replyBytesMax) {
-        return new KeyReader(new ViewKeyspace(view),
-                new CallRunner(limits, stepsMax, replyBytesMax, TurnBudget.unlimited()), true)
-                .answer(0, read);
+        var calls = new CallRunner(limits, stepsMax, replyBytesMax, TurnBudget.unlimited());
+        calls.setHeldBytesMax(heldBytesMax);
+        return new KeyReader(new ViewKeyspace(view), calls, true).answer(0, read);
     }
 
     /// Returns the size of the values in a response if it was refused only because one of them is a long string; otherwise 0. A

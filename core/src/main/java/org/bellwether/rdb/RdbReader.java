@@ -16,7 +16,6 @@ public final class RdbReader {
     static final int INTEGER_8 = 0xc0;
     private static final int COMPRESSED = 0xc3;
 
-    private static final int FOOTER_BYTES = Short.BYTES + Long.BYTES;
     /// In LZF, 3 bytes stand for at most 264.
     private static final int EXPANSION_MAX = 88;
     private static final int LITERALS_MAX = 32;
@@ -33,15 +32,15 @@ public final class RdbReader {
 
     /// @param payload has a valid footer
     public RdbReader(byte[] payload, StringGuard guard) {
-        this.in = new ByteInput(payload, payload.length - FOOTER_BYTES);
+        this.in = new ByteInput(payload, payload.length - RdbWriter.FOOTER_BYTES);
         this.guard = guard;
     }
 
     /// Whether the payload ends with a version up to this one, and with its checksum.
     public static boolean hasValidFooter(byte[] payload, int versionMax) {
-        if (payload.length < FOOTER_BYTES) return false;
+        if (payload.length < RdbWriter.FOOTER_BYTES) return false;
         var footer = new ByteInput(payload, payload.length);
-        footer.skip(payload.length - FOOTER_BYTES);
+        footer.skip(payload.length - RdbWriter.FOOTER_BYTES);
         return footer.littleEndian(Short.BYTES) <= versionMax && footer
                 .littleEndian(Long.BYTES) == Crc64.of(payload, payload.length - Long.BYTES);
     }

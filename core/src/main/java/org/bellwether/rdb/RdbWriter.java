@@ -4,6 +4,8 @@ package org.bellwether.rdb;
 public final class RdbWriter {
     /// The version of Redis 7.0.
     public static final int VERSION = 10;
+    /// The bytes that [#finish] adds.
+    public static final int FOOTER_BYTES = Short.BYTES + Long.BYTES;
 
     private final ByteOutput out = new ByteOutput();
 

@@ -94,6 +94,12 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes) {
         return Math.max(CLIENT_BYTES_MIN, heapBytes / CLIENTS_SHARE);
     }
 
+    /// The limit for what one read, or one command of a script, collects, together with its reply. Tables in memory leave less
+    /// room, since they take up to half of the heap.
+    long commandBytes() {
+        return heapBytes / (tablesBytes == 0 ? 4 : 3);
+    }
+
     /// The limits of RocksDB.
     RocksConfig rocksDb() {
         var config = tablesBytes == 0

@@ -90,7 +90,9 @@ public final class Server implements AutoCloseable {
         this.node = new Node(new NodeParts(folder.identity(), folder.joinRecord(), Bootstrap::newId,
                 config.cluster(), config.maintenance(), config.limits(), new NettyLoop(loop),
                 folder.disk(), folder.log(), folder.background(), folder.storage(),
-                new Machine(folder.storage(), Machine.VERSION, config.limits()), transport,
+                new Machine(folder.storage(), Machine.VERSION, config.limits(),
+                        config.memory().commandBytes()),
+                transport,
                 random::nextInt, System::currentTimeMillis, why -> onHalt(why, onHalt),
                 new WrongTablesFolder(config.dir()), ReplaceableParts.standard()));
         node.onSecurity(security::apply);

@@ -76,6 +76,7 @@ public final class Bitmaps {
             if (source != null) sources.add(source);
         }
         call.work().addBytes(longest);
+        call.work().hold(1, longest);
         var result = new byte[longest];
         if (operator == Operator.AND) Arrays.fill(result, 0, shortest, (byte) -1);
         for (var source : sources) {

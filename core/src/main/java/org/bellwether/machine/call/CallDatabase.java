@@ -87,6 +87,7 @@ public final class CallDatabase {
         if (pieces == null || slot.type() == null) return slot.string;
         int length = (int) pieces.number(StringPieces.LENGTH);
         staged.work.addBytes(length);
+        staged.work.hold(1, length);
         return Bytes.wrap(StringPieces.read(pieces.tree(), 0, length));
     }
 

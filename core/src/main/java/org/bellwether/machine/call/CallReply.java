@@ -181,7 +181,13 @@ public final class CallReply {
     }
 
     private void reserve(int more) {
-        if (length + more > bytes.length)
-            bytes = Arrays.copyOf(bytes, Math.max(length + more, 2 * bytes.length));
+        if (length + more <= bytes.length) return;
+        int fullBytes = bytesMax + LINE_BYTES_MAX;
+        int capacity = Math.max(length + more, bytes.length < fullBytes
+                ? Math.min(2 * bytes.length, fullBytes)
+                : bytes.length + bytes.length / 8);
+        // The reply exists twice while it is copied.
+        work.hold(0, 2L * (capacity - bytes.length));
+        bytes = Arrays.copyOf(bytes, capacity);
     }
 }

@@ -44,6 +44,13 @@ public final class Invocation {
         return reply.isEmpty() ? Result.Absent.ABSENT : new Result.Output(reply.toBytes());
     }
 
+    /// Returns a run of the same command that counts no work. It sees none of this run's changes.
+    public Invocation uncounted() {
+        return new Invocation(call, staged.keyspace, new Setting(setting.database,
+                setting.nowMillis, setting.seed, new Work(Long.MAX_VALUE), setting.replyBytesMax,
+                setting.limits));
+    }
+
     /// Makes the changes of a handler that has returned.
     public void commit(ChangedKeyspace keyspace) {
         staged.commit(keyspace);
@@ -125,7 +132,8 @@ public final class Invocation {
         return reply;
     }
 
-    /// Trees and the reply count their own work. A handler adds that of its loops, sorting and parsing.
+    /// Trees and the reply count their own work. A handler adds that of its loops, sorting and parsing, and the memory of
+    /// what it collects.
     public Work work() {
         return setting.work;
     }

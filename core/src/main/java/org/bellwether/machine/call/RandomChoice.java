@@ -83,6 +83,7 @@ public record RandomChoice(long count, boolean withValues) {
             } else {
                 long drawn = i + call.random(size - i);
                 position = exchanged.getOrDefault(drawn, drawn);
+                call.work().hold(2, 0);
                 exchanged.put(drawn, exchanged.getOrDefault(i, i));
             }
             if (action.test(position)) left--;

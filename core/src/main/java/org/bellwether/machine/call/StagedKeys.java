@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class StagedKeys {
     /// Finding a key's row, and the objects for it.
     private static final int KEY_STEPS = 40;
+    /// A slot with its entry in the map, its key, its row and its tree.
+    private static final int KEY_OBJECTS = 10;
 
     final Keyspace keyspace;
     final StagedBlocks blocks;
@@ -64,6 +66,8 @@ final class StagedKeys {
         work.addBytes(key.length());
         if (slot == null) {
             slot = read(keyspace.stored(database, key));
+            work.hold(KEY_OBJECTS,
+                    key.length() + (slot.before == null ? 0L : slot.before.value().length()));
             slots.put(location, slot);
         }
         return slot;

@@ -34,6 +34,8 @@ final class PayloadOutput {
     /// Writes the payload as the reply.
     void finish(int version) {
         call.work().add(fields.length() / PayloadInput.STEP_BYTES);
+        // Checked before the payload is copied.
+        call.reply().requireRoom(fields.length() + RdbWriter.FOOTER_BYTES);
         call.reply().string(fields.finish(version));
     }
 }

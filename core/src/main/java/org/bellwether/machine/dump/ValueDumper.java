@@ -2,8 +2,7 @@ package org.bellwether.machine.dump;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LongSummaryStatistics;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.call.Invocation;
 import org.bellwether.machine.hash.HashField;
@@ -75,26 +74,23 @@ final class ValueDumper {
         });
     }
 
+    /// The header needs the number of fields and the earliest date, so the hash is read twice. The rules count one reading.
     private void writeHash() {
-        var fields = new ArrayList<HashField>();
-        StoredHash.of(call, key).forEach(fields::add);
-        long earliest = earliestDate(fields);
+        var dates = new LongSummaryStatistics();
+        StoredHash.of(call, key).forEach(field -> dates.accept(field.expiresMillis()));
+        long earliest = dates.getMin();
         boolean hasDates = earliest != HashField.NEVER;
         out.writeType(hasDates ? DumpType.HASH_WITH_DATES : DumpType.HASH);
         if (hasDates) {
             version = VERSION_WITH_DATES;
             out.fields.writeFixed(earliest);
         }
-        out.fields.writeNumber(fields.size());
-        for (var field : fields) {
+        out.fields.writeNumber(dates.getCount());
+        StoredHash.of(call.uncounted(), key).forEach(field -> {
             if (hasDates)
                 out.fields.writeNumber(field.expires() ? field.expiresMillis() - earliest + 1 : 0);
             out.writeString(field.name());
             out.writeString(field.value());
-        }
-    }
-
-    private static long earliestDate(List<HashField> fields) {
-        return fields.stream().mapToLong(HashField::expiresMillis).min().orElse(HashField.NEVER);
+        });
     }
 }

@@ -190,7 +190,9 @@ final class PlaceSearch {
                 call.work().add(PLACE_STEPS);
                 var place = candidates.next();
                 double meters = within.metersIfInside(around, GridCell.decode(place.score()));
-                if (!Double.isNaN(meters)) matches.add(new Match(place, meters));
+                if (Double.isNaN(meters)) continue;
+                call.work().hold(1, 0);
+                matches.add(new Match(place.heldBy(call.work()), meters));
                 if (takesAny && matches.size() == count) return matches;
             }
         }

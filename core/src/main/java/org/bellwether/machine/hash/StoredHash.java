@@ -134,7 +134,10 @@ public final class StoredHash {
         } else if (size < stored && Math.abs(choice.count()) > size) {
             // To skip the expired fields at each draw would cost more than to read all fields once.
             var fields = new ArrayList<HashField>();
-            forEach(fields::add);
+            forEach(field -> {
+                call.work().hold(3, (long) field.name().length + field.value().length);
+                fields.add(field);
+            });
             choice.forEachPosition(call, size, at -> action.accept(fields.get((int) at)));
         } else {
             var tree = collection.tree();

@@ -7,16 +7,17 @@ import org.bellwether.machine.call.Invocation;
 import org.bellwether.machine.call.StoredCollection;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Element;
+import org.bellwether.machine.tree.Work;
 
 /// Reads and builds whole lists. A list is a tree whose elements have empty keys.
 public final class ListElements {
     private ListElements() {}
 
     /// Returns the elements from `from` to `to`, exclusive.
-    public static List<byte[]> range(StoredCollection list, long from, long to) {
+    public static List<byte[]> range(StoredCollection list, long from, long to, Work work) {
         var elements = new ArrayList<byte[]>();
         for (var cursor = list.tree().at(from); cursor.position() < to; cursor.next())
-            elements.add(cursor.value());
+            elements.add(work.held(cursor.value()));
         return elements;
     }
 

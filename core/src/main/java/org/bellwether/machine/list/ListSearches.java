@@ -137,6 +137,7 @@ final class ListSearches {
             long position = matches.next();
             if (position < 0) return positions;
             if (seen < rank) continue;
+            matches.work.hold(1, 0);
             positions.add(position);
             if (count < 0 || (count > 0 && seen - rank + 1 >= count)) return positions;
         }

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.RedisCommand;
 import org.bellwether.machine.call.CallDatabase;
@@ -20,11 +21,11 @@ final class SetAlgebra {
     private SetAlgebra() {}
 
     static void register(Map<RedisCommand, Handler> handlers) {
-        handlers.put(RedisCommand.SINTER, call -> reply(call, intersection(sets(call, 1))));
+        handlers.put(RedisCommand.SINTER, call -> reply(call, intersection(call, sets(call, 1))));
         handlers.put(RedisCommand.SUNION, call -> reply(call, union(call, sets(call, 1))));
         handlers.put(RedisCommand.SDIFF, call -> reply(call, difference(call, sets(call, 1))));
         handlers.put(RedisCommand.SINTERSTORE,
-                call -> store(call, intersection(sets(call, 2)), false));
+                call -> store(call, intersection(call, sets(call, 2)), false));
         handlers.put(RedisCommand.SUNIONSTORE,
                 call -> store(call, union(call, sets(call, 2)), false));
         handlers.put(RedisCommand.SDIFFSTORE, SetAlgebra::storeDifference);
@@ -42,23 +43,28 @@ final class SetAlgebra {
         return sets;
     }
 
-    private static List<byte[]> intersection(List<StoredSet> sets) {
-        return intersection(sets, Long.MAX_VALUE);
+    private static List<byte[]> intersection(Invocation call, List<StoredSet> sets) {
+        var common = new ArrayList<byte[]>();
+        visitIntersection(sets, Long.MAX_VALUE, treeKey -> common.add(call.work().held(treeKey)));
+        return common;
     }
 
-    /// Looks the members of the smallest set up in the others.
-    private static List<byte[]> intersection(List<StoredSet> sets, long limit) {
+    /// Looks the members of the smallest set up in the others, and returns the number of those that it has visited.
+    private static long visitIntersection(List<StoredSet> sets, long limit,
+            Consumer<byte[]> action) {
         sets.sort(Comparator.comparingLong(StoredSet::size));
-        var common = new ArrayList<byte[]>();
-        if (sets.getFirst().size() == 0) return common;
-        for (var at = sets.getFirst().at(0); at.isValid() && common.size() < limit; at.next()) {
+        if (sets.getFirst().size() == 0) return 0;
+        long count = 0;
+        for (var at = sets.getFirst().at(0); at.isValid() && count < limit; at.next()) {
             var treeKey = at.key();
             int found = 1;
             while (found < sets.size() && sets.get(found).hasTreeKey(treeKey))
                 found++;
-            if (found == sets.size()) common.add(treeKey);
+            if (found < sets.size()) continue;
+            action.accept(treeKey);
+            count++;
         }
-        return common;
+        return count;
     }
 
     private static List<byte[]> union(Invocation call, List<StoredSet> sets) {
@@ -71,12 +77,14 @@ final class SetAlgebra {
     /// For each further set it reads that set or the remaining members, whichever are fewer.
     private static List<byte[]> difference(Invocation call, List<StoredSet> sets) {
         var remaining = new LinkedHashSet<Bytes>();
-        for (var treeKey : sets.getFirst().treeKeys())
+        for (var treeKey : sets.getFirst().treeKeys()) {
+            call.work().hold(2, 0);
             remaining.add(forTable(call, treeKey));
+        }
         for (var other : sets.subList(1, sets.size())) {
             if (other.size() < remaining.size()) {
-                for (var treeKey : other.treeKeys())
-                    remaining.remove(forTable(call, treeKey));
+                call.work().releaseAfter(() -> other.treeKeys()
+                        .forEach(treeKey -> remaining.remove(forTable(call, treeKey))));
             } else {
                 remaining.removeIf(treeKey -> other.hasTreeKey(treeKey.array()));
             }
@@ -115,7 +123,8 @@ final class SetAlgebra {
             limit = call.integer(i + 1, 0, Long.MAX_VALUE, "ERR LIMIT can't be negative");
         }
         call.reply().integer(
-                intersection(sets(call, 2, end), limit == 0 ? Long.MAX_VALUE : limit).size());
+                visitIntersection(sets(call, 2, end), limit == 0 ? Long.MAX_VALUE : limit, _ -> {
+                }));
     }
 
     private static void reply(Invocation call, List<byte[]> treeKeys) {

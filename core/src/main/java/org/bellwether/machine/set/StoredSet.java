@@ -163,7 +163,7 @@ public final class StoredSet {
         if (collection == null) return treeKeys;
         for (var at = at(0); at.isValid(); at.next()) {
             call.work().add(MEMBER_STEPS);
-            treeKeys.add(at.key());
+            treeKeys.add(call.work().held(at.key()));
         }
         return treeKeys;
     }

@@ -81,7 +81,7 @@ public final class Sorting {
 
     private List<byte[]> selectFromSet() {
         var members = new ArrayList<byte[]>();
-        StoredSet.of(call, key).forEach(members::add);
+        StoredSet.of(call, key).forEach(member -> members.add(call.work().held(member)));
         // Redis gives the stored list a defined order, although a set has none.
         if (!options.sorts && options.target != null) {
             options.sorts = true;
@@ -94,10 +94,11 @@ public final class Sorting {
     /// @param type of the key: a list or a sorted set
     private List<byte[]> range(ValueType type, long from, long to) {
         if (type == ValueType.LIST)
-            return ListElements.range(requireNonNull(call.keys().find(key, type)), from, to);
+            return ListElements.range(requireNonNull(call.keys().find(key, type)), from, to,
+                    call.work());
         var members = new ArrayList<byte[]>();
         requireNonNull(StoredSortedSet.find(call, key)).iterator(new RankRange(from, to), false)
-                .forEachRemaining(each -> members.add(each.member()));
+                .forEachRemaining(each -> members.add(call.work().held(each.member())));
         return members;
     }
 
@@ -114,6 +115,9 @@ public final class Sorting {
             var each = weigh(element);
             call.work().add(passes);
             call.work().addBytes(each.text == null ? 0 : (long) passes * each.text.length);
+            call.work().hold(1, 0);
+            if (options.by != null && options.isAlphabetic && each.text != null)
+                call.work().hold(1, each.text.length);
             weighted.add(each);
         }
         weighted.sort(options.isDescending ? ASCENDING.reversed() : ASCENDING);
@@ -134,7 +138,7 @@ public final class Sorting {
         for (var element : elements) {
             if (options.gets.isEmpty()) values.add(element);
             for (var pattern : options.gets)
-                values.add(asElement(pattern.lookUp(element)));
+                values.add(call.work().held(asElement(pattern.lookUp(element))));
         }
         if (!values.isEmpty()) {
             ListElements.store(call, target, values);

@@ -126,8 +126,11 @@ final class ConsumerGroup {
     List<Consumer> consumers() {
         var consumers = new ArrayList<Consumer>();
         var span = consumerSpan();
-        for (var cursor = tree.at(span.from()); cursor.position() < span.to(); cursor.next())
-            consumers.add(decodeConsumer(StreamKeys.consumerName(cursor.key()), cursor.value()));
+        for (var cursor = tree.at(span.from()); cursor.position() < span.to(); cursor.next()) {
+            var consumerName = StreamKeys.consumerName(cursor.key());
+            stream.call.work().hold(2, consumerName.length);
+            consumers.add(decodeConsumer(consumerName, cursor.value()));
+        }
         return consumers;
     }
 

@@ -219,8 +219,9 @@ final class StoredStream {
         var groups = new ArrayList<ConsumerGroup>();
         long count = groupCount();
         for (var cursor = tree.at(0); cursor.position() < count; cursor.next()) {
-            groups.add(
-                    ConsumerGroup.decode(this, StreamKeys.groupName(cursor.key()), cursor.value()));
+            var name = StreamKeys.groupName(cursor.key());
+            call.work().hold(5, name.length);
+            groups.add(ConsumerGroup.decode(this, name, cursor.value()));
         }
         return groups;
     }

@@ -38,8 +38,11 @@ public record StreamContent(List<Entry> entries, StreamId lastId, StreamId maxDe
         var stream = new StoredStream(call, collection);
         var entries = new ArrayList<Entry>();
         for (var cursor = stream.at(0); cursor.isValid(); cursor.next()) {
-            entries.add(new Entry(StreamId.atEndOf(cursor.key()),
-                    EntryFields.decode(cursor.value(), call.work())));
+            var id = StreamId.atEndOf(cursor.key());
+            var encoded = cursor.value();
+            var fields = EntryFields.decode(encoded, call.work());
+            call.work().hold(4 + fields.size(), encoded.length);
+            entries.add(new Entry(id, fields));
         }
         var groups = new ArrayList<Group>();
         for (var group : stream.groups())
@@ -56,6 +59,7 @@ public record StreamContent(List<Entry> entries, StreamId lastId, StreamId maxDe
             var cursor = group.stream().tree.at(span.from());
             for (; cursor.position() < span.to(); cursor.next()) {
                 var delivery = group.deliveryAt(cursor);
+                group.stream().call.work().hold(4, 0);
                 pending.add(new Pending(delivery.id(), delivery.atMillis(), delivery.count()));
             }
             consumers.add(new Consumer(consumer.name(), consumer.seenMillis(), pending));

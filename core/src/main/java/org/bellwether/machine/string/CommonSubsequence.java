@@ -1,5 +1,6 @@
 package org.bellwether.machine.string;
 
+import java.util.BitSet;
 import org.bellwether.machine.call.CallError;
 import org.bellwether.machine.call.CallReply;
 import org.bellwether.machine.call.Invocation;
@@ -12,8 +13,10 @@ final class CommonSubsequence {
 
     private final byte[] first;
     private final byte[] second;
-    /// The length of the longest common subsequence, for each pair of prefixes.
-    private final int[] lengths;
+    /// One bit for each pair of prefixes: whether to drop the last byte of the first keeps a longer common subsequence than to
+    /// drop that of the second.
+    private final BitSet dropsFirst;
+    private final int length;
     // The prefixes that the walk back through the table has not passed yet.
     private int firstEnd;
     private int secondEnd;
@@ -23,14 +26,30 @@ final class CommonSubsequence {
         this.second = second;
         this.firstEnd = first.length;
         this.secondEnd = second.length;
-        this.lengths = new int[(first.length + 1) * (second.length + 1)];
-        for (int i = 1; i <= first.length; i++) {
-            for (int j = 1; j <= second.length; j++) {
-                lengths[i * (second.length + 1) + j] = first[i - 1] == second[j - 1]
-                        ? length(i - 1, j - 1) + 1
-                        : Math.max(length(i - 1, j), length(i, j - 1));
+        this.dropsFirst = new BitSet(first.length * second.length);
+        this.length = compare();
+    }
+
+    /// Fills the table and returns the length. It keeps the lengths of one row, which runs along the shorter string.
+    private int compare() {
+        boolean isFirstOuter = first.length >= second.length;
+        var outer = isFirstOuter ? first : second;
+        var inner = isFirstOuter ? second : first;
+        var row = new int[inner.length + 1];
+        for (int i = 0; i < outer.length; i++) {
+            int withoutBoth = 0;
+            for (int j = 0; j < inner.length; j++) {
+                int withoutOuter = row[j + 1];
+                int withoutInner = row[j];
+                if (isFirstOuter ? withoutOuter > withoutInner : withoutInner > withoutOuter)
+                    dropsFirst.set(i * inner.length + j);
+                row[j + 1] = outer[i] == inner[j]
+                        ? withoutBoth + 1
+                        : Math.max(withoutOuter, withoutInner);
+                withoutBoth = withoutOuter;
             }
         }
+        return row[inner.length];
     }
 
     static void lcs(Invocation call) {
@@ -57,11 +76,12 @@ final class CommonSubsequence {
             throw new CallError(
                     "ERR If you want both the length and indexes, please just use IDX.");
         call.work().add((first.length + 1L) * (second.length + 1L) / CELLS_PER_STEP);
+        call.work().hold(1, (long) first.length * second.length / Byte.SIZE);
         var table = new CommonSubsequence(first, second);
         if (wantsMatches) {
             table.writeMatches(call.reply(), matchLengthMin, withMatchLength);
         } else if (wantsLength) {
-            call.reply().integer(table.length(first.length, second.length));
+            call.reply().integer(table.length);
         } else {
             call.reply().string(table.subsequence());
         }
@@ -75,8 +95,11 @@ final class CommonSubsequence {
         return value == null ? EMPTY : value.readAll();
     }
 
-    private int length(int ofFirst, int ofSecond) {
-        return lengths[ofFirst * (second.length + 1) + ofSecond];
+    /// Returns the index in the table for the prefixes that end with these bytes.
+    private int cell(int inFirst, int inSecond) {
+        return first.length >= second.length
+                ? inFirst * second.length + inSecond
+                : inSecond * first.length + inFirst;
     }
 
     /// Walks back to the start of the next run of bytes that both strings have, and returns its length; 0 if there is none.
@@ -90,7 +113,7 @@ final class CommonSubsequence {
                 count++;
             } else if (count > 0) {
                 break;
-            } else if (length(firstEnd - 1, secondEnd) > length(firstEnd, secondEnd - 1)) {
+            } else if (dropsFirst.get(cell(firstEnd - 1, secondEnd - 1))) {
                 firstEnd--;
             } else {
                 secondEnd--;
@@ -100,7 +123,7 @@ final class CommonSubsequence {
     }
 
     private byte[] subsequence() {
-        var bytes = new byte[length(first.length, second.length)];
+        var bytes = new byte[length];
         int at = bytes.length;
         for (int count = previousMatch(); count > 0; count = previousMatch()) {
             at -= count;
@@ -124,7 +147,7 @@ final class CommonSubsequence {
         }
         reply.insertArray(mark, matches);
         reply.string("len");
-        reply.integer(length(first.length, second.length));
+        reply.integer(length);
     }
 
     private static void writeRange(CallReply reply, int start, int count) {

@@ -82,7 +82,7 @@ public final class StringValue {
 
     /// Returns the whole string, which must not be changed.
     public byte[] readAll() {
-        return pieces == null && !ownsRow ? row : read(0, length());
+        return pieces == null && !ownsRow ? row : call.work().held(read(0, length()));
     }
 
     /// Overwrites the string from an offset on. A gap before the offset is filled with zeros.

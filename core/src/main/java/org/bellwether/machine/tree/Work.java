@@ -1,21 +1,30 @@
 package org.bellwether.machine.tree;
 
 /// Counts the work of one command in steps of about 20 ns. Steps, unlike time, are the same on every node.
+///
+/// It also counts the memory that the command holds. The limit for that depends on the node's heap, so a command has one only
+/// where one node executes it alone: in an entry, all nodes must come to the same outcome.
 public final class Work {
     /// Bytes that one step copies or compares.
     private static final int STEP_BYTES = 64;
 
+    /// A small object or the header of an array, with its place in a list that grows.
+    private static final int OBJECT_BYTES = 28;
+
     private final long stepsMax;
+    private final long heldBytesMax;
     private final TurnBudget budget;
     private long steps;
+    private long heldBytes;
 
     public Work(long stepsMax) {
-        this(stepsMax, TurnBudget.unlimited());
+        this(stepsMax, Long.MAX_VALUE, TurnBudget.unlimited());
     }
 
     /// @param budget shared with the other steps of a transaction
-    public Work(long stepsMax, TurnBudget budget) {
+    public Work(long stepsMax, long heldBytesMax, TurnBudget budget) {
         this.stepsMax = stepsMax;
+        this.heldBytesMax = heldBytesMax;
         this.budget = budget;
     }
 
@@ -39,5 +48,29 @@ public final class Work {
 
     public long steps() {
         return steps;
+    }
+
+    /// Counts memory that stays in use while the command goes on. Every loop that collects what it reads must call this.
+    ///
+    /// @param objects the number of objects and arrays
+    /// @param bytes   the contents of the arrays
+    /// @throws WorkLimitException if the command holds too much
+    public void hold(int objects, long bytes) {
+        heldBytes += (long) OBJECT_BYTES * objects + bytes;
+        if (heldBytes > heldBytesMax)
+            throw new WorkLimitException("command", heldBytes, heldBytesMax, "bytes of memory");
+    }
+
+    /// Counts an array as [held][#hold], and returns it.
+    public byte[] held(byte[] array) {
+        hold(1, array.length);
+        return array;
+    }
+
+    /// Runs a part of the command that keeps nothing of what it [holds][#hold].
+    public void releaseAfter(Runnable part) {
+        long before = heldBytes;
+        part.run();
+        heldBytes = before;
     }
 }

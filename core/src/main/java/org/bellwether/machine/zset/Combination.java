@@ -14,6 +14,7 @@ import org.bellwether.machine.call.Invocation;
 final class Combination {
     /// An entry of the map of a union.
     private static final int ENTRY_STEPS = 13;
+    private static final int ENTRY_OBJECTS = 5;
     /// Bytes of a member that one step hashes and compares.
     private static final int HASH_STEP_BYTES = 16;
 
@@ -46,6 +47,8 @@ final class Combination {
     private Aggregate aggregate = Aggregate.SUM;
     private boolean withScores;
     private long limit = Long.MAX_VALUE;
+    /// The size of an intersection, whose members [Use#COUNT] does not keep.
+    private long commonCount;
 
     private Combination(Invocation call, Operator operator, Use use) {
         this.call = call;
@@ -74,7 +77,7 @@ final class Combination {
         switch (use) {
             case REPLY -> reply(result);
             case STORE -> SortedSets.store(call, call.key(1), result, call.command().redisName());
-            case COUNT -> call.reply().integer(result.size());
+            case COUNT -> call.reply().integer(commonCount);
         }
     }
 
@@ -131,10 +134,12 @@ final class Combination {
             for (var elements = operand.iterator(); elements.hasNext();) {
                 var next = elements.next();
                 call.work().add(ENTRY_STEPS + next.member().length / HASH_STEP_BYTES);
+                int sizeBefore = union.size();
                 union.merge(Bytes.wrap(next.member()),
                         new ScoredMember(next.member(), zeroIfNaN(operand.weight * next.score())),
                         (soFar, added) -> new ScoredMember(soFar.member(),
                                 aggregate.of(soFar.score(), added.score())));
+                if (union.size() > sizeBefore) call.work().hold(ENTRY_OBJECTS, next.member().length);
             }
         }
         return new ArrayList<>(union.values());
@@ -143,7 +148,7 @@ final class Combination {
     private List<ScoredMember> intersection() {
         var result = new ArrayList<ScoredMember>();
         var smallest = operands.getFirst();
-        for (var elements = smallest.iterator(); elements.hasNext() && result.size() < limit;) {
+        for (var elements = smallest.iterator(); elements.hasNext() && commonCount < limit;) {
             var next = elements.next();
             double score = zeroIfNaN(smallest.weight * next.score());
             int found = 1;
@@ -153,7 +158,10 @@ final class Combination {
                 if (Double.isNaN(otherScore)) break;
                 score = aggregate.of(score, other.weight * otherScore);
             }
-            if (found == operands.size()) result.add(new ScoredMember(next.member(), score));
+            if (found < operands.size()) continue;
+            commonCount++;
+            if (use != Use.COUNT)
+                result.add(new ScoredMember(next.member(), score).heldBy(call.work()));
         }
         return result;
     }
@@ -164,7 +172,7 @@ final class Combination {
         for (var elements = operands.getFirst().iterator(); elements.hasNext();) {
             var next = elements.next();
             if (others.stream().allMatch(other -> Double.isNaN(other.score(next.member()))))
-                result.add(next);
+                result.add(next.heldBy(call.work()));
         }
         return result;
     }

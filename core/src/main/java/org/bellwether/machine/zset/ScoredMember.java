@@ -33,4 +33,10 @@ public record ScoredMember(byte[] member, double score) {
     public static long comparisonsToSort(int count) {
         return (long) count * (Integer.SIZE - Integer.numberOfLeadingZeros(count));
     }
+
+    /// Counts this element as [held][Work#hold], and returns it.
+    public ScoredMember heldBy(Work work) {
+        work.hold(2, member.length);
+        return this;
+    }
 }

@@ -157,7 +157,7 @@ public final class StoredSortedSet {
 
     List<ScoredMember> list(RankRange range) {
         var elements = new ArrayList<ScoredMember>();
-        iterator(range, false).forEachRemaining(elements::add);
+        iterator(range, false).forEachRemaining(each -> elements.add(each.heldBy(work)));
         return elements;
     }
 

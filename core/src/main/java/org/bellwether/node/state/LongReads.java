@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class LongReads {
     private static final int VIEWS_MAX = 64;
     private static final int WAITING_MAX = 4_096;
-    /// A step allocates some bytes that stay in use until the read ends, so the heap limits the steps.
+    /// A small node gives a read less time. The [Machine] limits the memory that the read holds.
     private static final int HEAP_BYTES_PER_STEP = 24;
     /// A reply exists up to three times while it grows and is copied.
     private static final int HEAP_PER_REPLY = 12;
