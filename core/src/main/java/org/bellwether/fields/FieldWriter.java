@@ -5,17 +5,30 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.NodeId;
 
 /// Writes fields, big-endian, to an array that grows as needed. [FieldReader] reads them.
 public final class FieldWriter {
+    private static final int MEASURED_BYTES_EXPECTED = 32;
+
     private ByteBuffer out;
+    private boolean onlyMeasures;
+    private long omittedBytes;
 
     /// @param bytesExpected if exact, [#toBytes] does not copy
     public FieldWriter(int bytesExpected) {
         out = ByteBuffer.allocate(bytesExpected);
+    }
+
+    /// Returns the size of the fields that the action writes. It copies no arrays.
+    public static long measure(Consumer<FieldWriter> action) {
+        var writer = new FieldWriter(MEASURED_BYTES_EXPECTED);
+        writer.onlyMeasures = true;
+        action.accept(writer);
+        return writer.length() + writer.omittedBytes;
     }
 
     public FieldWriter u8(int value) {
@@ -61,7 +74,11 @@ public final class FieldWriter {
 
     /// Writes the bytes without a length.
     public FieldWriter raw(byte[] bytes) {
-        reserve(bytes.length).put(bytes);
+        if (onlyMeasures) {
+            omittedBytes += bytes.length;
+        } else {
+            reserve(bytes.length).put(bytes);
+        }
         return this;
     }
 

@@ -68,6 +68,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
     private final Limits limits;
     private final NodeId self;
     private final NodeContext context = new Context();
+    private final PeerSender sender;
     private final EventLog events;
     private final ClusterTime time;
     private final LogWriter logWriter;
@@ -100,6 +101,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         this.parts = given.withLoop(loop);
         this.limits = parts.limits();
         this.self = parts.identity().node();
+        this.sender = new PeerSender(parts, context);
         this.events = new EventLog(Limits.EVENTS_MAX, parts.wallMillis());
         this.logWriter = new LogWriter(parts.log(), parts.disk(), loop, this::halt);
         this.logApplier = new LogApplier(parts, logWriter, this::apply);
@@ -114,7 +116,8 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         this.applier = new EntryApplier(parts, context, events, time, cluster, maintenance,
                 writes, reads);
         this.waits = new NodeWaitHost(parts, context, terms, writes, this).createWaits();
-        this.shutdown = new GracefulShutdown(parts, context, writes, waits::hasClaims);
+        this.shutdown = new GracefulShutdown(parts, context, writes,
+                () -> waits.hasClaims() || sender.hasWaitingReplies());
         this.broadcast = new Broadcast(self, limits, context);
     }
 
@@ -144,7 +147,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         time.tablesReplaced(0);
         logWriter.start(space, driver);
         parts.transport().start(new PeerReceiver(self, context, driver, cluster, writes,
-                maintenance, terms, time, broadcast, waits));
+                maintenance, terms, time, broadcast, waits, sender));
         cluster.follow(core.membership());
         loop.schedule(config.tick(), this::tick);
         started.run();
@@ -467,8 +470,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
 
         @Override
         public void send(NodeId to, PeerMessage message) {
-            parts.transport().send(to, message);
-            scheduleTurn();
+            sender.send(to, message);
         }
 
         @Override

@@ -15,7 +15,7 @@ import org.bellwether.transport.Transport;
 /// Passes messages from other nodes, and changes of their links, to the parts of a node.
 record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, ClusterMonitor cluster,
         Writes writes, StateMaintenance maintenance, TermChanges terms, ClusterTime time,
-        Broadcast broadcast, Waits waits) implements Transport.Receiver {
+        Broadcast broadcast, Waits waits, PeerSender sender) implements Transport.Receiver {
     @Override
     public void received(NodeId from, PeerMessage message) {
         context.guard(() -> {
@@ -72,6 +72,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
         context.guard(() -> {
             writes.linkClosed(peer);
             waits.linkClosed(peer);
+            sender.linkClosed(peer);
         });
     }
 }

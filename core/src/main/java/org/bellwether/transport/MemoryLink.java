@@ -60,6 +60,10 @@ final class MemoryLink {
         from.loop().execute(() -> from.down(this));
     }
 
+    int bytesInTransit() {
+        return bytesInTransit.get();
+    }
+
     /// Whether this many more bytes are within the limit.
     boolean hasRoom(int more, int bytesMax) {
         return bytesInTransit.get() + more <= bytesMax;

@@ -73,6 +73,12 @@ final class MemoryTransport implements Transport {
     }
 
     @Override
+    public long bytesWaiting(NodeId to) {
+        var link = up.get(to);
+        return link == null ? 0 : link.bytesInTransit();
+    }
+
+    @Override
     public void flush() {
         for (var link : unflushed)
             link.flush();

@@ -9,6 +9,7 @@ import java.util.zip.CRC32C;
 import org.bellwether.api.Ack;
 import org.bellwether.api.CatchUp;
 import org.bellwether.api.ClusterView.Trouble;
+import org.bellwether.api.Outcome;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.raft.Entry;
@@ -68,6 +69,11 @@ public final class PeerCodec {
     private static final int SHARE_UNITS = 1_000_000;
 
     private PeerCodec() {}
+
+    /// Returns the bytes that an outcome takes in a frame.
+    public static long bytesOf(Outcome outcome) {
+        return FieldWriter.measure(out -> OutcomeFields.write(out, outcome));
+    }
 
     public static Frame encode(PeerMessage message) {
         return switch (message) {

@@ -29,6 +29,10 @@ public interface Transport extends AutoCloseable {
     /// dropped if more than [org.bellwether.api.Limits#peerMessagesBytesMax] are waiting.
     void send(NodeId to, PeerMessage message);
 
+    /// Returns the size of the messages for this node that have not left yet. A connection is closed when that exceeds
+    /// [org.bellwether.api.Limits#peerBufferBytesMax].
+    long bytesWaiting(NodeId to);
+
     /// Sends all queued messages.
     void flush();
 

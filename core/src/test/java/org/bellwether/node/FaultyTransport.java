@@ -71,6 +71,11 @@ public final class FaultyTransport implements Transport {
     }
 
     @Override
+    public long bytesWaiting(NodeId to) {
+        return real.bytesWaiting(to);
+    }
+
+    @Override
     public void flush() {
         real.flush();
     }

@@ -260,6 +260,11 @@ class OlderSnapshotTest implements Loop, Transport {
     }
 
     @Override
+    public long bytesWaiting(NodeId to) {
+        return 0;
+    }
+
+    @Override
     public void flush() {}
 
     @Override

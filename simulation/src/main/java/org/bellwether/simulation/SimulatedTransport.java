@@ -105,6 +105,11 @@ final class SimulatedTransport implements Transport {
     }
 
     @Override
+    public long bytesWaiting(NodeId to) {
+        return 0;
+    }
+
+    @Override
     public void flush() {
         var leaving = outgoing;
         outgoing = new ArrayList<>();

@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
-import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.transport.PeerMessage;
@@ -16,15 +15,13 @@ import org.bellwether.transport.WaitRequest;
 final class ReplyOutbox {
     private final WaitTurn turn;
     private final BiConsumer<NodeId, PeerMessage.OfWaits> send;
-    private final long messageBytesMax;
     private Map<Receiver, List<WaitReply>> replies = new LinkedHashMap<>();
 
     private record Receiver(NodeId node, long session) {}
 
-    ReplyOutbox(WaitTurn turn, BiConsumer<NodeId, PeerMessage.OfWaits> send, Limits limits) {
+    ReplyOutbox(WaitTurn turn, BiConsumer<NodeId, PeerMessage.OfWaits> send) {
         this.turn = turn;
         this.send = send;
-        this.messageBytesMax = limits.entryBytesMax();
     }
 
     void add(SessionFromNode to, WaitReply reply) {
@@ -55,20 +52,7 @@ final class ReplyOutbox {
         if (replies.isEmpty()) return;
         var leaving = replies;
         replies = new LinkedHashMap<>();
-        leaving.forEach(this::send);
-    }
-
-    /// Splits the replies if their values are too large for one message.
-    private void send(Receiver to, List<WaitReply> all) {
-        int start = 0;
-        long bytes = 0;
-        for (int end = 1; end <= all.size(); end++) {
-            if (all.get(end - 1) instanceof WaitReply.Removed(var _, var outcome))
-                bytes += outcome.valueBytes();
-            if (bytes < messageBytesMax && end < all.size()) continue;
-            send.accept(to.node, new PeerMessage.WaitReplies(to.session, all.subList(start, end)));
-            start = end;
-            bytes = 0;
-        }
+        leaving.forEach(
+                (to, all) -> send.accept(to.node, new PeerMessage.WaitReplies(to.session, all)));
     }
 }

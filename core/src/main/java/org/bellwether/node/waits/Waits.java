@@ -33,7 +33,7 @@ public final class Waits {
         this.registry = new WaitRegistry(parts, turn);
         this.pops = new WaitingPops(parts, registry, turn, this::send);
         this.reads = new WaitingReads(parts, registry, turn);
-        this.outbox = new ReplyOutbox(turn, this::send, parts.limits());
+        this.outbox = new ReplyOutbox(turn, this::send);
     }
 
     /// See [org.bellwether.api.KeyValueStore#await].

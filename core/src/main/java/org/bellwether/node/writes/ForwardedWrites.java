@@ -234,22 +234,7 @@ final class ForwardedWrites {
 
     void sendReplies() {
         if (replies.isEmpty()) return;
-        replies.forEach(this::sendReplies);
+        replies.forEach((to, answers) -> send.accept(to.node, new ForwardReply(to.id, answers)));
         replies.clear();
-    }
-
-    /// Splits the outcomes if their values are too large for one message.
-    private void sendReplies(Origin to, List<Answer> answers) {
-        int start = 0;
-        long bytes = 0;
-        for (int end = 0; end < answers.size(); end++) {
-            bytes += answers.get(end).outcome().valueBytes();
-            if (bytes <= limits.entryBytesMax() || end == start) continue;
-            send.accept(to.node, new ForwardReply(to.id, List.copyOf(answers.subList(start, end))));
-            start = end;
-            bytes = answers.get(end).outcome().valueBytes();
-        }
-        send.accept(to.node,
-                new ForwardReply(to.id, List.copyOf(answers.subList(start, answers.size()))));
     }
 }

@@ -27,7 +27,7 @@ public final class GracefulShutdown {
     private final List<Runnable> listeners = new ArrayList<>();
     private boolean wasRemovedAtLastHeartbeat;
 
-    /// @param hasOtherWrites whether the leader performs writes for this node that did not pass `writes`
+    /// @param hasOtherWrites whether outcomes that `writes` does not know are on their way to or from this node
     public GracefulShutdown(NodeParts parts, NodeContext context, Writes writes,
             BooleanSupplier hasOtherWrites) {
         this.hasOtherWrites = hasOtherWrites;

@@ -259,6 +259,12 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
+    public long bytesWaiting(NodeId to) {
+        var link = outgoing.get(to);
+        return link == null ? 0 : link.bytesWaiting();
+    }
+
+    @Override
     public void flush() {
         for (var link : unflushed)
             link.flush();

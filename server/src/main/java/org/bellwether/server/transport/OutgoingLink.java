@@ -244,6 +244,10 @@ final class OutgoingLink {
         return send(frame);
     }
 
+    long bytesWaiting() {
+        return state == State.UP ? Objects.requireNonNull(sendBuffer).bytesWaiting() : 0;
+    }
+
     void flush() {
         needsFlush = false;
         if (state == State.UP) Objects.requireNonNull(sendBuffer).flush();
