@@ -159,7 +159,8 @@ final class CallRunner {
     private Invocation timerCall(ChangedKeyspace keyspace, Location key, RedisCommand similar) {
         var call = new RedisCall(similar, List.of(key.key(), Bytes.EMPTY), false);
         return new Invocation(call, keyspace, new Setting(key.database(),
-                keyspace.now().clockMillis(), 0, new Work(Long.MAX_VALUE, Long.MAX_VALUE, budget), replyBytesMax,
+                keyspace.now().clockMillis(), 0, new Work(Long.MAX_VALUE, Long.MAX_VALUE, budget),
+                replyBytesMax,
                 limits));
     }
 

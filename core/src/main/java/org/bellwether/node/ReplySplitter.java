@@ -106,9 +106,11 @@ final class ReplySplitter {
     }
 
     private static Outcome dropped(Outcome outcome, long bytes, String reason) {
-        return new Outcome.Unknown("the leader has %s the write, but dropped its reply of %d bytes: %s"
-                .formatted(outcome instanceof Outcome.Applied ? "applied" : "answered", bytes,
-                        reason));
+        return new Outcome.Unknown(
+                "the leader has %s the write, but dropped its reply of %d bytes: %s"
+                        .formatted(outcome instanceof Outcome.Applied ? "applied" : "answered",
+                                bytes,
+                                reason));
     }
 
     /// Replaces the longest replies of Redis with errors, until these bytes are saved or no long reply is left.
@@ -128,7 +130,8 @@ final class ReplySplitter {
                 .sorted(Comparator.comparingLong(i -> -steps.get(i).valueBytes())).toList();
         long left = excessBytes;
         for (int i : longestFirst) {
-            if (left > 0 && steps.get(i) instanceof Outcome.Applied(Result.Output(var reply), var at)
+            if (left > 0
+                    && steps.get(i) instanceof Outcome.Applied(Result.Output(var reply), var at)
                     && reply.length() > SHORT_OUTCOME_BYTES) {
                 var error = errorFor(reply);
                 shortened.set(i, new Outcome.Applied(error, at));

@@ -139,7 +139,8 @@ final class Combination {
                         new ScoredMember(next.member(), zeroIfNaN(operand.weight * next.score())),
                         (soFar, added) -> new ScoredMember(soFar.member(),
                                 aggregate.of(soFar.score(), added.score())));
-                if (union.size() > sizeBefore) call.work().hold(ENTRY_OBJECTS, next.member().length);
+                if (union.size() > sizeBefore)
+                    call.work().hold(ENTRY_OBJECTS, next.member().length);
             }
         }
         return new ArrayList<>(union.values());
