@@ -173,7 +173,7 @@ final class Bell {
     private static int report(Exception failure, PrintWriter err) {
         return switch (failure) {
             case Failure foreseen -> {
-                err.println("bell: " + foreseen.getMessage());
+                if (!foreseen.isSilent()) err.println("bell: " + foreseen.getMessage());
                 yield foreseen.exitCode();
             }
             case StartException refused -> {

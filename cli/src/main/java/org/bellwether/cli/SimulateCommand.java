@@ -72,6 +72,8 @@ final class SimulateCommand implements Runnable {
 
     private void work() {
         for (long i = next.getAndIncrement(); i < seeds; i = next.getAndIncrement()) {
+            // The reader of the output has ended.
+            if (System.out.checkError()) return;
             long seed = first + i;
             try {
                 addReport(Simulation.run(seed, Wiring.REAL, trace));

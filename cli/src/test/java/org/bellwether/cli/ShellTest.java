@@ -62,6 +62,16 @@ class ShellTest {
         assertTrue(said.contains("not all of the output could be written: No space left"), said);
     }
 
+    /// The reader has ended before the program starts.
+    @ParameterizedTest
+    @ValueSource(strings = {"list", "--help"})
+    void closedPipeHasAnExitCode_andNoMessage(String command) {
+        var said = expect(Exit.OK,
+                typed("exec 3>&1; (trap '' PIPE; while echo 2>/dev/null; do :; done;"
+                        + " \"$@\"; echo \"exit $?\" >&3) | true", command));
+        assertEquals("exit " + Exit.OUTPUT, said);
+    }
+
     /// Nodes of the tests have 256 MB.
     @Test
     void nodeWarnsAboutASmallHeap() {

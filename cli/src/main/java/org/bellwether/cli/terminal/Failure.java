@@ -11,6 +11,15 @@ public final class Failure extends RuntimeException {
         this.exitCode = exitCode;
     }
 
+    /// Returns a failure that only the exit code reports.
+    static Failure silent(int exitCode) {
+        return new Failure(exitCode, "");
+    }
+
+    public boolean isSilent() {
+        return "".equals(getMessage());
+    }
+
     public int exitCode() {
         return exitCode;
     }
