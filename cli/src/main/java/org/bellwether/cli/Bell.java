@@ -23,6 +23,7 @@ import org.bellwether.cli.membership.VotersCommand;
 import org.bellwether.cli.monitoring.EventsCommand;
 import org.bellwether.cli.monitoring.StatusCommand;
 import org.bellwether.cli.monitoring.TopCommand;
+import org.bellwether.cli.options.Flags;
 import org.bellwether.cli.options.WholeNumbers;
 import org.bellwether.cli.security.AuditCommand;
 import org.bellwether.cli.security.CaCommand;
@@ -97,6 +98,7 @@ final class Bell {
         }
         commands(args).forEach(line::addSubcommand);
         WholeNumbers.register(line);
+        Flags.register(line);
         line.setExecutionStrategy(new CommandLine.RunLast())
                 // `bell put k @file` stores the text "@file", not the content of a file.
                 .setExpandAtFiles(false)

@@ -133,8 +133,9 @@ class ArchitectureTest {
                     SLF4J,
                     "io.avaje.."),
             module("server.json").outside(JDK, "io.avaje.."),
-            module("server.tls").uses("server.security", "api").outside(JDK, JDK_SECURITY, NETTY,
-                    SLF4J, "org.bouncycastle.."),
+            module("server.text").outside(JDK),
+            module("server.tls").uses("server.text", "server.security", "api")
+                    .outside(JDK, JDK_SECURITY, NETTY, SLF4J, "org.bouncycastle.."),
             module("server.http.exchange").uses("server.connections", "server.security", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
             module("server.http.routes")
@@ -250,7 +251,7 @@ class ArchitectureTest {
     }
 
     private static Module cliPart(String name) {
-        return module(name).uses("cli.terminal", "api").outside(JDK, "picocli..");
+        return module(name).uses("cli.terminal", "server.text", "api").outside(JDK, "picocli..");
     }
 
     /// A family of `bell` commands that contact nodes.

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.bellwether.api.Address;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.RespAddresses;
@@ -17,6 +16,7 @@ import org.bellwether.server.Endpoints.RespEndpoint;
 import org.bellwether.server.http.BrowserAccess;
 import org.bellwether.server.resp.connection.RespConfig;
 import org.bellwether.server.resp.connection.RespConfig.Roles;
+import org.bellwether.server.security.PortPassword;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of one node.
@@ -94,20 +94,20 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
     /// @param password   that clients must send with `AUTH`; null for none
     /// @throws IllegalArgumentException if there is such an endpoint already
     public ServerConfig withResp(Address address, @Nullable Address advertised, Consistency reads,
-            @Nullable Bytes password) {
+            @Nullable PortPassword password) {
         return with(endpoints.withResp(new RespEndpoint(address, advertised,
                 new RespConfig(reads, password, false))));
     }
 
     /// Adds an endpoint for Redis Cluster clients, which are redirected to the leader. See [#withResp].
     public ServerConfig withRespCluster(Address address, @Nullable Address advertised,
-            Consistency reads, @Nullable Bytes password) {
+            Consistency reads, @Nullable PortPassword password) {
         return with(endpoints.withResp(new RespEndpoint(address, advertised,
                 new RespConfig(reads, password, true))));
     }
 
     /// Adds an endpoint that says it is a Redis Sentinel, for clients that check this. See [#withResp].
-    public ServerConfig withRespSentinel(Address address, @Nullable Bytes password) {
+    public ServerConfig withRespSentinel(Address address, @Nullable PortPassword password) {
         var config = new RespConfig(Consistency.LINEARIZABLE, password, false);
         return with(endpoints.withResp(new RespEndpoint(address, null,
                 config.withRoles(new Roles(Roles.DEFAULT_NAME, false, true)))));

@@ -185,9 +185,11 @@ public final class NodeClient {
     /// Describes why there is no answer. The messages of the HTTP client are about its parser.
     private static String reason(IOException broken) {
         if (NodeHttp.isWithoutTls(broken))
-            return "does not use TLS, so it is not of this cluster; nothing was sent";
+            return "does not use TLS, so it is not of this cluster; nothing was sent."
+                    + " An open cluster is asked with --node http://HOST:PORT, and without a login";
         if (NodeHttp.isUntrusted(broken))
-            return "cannot prove that it is of this cluster: " + broken.getMessage();
+            return "cannot prove that it is of this cluster: " + broken.getMessage()
+                    + "; --ca FILE names the cluster's ca.pem";
         if (isUnreached(broken)) return "cannot be reached";
         if (broken instanceof HttpTimeoutException) return "did not answer in time";
         String why = String.valueOf(broken.getMessage());

@@ -1,5 +1,6 @@
 package org.bellwether.cli.client;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -12,11 +13,13 @@ import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.bellwether.api.Address;
@@ -24,18 +27,18 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 
 /// Sends one request to one node, with TLS and a login if there are [Credentials].
-///
-/// With credentials that the user has not asked for, a node without TLS is accepted on this machine, such as one of
-/// `bell dev`. It gets no login.
 final class NodeHttp {
     private static final Duration CONNECT_MIN = Duration.ofSeconds(2);
     private static final int CONNECT_PART = 4;
+    private static final int UNAUTHORIZED = 401;
 
     private final Credentials credentials;
     private final Duration timeout;
     private final HttpClient client;
-    /// Nodes on this machine that do not use TLS.
+    /// Nodes that do not use TLS.
     private final Set<Address> open = ConcurrentHashMap.newKeySet();
+    /// Index of the first authorization that no node has refused.
+    private final AtomicInteger acceptedLogin = new AtomicInteger();
 
     /// @param timeout limit for a whole answer, or for the start of a stream
     NodeHttp(Credentials credentials, Duration timeout) {
@@ -71,22 +74,35 @@ final class NodeHttp {
         var named = uri("https", node, target);
         var secured = request.copy()
                 .uri(credentials.checksNames() ? named : uri("https", resolved(node), target));
-        if (!credentials.authorization().isEmpty())
-            secured.header("Authorization", credentials.authorization());
+        var logins = credentials.authorizations();
+        int login = acceptedLogin.get();
+        if (!logins.isEmpty()) secured.header("Authorization", logins.get(login));
         try {
-            return await(secured.build(), body);
+            var response = await(secured.build(), body);
+            if (response.statusCode() != UNAUTHORIZED || login + 1 >= logins.size())
+                return response;
+            if (response.body() instanceof Closeable stream) stream.close();
+            acceptedLogin.compareAndSet(login, login + 1);
         } catch (SSLException refused) {
-            if (!credentials.isImplicit() || !isWithoutTls(refused) || !isOnThisMachine(node))
-                throw refused;
+            if (!isWithoutTls(refused) || !allowsPlaintext(node)) throw refused;
             open.add(node);
-            return send(node, target, request, body);
         }
+        return send(node, target, request, body);
     }
 
     /// Whether the other side has answered the first message of TLS with something else. It has got no request then.
     static boolean isWithoutTls(IOException failed) {
-        return failed instanceof SSLException
-                && String.valueOf(failed.getMessage()).contains("Unsupported or unrecognized SSL");
+        // Java has two messages for this, which depend on how the answer has arrived.
+        return failed instanceof SSLException && String.valueOf(failed.getMessage())
+                .toLowerCase(Locale.ROOT).contains("unrecognized ssl message");
+    }
+
+    private boolean allowsPlaintext(Address node) {
+        return switch (credentials.plaintext()) {
+            case NEVER -> false;
+            case ON_LOOPBACK -> isOnThisMachine(node);
+            case ANYWHERE -> true;
+        };
     }
 
     /// Whether the certificate is not trusted. The other side has got no request then.

@@ -15,12 +15,15 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.MemoryBudget;
 import org.bellwether.server.StorageKind;
+import org.bellwether.server.text.SavedText;
 import picocli.CommandLine.TypeConversionException;
 
 /// Starts nodes as separate processes: `bell serve` with the Java and the classes of this process.
 final class NodeProcess {
     /// Environment variable with JVM flags for nodes. `./bell` sets it; users may, too.
     private static final String FLAGS = "BELLWETHER_NODE_FLAGS";
+    /// Environment variable with the file of the JVM's ahead-of-time cache. It is not among the flags, which are separated by spaces.
+    private static final String AOT_CACHE = "BELL_AOT_CACHE";
     private static final String MEMORY_LIMIT = "BELLWETHER_MEMORY_LIMIT";
     /// Environment variables that are passed to every node of a development cluster. The others are options of
     /// `bell serve` that only one node can have, or that `bell dev` sets.
@@ -58,6 +61,8 @@ final class NodeProcess {
         command.add(heapFlag(more.contains(StorageKind.MEMORY.label())
                 ? StorageKind.MEMORY
                 : StorageKind.ROCKSDB));
+        String cache = System.getenv(AOT_CACHE);
+        if (cache != null) command.add("-XX:AOTCache=" + cache);
         String set = System.getenv(FLAGS);
         if (set != null && !set.isBlank()) command.addAll(List.of(set.strip().split("\\s+")));
         command.addAll(program());
@@ -77,8 +82,8 @@ final class NodeProcess {
     }
 
     private static String heapFlag(StorageKind storage) {
-        var limit = System.getenv(MEMORY_LIMIT);
-        if (limit != null && !limit.isEmpty()) {
+        var limit = SavedText.value(System.getenv().getOrDefault(MEMORY_LIMIT, ""));
+        if (!limit.isEmpty()) {
             try {
                 long heap = MemoryBudget.heapBytes(new Sizes().convert(limit), storage);
                 // The JVM must start, so that the node can report a limit that is out of range.

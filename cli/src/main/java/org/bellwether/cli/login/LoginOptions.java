@@ -8,13 +8,16 @@ import java.util.List;
 import java.util.Map;
 import org.bellwether.api.Address;
 import org.bellwether.cli.client.Credentials;
+import org.bellwether.cli.client.Credentials.Plaintext;
 import org.bellwether.cli.login.LocalNodes.LocalNode;
 import org.bellwether.cli.options.Addresses;
+import org.bellwether.cli.options.NodeUrl;
 import org.bellwether.cli.options.PasswordFile;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.AccessFiles;
+import org.bellwether.server.text.SavedText;
 import org.bellwether.server.tls.ClientTls;
 import org.bellwether.server.tls.Pem;
 import org.jspecify.annotations.Nullable;
@@ -44,25 +47,37 @@ public final class LoginOptions {
 
     /// @param wanted    the nodes that the user has named; may be empty
     /// @param variables the environment, for options that are not given
-    ClientLogin find(List<Address> wanted, Map<String, String> variables) {
-        var authorities = ca == null ? path(variables.get("BELLWETHER_CA")) : ca;
-        var name = user == null ? variables.getOrDefault("BELLWETHER_USER", "") : user;
+    ClientLogin find(List<NodeUrl> wanted, Map<String, String> variables) {
+        var authorities = ca == null ? path(variables, "BELLWETHER_CA") : ca;
+        var name = user == null ? variable(variables, "BELLWETHER_USER") : user;
         var file = passwordFile == null
-                ? path(variables.get("BELLWETHER_PASSWORD_FILE"))
+                ? path(variables, "BELLWETHER_PASSWORD_FILE")
                 : passwordFile;
         if (name.isEmpty() && file != null)
             throw new Failure(Exit.USAGE, "a password needs a user: add --user NAME");
-        var local = LocalNodes.find(wanted, variables);
+        var local = LocalNodes.find(NodeUrl.addresses(wanted), variables);
         var here = local == null ? null : local.files().reachable();
         var node = here == null ? Addresses.DEFAULT_HTTP : here;
         boolean isImplicit = authorities == null && name.isEmpty();
         if (authorities == null && local != null)
             authorities = local.dir().resolve(AccessFiles.AUTHORITIES);
-        if (isImplicit) return new ClientLogin(node, ofNode(local), authorities, name);
+        if (isImplicit) return new ClientLogin(node, implicit(local, wanted), authorities, name);
         var tls = authorities == null ? ClientTls.ofPublicAuthorities() : trusting(authorities);
         return new ClientLogin(node, name.isEmpty()
-                ? new Credentials(tls, "", false)
-                : Credentials.ofUser(tls, name, password(name, file)), authorities, name);
+                ? Credentials.withoutLogin(tls)
+                : Credentials.ofUser(tls, name, passwords(name, file)), authorities, name);
+    }
+
+    /// Returns the credentials of a user that has given no option for them.
+    private static Credentials implicit(@Nullable LocalNode local, List<NodeUrl> wanted) {
+        if (NodeUrl.demandTls(wanted)) {
+            return local == null
+                    ? Credentials.withoutLogin(ClientTls.ofPublicAuthorities())
+                    : ofNode(local).allowing(Plaintext.NEVER);
+        }
+        return NodeUrl.waiveTls(wanted)
+                ? ofNode(local).allowing(Plaintext.ANYWHERE)
+                : ofNode(local);
     }
 
     public static Credentials ofNode(@Nullable LocalNode local) {
@@ -74,8 +89,13 @@ public final class LoginOptions {
         }
     }
 
-    private static @Nullable Path path(@Nullable String variable) {
-        return variable == null || variable.isEmpty() ? null : Path.of(variable);
+    private static String variable(Map<String, String> variables, String name) {
+        return SavedText.value(variables.getOrDefault(name, ""));
+    }
+
+    private static @Nullable Path path(Map<String, String> variables, String name) {
+        var value = variable(variables, name);
+        return value.isEmpty() ? null : Path.of(value);
     }
 
     private static ClientTls trusting(Path file) {
@@ -89,14 +109,17 @@ public final class LoginOptions {
     }
 
     @SuppressWarnings("SystemConsoleNull") // Java 25 has no console without a terminal.
-    private static byte[] password(String user, @Nullable Path file) {
-        if (file != null) return PasswordFile.text(file).getBytes(UTF_8);
+    private static byte[][] passwords(String user, @Nullable Path file) {
+        if (file != null) {
+            return PasswordFile.spellings(file).stream().map(each -> each.getBytes(UTF_8))
+                    .toArray(byte[][]::new);
+        }
         var console = System.console();
         var typed = console == null || !console.isTerminal()
                 ? null
                 : console.readPassword("password of %s: ", user);
         if (typed == null)
             throw new Failure(Exit.USAGE, "the password is missing: add --password-file FILE");
-        return new String(typed).getBytes(UTF_8);
+        return new byte[][]{new String(typed).getBytes(UTF_8)};
     }
 }

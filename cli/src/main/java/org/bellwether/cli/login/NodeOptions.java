@@ -9,7 +9,7 @@ import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.dev.DevCommand;
 import org.bellwether.cli.dev.DevFolder;
 import org.bellwether.cli.login.LoginOptions.ClientLogin;
-import org.bellwether.cli.options.NodeAddresses;
+import org.bellwether.cli.options.NodeUrl;
 import org.bellwether.cli.options.WaitLimit;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
@@ -20,9 +20,9 @@ import picocli.CommandLine.Option;
 /// The nodes to contact, and the timeout. Shared by all commands that contact nodes.
 public final class NodeOptions {
     @Option(names = "--node", split = ",", paramLabel = "HOST:PORT",
-            converter = NodeAddresses.class,
-            description = "HTTP address of a node; several, separated by commas, are tried in turn (default: the node on this machine, or 127.0.0.1:7401).")
-    private List<Address> nodes = List.of();
+            converter = NodeUrl.Converter.class,
+            description = "HTTP address or URL of a node; several, separated by commas, are tried in turn (default: the node on this machine, or 127.0.0.1:7401).")
+    private List<NodeUrl> nodes = List.of();
 
     @Option(names = "--timeout", paramLabel = "TIME",
             converter = WaitLimit.class,
@@ -46,7 +46,9 @@ public final class NodeOptions {
 
     /// Returns a client that asks this node first.
     public NodeClient clientOf(Address first) {
-        return new NodeClient(Stream.concat(Stream.of(first), nodes.stream()).distinct().toList(),
+        return new NodeClient(
+                Stream.concat(Stream.of(first), NodeUrl.addresses(nodes).stream()).distinct()
+                        .toList(),
                 timeout, login().credentials());
     }
 
@@ -59,7 +61,7 @@ public final class NodeOptions {
         var credentials = login().credentials();
         return nodes.isEmpty()
                 ? new NodeClient(List.of(login().node()), timeout, credentials, NodeOptions::hint)
-                : new NodeClient(nodes, timeout, credentials);
+                : new NodeClient(NodeUrl.addresses(nodes), timeout, credentials);
     }
 
     public ClientLogin login() {

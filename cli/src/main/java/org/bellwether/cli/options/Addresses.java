@@ -1,6 +1,7 @@
 package org.bellwether.cli.options;
 
 import org.bellwether.api.Address;
+import org.bellwether.server.text.SavedText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -13,7 +14,7 @@ public final class Addresses implements ITypeConverter<Address> {
     @Override
     public Address convert(String text) {
         try {
-            return Address.parse(text);
+            return Address.parse(SavedText.value(text));
         } catch (IllegalArgumentException bad) {
             throw new TypeConversionException(String.valueOf(bad.getMessage()));
         }

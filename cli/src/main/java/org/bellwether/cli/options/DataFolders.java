@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.bellwether.server.text.SavedText;
 import org.jspecify.annotations.Nullable;
 
 /// The folder of the node on this machine, unless another one is set.
@@ -18,7 +19,7 @@ public final class DataFolders {
     ///
     /// @return null for a user without a home
     public static @Nullable Path ofNode(Map<String, String> variables) {
-        var set = variables.getOrDefault(VARIABLE, "");
+        var set = SavedText.value(variables.getOrDefault(VARIABLE, ""));
         if (!set.isEmpty()) return Path.of(set);
         if (isRoot()) return SYSTEM;
         var data = variables.getOrDefault("XDG_DATA_HOME", "");

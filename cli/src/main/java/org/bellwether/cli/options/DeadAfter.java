@@ -2,6 +2,7 @@ package org.bellwether.cli.options;
 
 import java.time.Duration;
 import org.bellwether.api.Limits;
+import org.bellwether.server.text.SavedText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -9,7 +10,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class DeadAfter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
-        if (text.equals("off") || text.equals("0")) return Duration.ZERO;
+        if (SavedText.keyword(text).equals("off")) return Duration.ZERO;
         var duration = new Durations().convert(text);
         if (duration.compareTo(Limits.DEAD_AFTER_MAX) > 0) {
             throw new TypeConversionException("a voter is replaced after at most "

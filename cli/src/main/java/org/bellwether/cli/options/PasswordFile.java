@@ -1,71 +1,112 @@
 package org.bellwether.cli.options;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.server.security.PortPassword;
 import org.bellwether.server.security.Secrets;
+import org.bellwether.server.text.SavedText;
 
-/// Reads a password or a token: the first line of a file, without its LF or CRLF.
+/// Reads a password or a token: the first line of a file, by the rule of [SavedText].
+///
+/// Spaces and quotes around a password may be meant as a part of it, so such a line has two spellings. Both count where a
+/// password is checked. A new password is taken as it is written, with a warning.
 public final class PasswordFile {
     private static final int BYTES_MAX = Limits.RESP_STRANGER_ARGUMENT_BYTES_MAX;
+    /// The longest line in UTF-16, with a byte order mark and CRLF.
+    private static final int READ_BYTES_MAX = 2 * (BYTES_MAX + 3);
 
     private PasswordFile() {}
 
-    /// Returns the line as text, without the byte order mark that some editors write.
+    /// Returns the line as it is written; and then without the spaces and quotes around it, if it has some.
     ///
-    /// @throws Failure if it is missing, too long, or not UTF-8
-    public static String text(Path file) {
-        var bytes = read(file);
-        var text = bytes.toUtf8();
-        if (!Bytes.utf8(text).equals(bytes) || text.contains("\0"))
-            throw new Failure(Exit.USAGE, file + " is not a text in UTF-8");
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    /// @throws Failure if the line is empty, too long, or no text
+    public static List<String> spellings(Path file) {
+        var content = beginning(file);
+        var line = firstLine(SavedText.decode(content));
+        // U+FFFD is an ordinary character if the file itself has it.
+        var bytes = firstLine(content);
+        boolean isText = SavedText.isText(line)
+                || line.indexOf('\0') < 0 && Bytes.utf8(bytes.toUtf8()).equals(bytes);
+        if (!isText) throw new Failure(Exit.USAGE, file + " is not a text in UTF-8 or UTF-16");
+        return spellingsOf(file, line);
+    }
+
+    private static List<String> spellingsOf(Path file, String line) {
+        requireLength(file, Bytes.utf8(line));
+        return Stream.of(line, SavedText.value(line)).filter(each -> !each.isEmpty()).distinct()
+                .toList();
     }
 
     /// Returns a password that a user will get.
     ///
-    /// @throws Failure if it is too short, or as [#text]
+    /// @throws Failure if it is too short, or as [#spellings]
     public static String newPassword(Path file) {
-        var password = text(file);
+        var spellings = spellings(file);
         try {
-            Secrets.requireFit(password);
-            return password;
+            Secrets.requireFit(spellings.getFirst());
         } catch (IllegalArgumentException unfit) {
             throw new Failure(Exit.USAGE, file + ": " + unfit.getMessage());
         }
+        if (spellings.size() > 1) {
+            System.err.println("bell: the password in " + file + " has spaces or quotes around it;"
+                    + " they are a part of it, and clients must send them");
+        }
+        return spellings.getFirst();
     }
 
-    /// Returns the bytes of the line as they are.
+    /// Returns the password for Redis ports, which may also be bytes that are no text.
     ///
-    /// @throws Failure if the password is missing, or longer than the limit for arguments of clients before AUTH
-    public static Bytes read(Path file) {
-        var password = line(file);
-        if (password.length == 0)
+    /// @throws Failure if the line is empty, or longer than the limit for arguments of clients before AUTH
+    public static PortPassword ofPorts(Path file) {
+        var content = beginning(file);
+        var bytes = firstLine(content);
+        var line = firstLine(SavedText.decode(content));
+        if (!SavedText.isText(line)) {
+            requireLength(file, bytes);
+            return new PortPassword(List.of(bytes));
+        }
+        var accepted = new ArrayList<>(spellingsOf(file, line).stream().map(Bytes::utf8).toList());
+        // Clients may send the bytes of the file, with its byte order mark. In UTF-16, the byte of LF is also a half of other
+        // characters, so these bytes may be only the beginning of the password.
+        boolean isWhole = content[0] == (byte) 0xef || bytes.length() >= 2 * (line.length() + 1);
+        if (isWhole && !accepted.contains(bytes)) accepted.add(bytes);
+        return new PortPassword(accepted);
+    }
+
+    private static void requireLength(Path file, Bytes password) {
+        if (password.length() == 0)
             throw new Failure(Exit.USAGE, "there is no password in " + file);
-        if (password.length > BYTES_MAX) {
+        if (password.length() > BYTES_MAX) {
             throw new Failure(Exit.USAGE, "the password in " + file
                     + " is over the limit of " + BYTES_MAX + " bytes");
         }
-        return Bytes.wrap(password);
     }
 
-    private static byte[] line(Path file) {
-        byte[] read;
+    private static byte[] beginning(Path file) {
         try (var in = Files.newInputStream(file)) {
-            read = in.readNBytes(BYTES_MAX + 2);
+            return in.readNBytes(READ_BYTES_MAX);
         } catch (IOException broken) {
             throw new Failure(Exit.USAGE, "cannot read " + file + ": " + FailureReason.of(broken));
         }
-        int end = 0;
-        while (end < read.length && read[end] != '\n')
-            end++;
-        boolean carriageReturn = end < read.length && end > 0 && read[end - 1] == '\r';
-        return Arrays.copyOf(read, carriageReturn ? end - 1 : end);
+    }
+
+    /// Without its LF or CRLF.
+    private static String firstLine(String text) {
+        return text.split("\r?\n", 2)[0];
+    }
+
+    private static Bytes firstLine(byte[] content) {
+        return Bytes.wrap(firstLine(new String(content, ISO_8859_1)).getBytes(ISO_8859_1));
     }
 }

@@ -1,6 +1,7 @@
 package org.bellwether.cli.options;
 
 import org.bellwether.api.Consistency;
+import org.bellwether.server.text.SavedText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -8,7 +9,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class RespReads implements ITypeConverter<Consistency> {
     @Override
     public Consistency convert(String text) {
-        return switch (text) {
+        return switch (SavedText.keyword(text)) {
             case "linearizable" -> Consistency.LINEARIZABLE;
             case "lease" -> Consistency.LEASE;
             case "local" -> Consistency.LOCAL;

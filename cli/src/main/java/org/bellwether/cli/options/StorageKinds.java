@@ -1,6 +1,7 @@
 package org.bellwether.cli.options;
 
 import org.bellwether.server.StorageKind;
+import org.bellwether.server.text.SavedText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -9,7 +10,7 @@ public final class StorageKinds implements ITypeConverter<StorageKind> {
     @Override
     public StorageKind convert(String text) {
         for (var kind : StorageKind.values()) {
-            if (kind.label().equals(text)) return kind;
+            if (kind.label().equals(SavedText.keyword(text))) return kind;
         }
         throw new TypeConversionException("expected rocksdb or memory, got '" + text + "'");
     }

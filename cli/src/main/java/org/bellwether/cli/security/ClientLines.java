@@ -126,7 +126,8 @@ record ClientLines(List<String> http, List<Address> resp) {
         words.put("python nodes", nodes(", ", node -> format("(%s, %s)", node)));
         words.put("js nodes", nodes(", ", node -> format("{host: %s, port: %s}", node)));
         words.put("go nodes", nodes(", ", node -> NodeJson.quote(node.toString())));
-        words.put("java nodes", nodes(", ", node -> format("RedisURI.Builder.redis(%s, %s)", node)));
+        words.put("java nodes",
+                nodes(", ", node -> format("RedisURI.Builder.redis(%s, %s)", node)));
         if (!resp.isEmpty()) words.put("first node", resp.getFirst().toString());
         return PLACEHOLDER.matcher(template).replaceAll(
                 name -> Matcher.quoteReplacement(Objects.requireNonNull(words.get(name.group(1)))));

@@ -47,7 +47,8 @@ public final class ConnectCommand implements Runnable {
     /// Returns those of the voters first, which stay longest. Clients try them in this order.
     private static Stream<String> addresses(ClusterStatus status, Function<Row, String> port) {
         return status.members().stream()
-                .sorted(Comparator.comparing((Row row) -> !row.voter()).thenComparing(row -> !row.up()))
+                .sorted(Comparator.comparing((Row row) -> !row.voter())
+                        .thenComparing(row -> !row.up()))
                 .map(port).filter(address -> !address.isEmpty() && !address.endsWith(":0"))
                 .distinct().limit(Limits.VOTERS_MAX);
     }

@@ -1,10 +1,6 @@
 package org.bellwether.cli.serve;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,10 +12,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.bellwether.cli.options.Flags;
 import org.bellwether.cli.terminal.ClosestName;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.cli.terminal.Shell;
+import org.bellwether.server.text.SavedText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -29,9 +29,10 @@ import picocli.CommandLine.TypeConversionException;
 ///
 /// The command line wins over a variable, and a variable over the file. The variable of
 /// `--advertise-http` is `BELLWETHER_ADVERTISE_HTTP`; an empty one counts as not set. A line of the
-/// file is `advertise-http = HOST:PORT`. The value of a flag is `true` or `false`.
+/// file is `advertise-http = HOST:PORT`. Both are read by the rule of [SavedText].
 public final class OptionSources {
     private static final String FILE = "config";
+    private static final String FOLDER = "dir";
     private static final String PREFIX = "BELLWETHER_";
     /// These name the file, JVM flags for the scripts that start nodes, a token, and the login of other commands.
     private static final Set<String> NO_OPTIONS = Set.of("BELLWETHER_CONFIG",
@@ -41,8 +42,6 @@ public final class OptionSources {
     /// Kubernetes sets these in every pod if a service is called `bellwether` or `bellwether-NAME`.
     private static final Pattern OF_KUBERNETES = Pattern.compile("BELLWETHER_(\\w+_)?"
             + "(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT(_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)");
-    /// A '#' within a word, as in a path, does not begin a comment.
-    private static final Pattern COMMENT = Pattern.compile("(^|\\s)#.*");
     private static final int FILE_BYTES_MAX = 1 << 20;
 
     /// By the name without dashes.
@@ -52,12 +51,12 @@ public final class OptionSources {
 
     /// Reads the configuration file.
     interface FileSource {
-        byte[] read(Path file) throws IOException;
+        String read(Path file) throws IOException;
     }
 
     /// @param variables the environment
     public OptionSources(CommandSpec command, Map<String, String> variables) {
-        this(command, variables, OptionSources::readLimited);
+        this(command, variables, file -> SavedText.read(file, FILE_BYTES_MAX));
     }
 
     OptionSources(CommandSpec command, Map<String, String> variables, FileSource files) {
@@ -73,8 +72,9 @@ public final class OptionSources {
 
     /// An option that was not given on the command line.
     ///
-    /// @param origin where it is set, for errors
-    private record Setting(String value, String origin) {}
+    /// @param written its value, with quotes if it has some
+    /// @param origin  where it is set, for errors
+    private record Setting(String written, String origin) {}
 
     /// Returns the arguments, followed by the options that they lack.
     ///
@@ -85,7 +85,8 @@ public final class OptionSources {
         if (file != null) readFile(file, settings);
         options.keySet().forEach(name -> {
             var value = variables.getOrDefault(variable(name), "");
-            if (!value.isEmpty()) settings.put(name, new Setting(value, variable(name)));
+            if (!SavedText.value(value).isEmpty())
+                settings.put(name, new Setting(value, variable(name)));
         });
         var all = new ArrayList<>(typed);
         settings.forEach((name, setting) -> {
@@ -96,7 +97,7 @@ public final class OptionSources {
 
     private @Nullable Path configFile(List<String> typed) {
         var value = typedValue(typed, FILE);
-        if (value == null) value = variables.getOrDefault(variable(FILE), "");
+        if (value == null) value = SavedText.value(variables.getOrDefault(variable(FILE), ""));
         return value.isEmpty() ? null : Path.of(value);
     }
 
@@ -114,42 +115,47 @@ public final class OptionSources {
     private void readFile(Path file, Map<String, Setting> settings) {
         List<String> lines;
         try {
-            lines = UTF_8.newDecoder().decode(ByteBuffer.wrap(files.read(file))).toString().lines()
-                    .toList();
-        } catch (CharacterCodingException notText) {
-            throw new Failure(Exit.USAGE, "cannot read " + file + ": it is not text in UTF-8");
+            lines = files.read(file).lines().toList();
         } catch (IOException broken) {
             throw new Failure(Exit.USAGE, "cannot read " + file + ": " + FailureReason.of(broken));
         }
         for (int i = 0; i < lines.size(); i++) {
-            var line = COMMENT.matcher(lines.get(i)).replaceFirst("").strip();
+            var line = withoutComment(SavedText.strip(lines.get(i)));
             if (!line.isEmpty()) readLine(line, file + ", line " + (i + 1), settings);
         }
     }
 
-    /// A wrong name may lead to a file that is larger than the heap.
-    private static byte[] readLimited(Path file) throws IOException {
-        try (var in = Files.newInputStream(file)) {
-            var content = in.readNBytes(FILE_BYTES_MAX + 1);
-            if (content.length > FILE_BYTES_MAX)
-                throw new IOException("it is over the limit of " + FILE_BYTES_MAX + " bytes");
-            return content;
+    /// A '#' within quotes or within a word, as in a path, does not begin a comment.
+    ///
+    /// @param line without spaces around it
+    private static String withoutComment(String line) {
+        var value = SavedText.strip(line.substring(line.indexOf('=') + 1));
+        int openingQuote = line.length() - value.length();
+        int closingQuote = openingQuote + SavedText.closingQuote(value);
+        for (int i = line.indexOf('#'); i >= 0; i = line.indexOf('#', i + 1)) {
+            boolean isQuoted = i > openingQuote && i < closingQuote;
+            if (!isQuoted && (i == 0 || SavedText.isSpace(line.charAt(i - 1))))
+                return SavedText.strip(line.substring(0, i));
         }
+        return line;
     }
 
     private void readLine(String line, String origin, Map<String, Setting> settings) {
+        if (!SavedText.isText(line))
+            throw new Failure(Exit.USAGE, origin + ": it is not text in UTF-8 or UTF-16");
         int equals = line.indexOf('=');
         if (equals < 0) {
             throw new Failure(Exit.USAGE,
                     origin + ": expected NAME = VALUE, got '" + line + "'");
         }
-        var name = line.substring(0, equals).strip();
-        var value = line.substring(equals + 1).strip();
+        var name = SavedText.strip(line.substring(0, equals));
+        var value = line.substring(equals + 1);
         if (!options.containsKey(name)) {
             throw new Failure(Exit.USAGE, origin + ": unknown option '" + name + "'"
                     + ClosestName.question(name, options.keySet()));
         }
-        if (value.isEmpty()) throw new Failure(Exit.USAGE, origin + ": " + name + " has no value");
+        if (SavedText.value(value).isEmpty())
+            throw new Failure(Exit.USAGE, origin + ": " + name + " has no value");
         var before = settings.put(name, new Setting(value, origin));
         if (before != null) {
             throw new Failure(Exit.USAGE,
@@ -162,33 +168,44 @@ public final class OptionSources {
     private void addOption(String name, Setting setting, List<String> arguments) {
         var option = options.get(name);
         if (option == null) return;
-        var value = setting.value();
+        var value = SavedText.value(setting.written());
         try {
             if (option.arity().max() == 0) {
-                if (isOn(value)) arguments.add("--" + name);
+                if (new Flags().convert(value)) arguments.add("--" + name);
                 return;
             }
             var parts = option.splitRegex().isEmpty()
-                    ? new String[]{value}
-                    : value.split(option.splitRegex(), -1);
-            for (var converter : option.converters()) {
-                for (var part : parts)
-                    converter.convert(part);
-            }
+                    ? List.of(value)
+                    : Stream.of(value.split(option.splitRegex(), -1)).map(SavedText::value)
+                            .toList();
+            for (var part : parts)
+                check(option, part);
+            if (name.equals(FOLDER)) requireSameFolder(setting.written().strip(), value);
+            arguments.add("--" + name + "=" + String.join(option.splitRegex(), parts));
         } catch (Exception refused) {
             throw new Failure(Exit.USAGE,
                     setting.origin() + ": " + name + ": " + refused.getMessage());
         }
-        arguments.add("--" + name + "=" + value);
     }
 
-    private static boolean isOn(String flag) {
-        return switch (flag) {
-            case "true" -> true;
-            case "false" -> false;
-            default ->
-                throw new TypeConversionException("expected true or false, got '" + flag + "'");
-        };
+    private static void check(OptionSpec option, String value) throws Exception {
+        if (SavedText.beginsWithQuote(value)) {
+            throw new TypeConversionException(
+                    "expected quotes around the whole value, or none, got " + value);
+        }
+        for (var converter : option.converters())
+            converter.convert(value);
+    }
+
+    /// Earlier releases took quotes and no-break spaces for a part of the name. A node that has its data there must not
+    /// start as a new, empty one.
+    private static void requireSameFolder(String written, String value) {
+        if (!written.equals(value) && Files.isDirectory(Path.of(written, "log"))
+                && !Files.isDirectory(Path.of(value, "log"))) {
+            throw new TypeConversionException("the node's data is in "
+                    + Shell.quote(Path.of(written).toAbsolutePath().toString()) + "; move it to "
+                    + Shell.quote(value));
+        }
     }
 
     private static String variable(String name) {

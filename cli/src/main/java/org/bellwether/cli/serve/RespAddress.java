@@ -2,6 +2,7 @@ package org.bellwether.cli.serve;
 
 import org.bellwether.api.Address;
 import org.bellwether.cli.options.Addresses;
+import org.bellwether.server.text.SavedText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 
@@ -14,7 +15,9 @@ record RespAddress(@Nullable Address address) {
     static final class Converter implements ITypeConverter<RespAddress> {
         @Override
         public RespAddress convert(String text) {
-            return text.equals("none") ? NONE : new RespAddress(new Addresses().convert(text));
+            return SavedText.keyword(text).equals("none")
+                    ? NONE
+                    : new RespAddress(new Addresses().convert(text));
         }
     }
 }

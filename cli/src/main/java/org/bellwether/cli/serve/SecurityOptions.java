@@ -6,9 +6,9 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.bellwether.api.Address;
 import org.bellwether.cli.client.Credentials;
 import org.bellwether.cli.client.HostNames;
+import org.bellwether.cli.options.NodeUrl;
 import org.bellwether.cli.options.PasswordFile;
 import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.cli.terminal.Exit;
@@ -20,6 +20,7 @@ import org.bellwether.server.ServerConfig;
 import org.bellwether.server.StartException;
 import org.bellwether.server.security.JoinToken;
 import org.bellwether.server.security.Secrets;
+import org.bellwether.server.text.SavedText;
 import org.bellwether.server.tls.CertificateFiles;
 import org.bellwether.server.tls.InitialSecurity;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +85,8 @@ public final class SecurityOptions {
     }
 
     /// Returns the nodes in `--join` with what a new node has to prove itself.
-    Contacts contacts(List<Address> nodes) {
+    Contacts contacts(List<NodeUrl> urls) {
+        var nodes = NodeUrl.addresses(urls);
         var token = token();
         if (token != null) return new Contacts(nodes, Credentials.ofToken(token), null, null);
         var authority = secrets.authority();
@@ -95,12 +97,21 @@ public final class SecurityOptions {
             throw new Failure(Exit.USAGE, "with --join, --admin-password-file needs --ca-key-file;"
                     + " `bell ca create` makes that file");
         }
+        if (NodeUrl.demandTls(urls)) {
+            throw new Failure(Exit.USAGE, "https:// in --join names a secure cluster: add"
+                    + " --token-file with a token of `bell invite`, or --ca-key-file");
+        }
         return new Contacts(nodes, Credentials.NONE, null, null);
     }
 
     private @Nullable JoinToken token() {
-        var text = tokenFile == null ? System.getenv(TOKEN) : PasswordFile.text(tokenFile);
-        if (text == null || text.isBlank()) return null;
+        var text = SavedText.value(tokenFile == null
+                ? System.getenv().getOrDefault(TOKEN, "")
+                : PasswordFile.spellings(tokenFile).getFirst());
+        if (text.isBlank()) return null;
+        // The whole line that `bell invite` prints.
+        if (text.startsWith(TOKEN + "="))
+            text = SavedText.value(text.substring(TOKEN.length() + 1).split("\\h", 2)[0]);
         try {
             return JoinToken.parse(text);
         } catch (IllegalArgumentException garbled) {
@@ -146,8 +157,8 @@ public final class SecurityOptions {
     /// Returns the address of this machine in the network of the first node that can be reached.
     ///
     /// @throws Failure if none can
-    static String addressTowards(List<Address> nodes) {
-        for (var node : HostNames.expand(nodes)) {
+    static String addressTowards(List<NodeUrl> nodes) {
+        for (var node : HostNames.expand(NodeUrl.addresses(nodes))) {
             try (var socket = new Socket()) {
                 socket.connect(new InetSocketAddress(node.host(), node.port()),
                         (int) CONNECT_TIMEOUT.toMillis());

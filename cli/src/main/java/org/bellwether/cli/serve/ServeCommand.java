@@ -21,7 +21,7 @@ import org.bellwether.cli.options.DataFolders;
 import org.bellwether.cli.options.DeadAfter;
 import org.bellwether.cli.options.Durations;
 import org.bellwether.cli.options.Listeners;
-import org.bellwether.cli.options.NodeAddresses;
+import org.bellwether.cli.options.NodeUrl;
 import org.bellwether.cli.options.PasswordFile;
 import org.bellwether.cli.options.RespReads;
 import org.bellwether.cli.options.Sizes;
@@ -60,9 +60,9 @@ public final class ServeCommand implements Runnable {
     private boolean fresh;
 
     @Option(names = "--join", split = ",", paramLabel = "HOST:PORT",
-            converter = NodeAddresses.class,
+            converter = NodeUrl.Converter.class,
             description = "Join a cluster if the folder is empty: HTTP addresses of any of its nodes. Until there is a cluster, the node waits: `bell init` creates one. A name with several addresses stands for all of them.")
-    private List<Address> join = List.of();
+    private List<NodeUrl> join = List.of();
 
     @Option(names = "--name", paramLabel = "NAME",
             description = "Short name of a new node (default: n1, or the next free name).")
@@ -333,7 +333,7 @@ public final class ServeCommand implements Runnable {
                     .withSnapshotRate(snapshotRate)
                     .withLogKeep(logKeep, logKeepTime);
             config = advertise.of(config).withBrowsers(httpHosts, httpOrigins);
-            var password = respPasswordFile == null ? null : PasswordFile.read(respPasswordFile);
+            var password = respPasswordFile == null ? null : PasswordFile.ofPorts(respPasswordFile);
             if (resp.address() != null) {
                 config = config.withResp(resp.address(), advertiseResp, respReads, password);
             } else if (advertiseResp != null) {

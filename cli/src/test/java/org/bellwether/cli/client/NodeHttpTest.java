@@ -16,7 +16,9 @@ class NodeHttpTest {
     /// `bell` finds such credentials by itself if a secure node with the same port runs on this machine.
     @Test
     void aMalformedAddressIsAUsageErrorWithCredentialsToo() {
-        var http = new NodeHttp(new Credentials(ClientTls.recognising("0".repeat(64)), "", true),
+        var http = new NodeHttp(
+                Credentials.withoutLogin(ClientTls.recognising("0".repeat(64)))
+                        .allowing(Credentials.Plaintext.ON_LOOPBACK),
                 Duration.ofSeconds(30));
         var failure = assertThrows(Failure.class, () -> http.send(Address.parse("[:1]:7401"), "/",
                 HttpRequest.newBuilder(), HttpResponse.BodyHandlers.discarding()));

@@ -1,18 +1,24 @@
 package org.bellwether.cli.options;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PasswordFileTest {
     private static final String LONGEST = "x".repeat(Limits.RESP_STRANGER_ARGUMENT_BYTES_MAX);
@@ -25,7 +31,8 @@ class PasswordFileTest {
     }
 
     private void reads(String password, String text) throws IOException {
-        assertEquals(Bytes.wrap(password.getBytes(ISO_8859_1)), PasswordFile.read(file(text)));
+        assertEquals(List.of(Bytes.wrap(password.getBytes(ISO_8859_1))),
+                PasswordFile.ofPorts(file(text)).spellings());
     }
 
     @Test
@@ -40,6 +47,41 @@ class PasswordFileTest {
     @Test
     void passwordMayHaveAnyBytes() throws IOException {
         reads("\u00ff\u00fe\0\u0080", "\u00ff\u00fe\0\u0080\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void encodingIsNoPartOfThePassword(String encoding) throws IOException {
+        for (var password : List.of("grüße aus köln", "上 is half a line feed", LONGEST)) {
+            var file = Files.writeString(dir.resolve("saved"), "\uFEFF" + password + "\r\nmore",
+                    Charset.forName(encoding));
+            assertEquals(List.of(password), PasswordFile.spellings(file));
+            var ofPorts = PasswordFile.ofPorts(file);
+            assertTrue(ofPorts.matches(password.getBytes(UTF_8)));
+            assertTrue(ofPorts.spellings().stream()
+                    .allMatch(each -> each.length() >= password.length()));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"open sesame ", "\topen sesame", "\"open sesame\"", "'open sesame' ",
+            "“open sesame”", "open sesame\u00a0"})
+    void passwordWithSpacesOrQuotesHasTwoSpellings(String line) throws IOException {
+        var file = Files.writeString(dir.resolve("saved"), line + "\n");
+        assertEquals(List.of(line, "open sesame"), PasswordFile.spellings(file));
+        assertEquals(line, PasswordFile.newPassword(file));
+        var ofPorts = PasswordFile.ofPorts(file);
+        assertTrue(ofPorts.matches(line.getBytes(UTF_8)));
+        assertTrue(ofPorts.matches("open sesame".getBytes(UTF_8)));
+        assertFalse(ofPorts.matches("open".getBytes(UTF_8)));
+    }
+
+    @Test
+    void clientsMaySendTheBytesOfTheFile() throws IOException {
+        for (var bytes : List.of("\u00ef\u00bb\u00bfsecret", "\u00fe\u00ffrandom", "\"\""))
+            assertTrue(
+                    PasswordFile.ofPorts(file(bytes + "\n")).matches(bytes.getBytes(ISO_8859_1)));
+        assertFalse(PasswordFile.ofPorts(file("\"\"\n")).matches(new byte[0]));
     }
 
     @Test

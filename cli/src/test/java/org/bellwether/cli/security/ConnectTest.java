@@ -87,7 +87,8 @@ class ConnectTest {
         printed = lines.forSecureCluster("me@shop", Path.of("/my <user>/$1.pem"));
         assertTrue(section("HTTP").contains("in a:7401 '[::1]:7402'; do"), printed);
         assertTrue(section("redis-cli").contains("--cacert '/my <user>/$1.pem'"), printed);
-        assertTrue(section("Python").startsWith("nodes = [(\"a\", 6401), (\"::1\", 6402)]"), printed);
+        assertTrue(section("Python").startsWith("nodes = [(\"a\", 6401), (\"::1\", 6402)]"),
+                printed);
         assertTrue(section("Go").contains("[]string{\"a:6401\", \"[::1]:6402\"}"), printed);
         assertEquals("rediss://me%40shop:${BELLWETHER_PASSWORD}@a:6401", section("URL"));
     }
@@ -103,8 +104,9 @@ class ConnectTest {
         assertEquals(0, start("npm", "install", "--prefix", ".", "ioredis@5.8.2").waitFor());
         try (var cluster = secure ? TestCluster.secureWithRedis(dir) : TestCluster.withRedis(dir)) {
             cluster.nodes().forEach(cluster::awaitReady);
-            if (secure) Await.until("ca.pem",
-                    () -> Files.exists(cluster.folder(1).resolve(AccessFiles.AUTHORITIES)));
+            if (secure)
+                Await.until("ca.pem",
+                        () -> Files.exists(cluster.folder(1).resolve(AccessFiles.AUTHORITIES)));
             printed = Typed.run(Exit.OK, "connect", "--node", cluster.http(1).toString(),
                     "--timeout", "60s");
             assertEquals("PONG", shell("redis-cli --no-auth-warning " + (secure

@@ -1,5 +1,6 @@
 package org.bellwether.cli.security;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -115,6 +116,8 @@ class SecureCommandsTest {
     void clusterGetsUsersAndTls_whileOpenClientsGoOn() throws Exception {
         assertContains("bell secure", bell(Exit.NO, 1, "user add app"));
         assertContains("redis://" + nodes.resp(1), bell("connect"));
+        assertContains("does not use TLS", Typed.run(Exit.USAGE, "status", "--timeout", "60s",
+                "--node", "https://" + nodes.http(1)));
         var said = bell("secure");
         file("admin", passwordIn(said));
         assertContains("still open", said);
@@ -123,7 +126,12 @@ class SecureCommandsTest {
         Await.until("TLS between all nodes", () -> SecurityStatus.ask(new NodeClient(
                 List.of(nodes.http(1)), Duration.ofSeconds(30))).missing().isEmpty());
         file("ca.pem", bell("ca show"));
+        // As `>` of Windows PowerShell saves it.
+        var wide = Files.writeString(dir.resolve("wide.pem"), bell("ca show"), UTF_16);
+        bell("status --ca " + wide);
         assertContains("optional", bell("status" + as("admin", "admin")));
+        assertContains("optional", Typed.run(Exit.OK, "status", "--timeout", "60s", "--node",
+                "https://" + nodes.http(1) + "/"));
         try (var open = new Jedis(nodes.resp(3).host(), nodes.resp(3).port(),
                 Await.TIMEOUT_MILLIS)) {
             assertEquals("OK", open.set("open", "client"));
@@ -161,6 +169,12 @@ class SecureCommandsTest {
                 + file("chosen", "\uFEFFa.chosen:päss\r\n"));
         assertEquals("one", bell("get app:1" + as("app", "app")));
         assertEquals("one", bell("get app:1" + as("app", "chosen")));
+        Files.writeString(dir.resolve("windows"), "\"a.chosen:päss\" \r\n", UTF_16);
+        assertEquals("one", bell("get app:1" + as("app", "windows")));
+        assertContains("spaces or quotes around it", bell("user add quoted --read app:"
+                + " --new-password-file " + dir.resolve("windows")));
+        assertEquals("one", bell("get app:1" + as("quoted", "windows")));
+        assertContains("wrong user", bell(Exit.USAGE, 1, "get app:1" + as("quoted", "chosen")));
         bell("user set app --new-password-file " + dir.resolve("chosen"));
         Await.until("the old password to end on n3",
                 () -> Typed.run(words(3, "get app:1" + as("app", "app"))).contains("wrong user"));
@@ -176,13 +190,14 @@ class SecureCommandsTest {
                 "curl and redis-cli are not on the PATH");
         var lines = bell("connect app");
         var script = new StringBuilder("set -e\n");
-        lines.lines().filter(line -> line.matches("(read|curl|REDISCLI).*"))
+        lines.lines().filter(line -> line.matches("(read|for node) .*"))
                 .forEach(line -> script.append(line).append('\n'));
         // Debian's package is for Debian's Python.
         script.append(
                 "if /usr/bin/python3 -c 'import redis' 2>/dev/null; then /usr/bin/python3 -c ")
                 .append(Shell.quote("import os, redis\n" + lines.lines()
-                        .filter(line -> line.contains("redis.Redis(")).findFirst().orElseThrow()
+                        .filter(line -> line.matches("(nodes|login|client) = .*"))
+                        .collect(Collectors.joining("\n"))
                         + "\nassert client.get('app:1') == b'one'"))
                 .append("; fi");
         var shell = new ProcessBuilder("bash", "-c", script.toString()).redirectErrorStream(true)

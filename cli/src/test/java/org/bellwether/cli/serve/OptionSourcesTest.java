@@ -1,10 +1,13 @@
 package org.bellwether.cli.serve;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,11 +73,13 @@ class OptionSourcesTest {
             assertNull(sources(Map.of(variable, "x")).warning());
             if (option.arity().max() > 0) continue;
             options.add(name);
-            assertEquals(List.of(name), added(Map.of(variable, "true")));
-            assertEquals(List.of(), added(Map.of(variable, "false")));
+            for (var on : List.of("true", "True", "yes", "ON", "1", "\"yes\" "))
+                assertEquals(List.of(name), added(Map.of(variable, on)));
+            for (var off : List.of("false", "FALSE", "no", "off", "0"))
+                assertEquals(List.of(), added(Map.of(variable, off)));
             assertEquals(List.of(), added(Map.of(variable, "true"), name));
             assertEquals(variable + ": " + name.substring(2)
-                    + ": expected true or false, got 'yes'", refusal(Map.of(variable, "yes")));
+                    + ": expected true or false, got 'maybe'", refusal(Map.of(variable, "maybe")));
         }
         assertEquals(List.of("--insecure", "--new", "--open-metrics", "--resp-all-masters",
                 "--resp-cluster-all-masters", "--resp-flush"),
@@ -89,6 +94,42 @@ class OptionSourcesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void fileIsReadAsEditorsSaveIt(String encoding) throws IOException {
+        for (var end : List.of("\n", "\r\n", "\r")) {
+            var file = Files.writeString(dir.resolve("saved"), String.join(end,
+                    "\uFEFFdir\u00a0=\u00a0\"/my # däta\"\u00a0# it's = \"here\"", "name = “n 1”",
+                    "join = 'a:1', \"b:2\" , c:3", "http-hosts = \"a, b\"", "new = Yes"),
+                    Charset.forName(encoding));
+            assertEquals(List.of("--dir=/my # däta", "--name=n 1", "--join=a:1,b:2,c:3",
+                    "--http-hosts=a,b", "--new"), added(Map.of(), "--config", file.toString()));
+        }
+    }
+
+    @Test
+    void commentMayBeInAnyEncoding() throws IOException {
+        var file = Files.writeString(dir.resolve("saved"), "# Köln\nname = a # für", ISO_8859_1);
+        assertEquals(List.of("--name=a"), added(Map.of(), "--config", file.toString()));
+    }
+
+    /// `docker run --env-file` keeps quotes.
+    @Test
+    void variablesMayHaveQuotes() throws IOException {
+        assertEquals(List.of("--name=x", "--dir=/a b"), added(Map.of("BELLWETHER_DIR", "\"/a b\"\r",
+                "BELLWETHER_NAME", "''", "BELLWETHER_CONFIG", "'" + file("name = x") + "'")));
+    }
+
+    @Test
+    void dataInAFolderWithTheWrittenNameIsNotLeftBehind() throws IOException {
+        assumeTrue("UTF-8".equals(System.getProperty("native.encoding")),
+                "file names are ASCII here");
+        var written = dir.resolve("data") + "\u00a0";
+        Files.createDirectories(Path.of(written, "log"));
+        assertEquals("BELLWETHER_DIR: dir: the node's data is in '" + written + "'; move it to "
+                + dir.resolve("data"), refusal(Map.of("BELLWETHER_DIR", written)));
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
             "advertise-htp = a:1 | unknown option 'advertise-htp' (did you mean 'advertise-http'?)",
             "--http = a:1 | unknown option '--http' (did you mean 'http'?)",
@@ -99,7 +140,10 @@ class OptionSourcesTest {
             "http = | http has no value",
             "http = a | http: expected host:port, got 'a'",
             "join = a:1,b | join: expected host:port, got 'b'",
-            "new = 1 | new: expected true or false, got '1'"})
+            "dir = \"/a | dir: expected quotes around the whole value, or none, got \"/a",
+            "dir = \"/a\"/b | dir: expected quotes around the whole value, or none, got \"/a\"/b",
+            "dir = \"\" | dir has no value",
+            "new = 2 | new: expected true or false, got '2'"})
     void wrongLineIsNamed(String line, String error) throws IOException {
         var file = file("# first", line);
         var refusal = refusal(Map.of("BELLWETHER_CONFIG", file));
@@ -112,7 +156,7 @@ class OptionSourcesTest {
         assertEquals("cannot read " + file + ": it is over the limit of 1048576 bytes",
                 refusal(Map.of(), "--config", file));
         Files.write(Path.of(file), new byte[]{(byte) 0xff});
-        assertEquals("cannot read " + file + ": it is not text in UTF-8",
+        assertEquals(file + ", line 1: it is not text in UTF-8 or UTF-16",
                 refusal(Map.of(), "--config", file));
     }
 

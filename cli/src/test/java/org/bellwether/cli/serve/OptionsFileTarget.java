@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.fuzz.FuzzTarget;
+import org.bellwether.server.text.SavedText;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -17,7 +18,8 @@ import picocli.CommandLine.Model.CommandSpec;
 public final class OptionsFileTarget implements FuzzTarget {
     private final CommandSpec serve = new CommandLine(new ServeCommand()).getCommandSpec();
     private byte[] content = {};
-    private final OptionSources sources = new OptionSources(serve, Map.of(), _ -> content);
+    private final OptionSources sources = new OptionSources(serve, Map.of(),
+            _ -> SavedText.decode(content));
 
     @Override
     public List<byte[]> examples() {
@@ -32,7 +34,8 @@ public final class OptionsFileTarget implements FuzzTarget {
     @Override
     public List<String> words() {
         var words = new ArrayList<>(List.of("\n", "\r", "=", "#", " ", ",", ":", "[", "]", "\0",
-                "\u00ff", "\u00e2\u0080\u00a8", "true", "ms", "h", "t", "http://"));
+                "\u00ff", "\u00e2\u0080\u00a8", "\"", "'", "\u00c2\u00a0", "\u00ef\u00bb\u00bf",
+                "true", "ms", "h", "t", "http://"));
         for (var option : serve.options())
             words.add("\n" + option.longestName().substring(2) + "=1");
         return words;

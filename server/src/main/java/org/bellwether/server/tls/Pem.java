@@ -1,10 +1,7 @@
 package org.bellwether.server.tls;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -15,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.server.security.Authority;
+import org.bellwether.server.text.SavedText;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.openssl.PEMKeyPair;
@@ -28,16 +26,11 @@ import org.jspecify.annotations.Nullable;
 public record Pem(List<X509Certificate> certificates, @Nullable PrivateKey key) {
     /// Chains and keys have a few KiB; a list of all public authorities has some hundred.
     private static final int FILE_BYTES_MAX = 1 << 20;
+    /// Files that were concatenated have several.
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
-    /// Returns the content of a file, as it is.
     public static String readFile(Path file) throws IOException {
-        try (var in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
-            if (bytes.length > FILE_BYTES_MAX)
-                throw new IOException(file + " is over the limit of " + FILE_BYTES_MAX + " bytes");
-            return new String(bytes, UTF_8);
-        }
+        return SavedText.read(file, FILE_BYTES_MAX);
     }
 
     /// @throws IllegalArgumentException if the text is garbled; the message contains nothing of it

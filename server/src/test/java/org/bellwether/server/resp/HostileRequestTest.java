@@ -11,7 +11,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.SplittableRandom;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.server.resp.connection.RespBounds;
@@ -19,6 +18,7 @@ import org.bellwether.server.resp.connection.RespConfig;
 import org.bellwether.server.resp.protocol.Conversation;
 import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.protocol.RequestParser;
+import org.bellwether.server.security.PortPassword;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,7 +89,7 @@ class HostileRequestTest {
     }
 
     private static final RespConfig ASKS_FOR_PASSWORD = new RespConfig(Consistency.LINEARIZABLE,
-            Bytes.utf8("secret"), false);
+            PortPassword.of("secret"), false);
 
     /// CVE-2025-21605: an unauthenticated client that does not read its replies.
     @Test

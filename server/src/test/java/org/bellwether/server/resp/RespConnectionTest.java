@@ -17,13 +17,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.server.loop.EventLoops;
 import org.bellwether.server.loop.EventLoops.Kind;
 import org.bellwether.server.resp.connection.RespBounds;
 import org.bellwether.server.resp.connection.RespConfig;
+import org.bellwether.server.security.PortPassword;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,7 +125,7 @@ class RespConnectionTest {
     @EnumSource
     void unauthenticatedPipelineIsAnsweredCompletely(Kind kind) throws Exception {
         assumeTrue(kind.isAvailable());
-        var config = new RespConfig(Consistency.LINEARIZABLE, Bytes.utf8("secret"), false);
+        var config = new RespConfig(Consistency.LINEARIZABLE, PortPassword.of("secret"), false);
         try (var node = new FakeNode(config, FakeNode.BOUNDS,
                 EventLoops.open("resp-test", 1, kind));
                 var client = node.connect()) {
@@ -218,7 +218,7 @@ class RespConnectionTest {
 
     @Test
     void unauthenticatedClientsAreLimited() throws Exception {
-        var config = new RespConfig(Consistency.LINEARIZABLE, Bytes.utf8("secret"), false);
+        var config = new RespConfig(Consistency.LINEARIZABLE, PortPassword.of("secret"), false);
         try (var node = new FakeNode(config, FakeNode.BOUNDS); var client = node.connect()) {
             assertEquals("-NOAUTH Authentication required.", client.say("GET a"));
             assertEquals("-EXECABORT Transaction discarded because of: NOAUTH Authentication"

@@ -19,6 +19,7 @@ import org.bellwether.server.resp.connection.RespBounds;
 import org.bellwether.server.resp.connection.RespConfig;
 import org.bellwether.server.security.Authority;
 import org.bellwether.server.security.PasswordHash;
+import org.bellwether.server.security.PortPassword;
 import org.bellwether.server.security.Right;
 import org.bellwether.server.security.Rule;
 import org.bellwether.server.security.SecuritySettings;
@@ -187,7 +188,7 @@ class UsersTest extends FakeNodeFixture {
 
     @Test
     void passwordOfThePortLogsInAsDefault() throws Exception {
-        var config = new RespConfig(Consistency.LINEARIZABLE, Bytes.utf8("secret"), false);
+        var config = new RespConfig(Consistency.LINEARIZABLE, PortPassword.of("secret"), false);
         try (var port = new FakeNode(config, FakeNode.BOUNDS);
                 var early = port.connect();
                 var late = port.connect()) {

@@ -1,8 +1,8 @@
 package org.bellwether.server.resp.connection;
 
-import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
+import org.bellwether.server.security.PortPassword;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of one Redis port of this node.
@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 ///                 clients are forwarded to it
 /// @param flushes  whether clients may delete all keys at once
 /// @param roles    how the port describes the leader and the followers to its clients
-public record RespConfig(Consistency reads, @Nullable Bytes password, boolean cluster,
+public record RespConfig(Consistency reads, @Nullable PortPassword password, boolean cluster,
         boolean flushes, Roles roles) {
     /// The version that clients and scripts see when they check for features.
     public static final String REDIS_VERSION = "7.4.0";
     public static final RespConfig DEFAULT = new RespConfig(Consistency.LINEARIZABLE, null, false);
 
     /// Refuses `FLUSHALL` and `FLUSHDB`.
-    public RespConfig(Consistency reads, @Nullable Bytes password, boolean cluster) {
+    public RespConfig(Consistency reads, @Nullable PortPassword password, boolean cluster) {
         this(reads, password, cluster, false, Roles.DEFAULT);
     }
 

@@ -277,7 +277,7 @@ public final class Session implements CommandContext {
         if (!MessageDigest.isEqual(user, DEFAULT_USER)) return null;
         var expected = server.config().password();
         if (expected != null)
-            return MessageDigest.isEqual(password, expected.array()) ? portLogin() : null;
+            return expected.matches(password) ? portLogin() : null;
         var settings = server.security().settings();
         return settings == null || !settings.required() && settings.user(User.DEFAULT) == null
                 ? Login.OPEN

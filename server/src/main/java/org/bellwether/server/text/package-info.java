@@ -1,0 +1,5 @@
+/// Reads the files and values that people write by hand.
+@NullMarked
+package org.bellwether.server.text;
+
+import org.jspecify.annotations.NullMarked;
