@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Sourced by `bell` and the benchmarks: finds a JDK 25, chooses the JVM flags, and runs the program.
 
 is_jdk_25() {
@@ -64,10 +65,14 @@ aot_cache() { # JAR
   echo "${1%.jar}-$made.aot"
 }
 
+# The JVM ignores a cache that does not fit, and would print a warning about it.
+aot_quiet="-Xlog:aot=off -Xlog:cds=off"
+
+# For the benchmarks, which start nodes by themselves.
 aot_flags() { # JAR
   local cache
   cache="$(aot_cache "$1")"
-  if [ -f "$cache" ]; then echo "-XX:AOTCache=$cache -Xlog:aot=off -Xlog:cds=off"; fi
+  if [ -f "$cache" ]; then echo "-XX:AOTCache=$cache $aot_quiet"; fi
 }
 
 # Creates the cache: runs a small cluster under load for some seconds, and saves its classes and profiles. Nodes then start
@@ -85,47 +90,81 @@ train_aot() { # JDK JAR
   rm -rf "$folder"
 }
 
-# Prints the value of an option of `bell serve`, or nothing. As in the program, the command line wins over the variable, and
-# the variable over the file.
-serve_option() { # NAME ARGUMENT …
-  local name="$1" variable file i
-  shift
-  for ((i = 1; i <= $#; i++)); do
-    case "${!i}" in
-      "--$name")
-        i=$((i + 1))
-        echo "${!i:-}"
-        return
-        ;;
-      "--$name="*)
-        echo "${!i#*=}"
-        return
-        ;;
+# Prints a file in UTF-8, with LF at the end of each line. See SavedText for the rule.
+saved_text() { # FILE
+  case "$(head -c 2 "$1" | od -An -tx1 | tr -d ' ')" in
+    fffe | feff) iconv -c -f UTF-16 -t UTF-8 <"$1" ;;
+    *) cat <"$1" ;;
+  esac | LC_ALL=C tr '\r' '\n'
+}
+
+# Keeps only the characters that sizes, keywords and comments need. This drops quotes, byte order marks and all kinds of spaces.
+# It also makes some wrong values look right, which does no harm: the program refuses them.
+bare() {
+  LC_ALL=C tr -cd 'A-Za-z0-9.=#\n-' | LC_ALL=C tr '[:upper:]' '[:lower:]'
+}
+
+# Prints the value of an option on the command line. Fails if it is not there.
+typed_option() { # NAME ARGUMENT …
+  local name="$1"
+  while shift && [ $# -gt 0 ]; do
+    case "$1" in
+      "--$name") printf '%s\n' "${2:-}" && return ;;
+      "--$name="*) printf '%s\n' "${1#*=}" && return ;;
     esac
   done
-  variable="BELLWETHER_$(echo "$name" | tr a-z- A-Z_)"
-  if [ -n "${!variable:-}" ]; then
-    echo "${!variable}"
-  elif [ "$name" != config ]; then
-    file="$(serve_option config "$@")"
-    if [ -f "$file" ]; then sed -n "s/^[[:space:]]*$name[[:space:]]*=[[:space:]]*\([^[:space:]]*\).*/\1/p" "$file"; fi
+  return 1
+}
+
+# Prints the name of the configuration file of `bell serve`, or nothing.
+config_file() { # ARGUMENT …
+  local file="${BELLWETHER_CONFIG:-}"
+  if typed_option config "$@"; then return; fi
+  if [ -f "$file" ]; then
+    printf '%s\n' "$file"
+  else # without the spaces and quotes around it
+    printf '%s\n' "$file" | LC_ALL=C sed -E 's/^[^A-Za-z0-9./_-]+//; s/[^A-Za-z0-9._-]+$//'
   fi
+}
+
+# Prints the bare value of an option of `bell serve`, or nothing. As in the program, the command line wins over the variable,
+# and the variable over the file.
+serve_option() { # NAME VARIABLE ARGUMENT …
+  local name="$1" variable="$2" value file
+  shift 2
+  value="$({ typed_option "$name" "$@" || printf '%s\n' "${!variable:-}"; } | bare)"
+  file="$(config_file "$@")"
+  if [ -z "$value" ] && [ -f "$file" ] && [ -r "$file" ]; then
+    value="$(saved_text "$file" | bare | sed -n "s/^$name=\([^#]*\).*/\1/p")" || true
+  fi
+  echo "$value"
+}
+
+# Prints a bare size in MiB, or 0 if it is none. See Sizes for the spellings.
+mebibytes() { # SIZE
+  local size='^([0-9]{1,15})(\.([0-9]{1,2}))?([kmgt]?)i?b?$' fraction hundredths
+  if ! [[ "$1" =~ $size ]]; then
+    echo 0
+    return
+  fi
+  fraction="${BASH_REMATCH[3]}00"
+  hundredths=$((10#${BASH_REMATCH[1]}${fraction:0:2}))
+  case "${BASH_REMATCH[4]}" in
+    # No machine has more, and the product would overflow.
+    t) echo $((hundredths >> 32 ? 0 : (hundredths << 20) / 100)) ;;
+    g) echo $((hundredths >> 32 ? 0 : (hundredths << 10) / 100)) ;;
+    m) echo $((hundredths / 100)) ;;
+    k) echo $((hundredths / 100 >> 10)) ;;
+    *) echo $((hundredths / 100 >> 20)) ;;
+  esac
 }
 
 # Prints the flag for the heap of a node, which follows from its options --memory-limit and --storage. The program gives the
 # rest of the limit to RocksDB, and reports a wrong limit: see MemoryBudget.
 heap_flag() { # ARGUMENT …
-  local size='^([0-9]{1,9})([kmg]?)$' limit=0 heap storage
-  storage="$(serve_option storage "$@")"
-  if [[ "$(serve_option memory-limit "$@")" =~ $size ]]; then
-    limit="$((10#${BASH_REMATCH[1]}))"
-    case "${BASH_REMATCH[2]}" in
-      g) limit=$((limit * 1024)) ;;
-      m) ;;
-      k) limit=$((limit / 1024)) ;;
-      *) limit=$((limit / 1048576)) ;;
-    esac
-  fi
+  local limit heap storage
+  storage="$(serve_option storage BELLWETHER_STORAGE "$@")"
+  limit="$(mebibytes "$(serve_option memory-limit BELLWETHER_MEMORY_LIMIT "$@")")"
   if [ "$limit" -ge 512 ] && [ "$limit" -le 1048576 ]; then
     heap=$((limit / 2))
     if [ "$storage" = memory ]; then heap=$((limit - limit / 8 - 128)); fi
@@ -135,38 +174,65 @@ heap_flag() { # ARGUMENT …
   fi
 }
 
+# The JVM does not start if its initial heap is larger than its maximum, and a variable for all Java programs of a machine may
+# set a large one. Prints the flag that reduces it then.
+initial_heap_flag() { # FLAG …
+  local flag initial="" maximum=""
+  # shellcheck disable=SC2086 # flags are words
+  for flag in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} "$@"; do
+    flag="${flag//[\"\']/}"
+    case "$flag" in
+      -Xms*) initial="${flag#-Xms}" ;;
+      -XX:InitialHeapSize=* | -XX:MinHeapSize=*) initial="${flag#*=}" ;;
+      -Xmx*) maximum="${flag#-Xmx}" ;;
+      -XX:MaxHeapSize=*) maximum="${flag#*=}" ;;
+    esac
+  done
+  if [ -n "$initial" ] && [ -n "$maximum" ] &&
+    [ "$(mebibytes "$(bare <<<"$initial")")" -gt "$(mebibytes "$(bare <<<"$maximum")")" ]; then
+    echo "-Xms$maximum"
+  fi
+}
+
 # Replaces this shell by the program.
 run_bell() { # JDK JAR ARGUMENT …
-  local jdk="$1" jar="$2" aot user small large flags
+  local jdk="$1" jar="$2" cache user small large flags
   shift 2
+  # Flags are words, but no patterns of files.
+  set -f
   # Keys and values on the command line are UTF-8, also if no locale is set.
   case "${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" in
     *UTF-8* | *utf8* | *utf-8*) ;;
     *) export LC_ALL=C.UTF-8 ;;
   esac
 
-  aot="$(aot_flags "$jar")"
+  cache="$(aot_cache "$jar")"
+  if [ ! -f "$cache" ]; then cache=""; fi
   user="$(user_flags)"
+  # `bell dev` passes these two variables on to its nodes. The name of the cache may have spaces, so it is not among the flags.
+  unset BELL_AOT_CACHE
+  if [ -z "${BELLWETHER_NODE_FLAGS:-}" ] && [ -n "$cache" ]; then export BELL_AOT_CACHE="$cache"; fi
   # The last flag wins.
-  export BELLWETHER_NODE_FLAGS="${BELLWETHER_NODE_FLAGS:-$node_flags $aot$user} $always_flags"
+  export BELLWETHER_NODE_FLAGS="${BELLWETHER_NODE_FLAGS:-$node_flags $aot_quiet$user} $always_flags"
 
   # For commands that contact a node: they start fast and use little memory.
-  small="$aot -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx128m"
+  small="$common_flags $aot_quiet -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx128m $user"
   # For commands on a stopped node: its tables may need as much memory here as in the node.
-  large="$aot -XX:+UseG1GC -XX:MaxRAMPercentage=75"
+  large="$common_flags $aot_quiet -XX:+UseG1GC -XX:MaxRAMPercentage=75 $user"
 
-  # shellcheck disable=SC2206 # flags are words
   case "${1:-}" in
-    serve) flags=($(heap_flag "$@") $BELLWETHER_NODE_FLAGS) ;;
-    simulate) flags=($common_flags -XX:+UseParallelGC $user) ;;
-    recover | restore | check) flags=($common_flags $large $user) ;;
-    backup)
-      case " $* " in
-        *" --dir"[\ =]*) flags=($common_flags $large $user) ;;
-        *) flags=($common_flags $small $user) ;;
-      esac
+    serve) flags="$(heap_flag "$@") $BELLWETHER_NODE_FLAGS" cache="${BELL_AOT_CACHE:-}" ;;
+    dev)
+      flags="$small"
+      # The program computes the heap of each node, which is at least this one.
+      # shellcheck disable=SC2046,SC2086 # flags are words
+      BELLWETHER_NODE_FLAGS+=" $(initial_heap_flag $(heap_flag --storage rocksdb --config '') $BELLWETHER_NODE_FLAGS)"
       ;;
-    *) flags=($common_flags $small $user) ;;
+    simulate) flags="$common_flags -XX:+UseParallelGC $user" cache="" ;;
+    recover | restore | check) flags="$large" ;;
+    backup) if typed_option dir "$@" >/dev/null; then flags="$large"; else flags="$small"; fi ;;
+    *) flags="$small" ;;
   esac
-  exec "$jdk/bin/java" "${flags[@]}" -jar "$jar" "$@"
+  # shellcheck disable=SC2046,SC2086 # flags are words
+  exec "$jdk/bin/java" $flags $(initial_heap_flag $flags) ${cache:+"-XX:AOTCache=$cache"} -jar "$jar" "$@"
 }

@@ -1,5 +1,7 @@
 package org.bellwether.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -16,6 +18,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.bellwether.cli.serve.OptionSources;
+import org.bellwether.cli.serve.ServeCommand;
+import org.bellwether.cli.terminal.Shell;
 import org.bellwether.server.MemoryBudget;
 import org.bellwether.server.StorageKind;
 import org.junit.jupiter.api.Test;
@@ -23,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /// The script `bell` in a checkout: it finds a JDK, builds the program, and chooses the flags of the JVM.
 class LauncherTest {
@@ -97,6 +103,74 @@ class LauncherTest {
                 "-Xmx300m"), "serve").lines().findFirst().orElse("");
         assertTrue(said.startsWith("-Xmx512m ")
                 && said.lastIndexOf("-Xmx") == said.indexOf("-Xmx300m"), said);
+    }
+
+    /// The script and the program read the same file, variables and arguments, and must find the same heap.
+    @ParameterizedTest
+    @ValueSource(strings = {"2G", "3gb", "2 GiB", "4Gi", "1.5g", "2.25\u00a0GB", "\"2g\"", "' 3G '",
+            "“2g”", "\u00a02048M\u3000", "2097152kB", "4294967296", "0003g", "1T"})
+    void scriptReadsEverySpellingOfTheProgram(String size, @TempDir Path dir) throws Exception {
+        var text = "\uFEFFmemory-limit\u00a0= " + size + "\u00a0# 上 = 9g\r\n# storage = rocksdb\r"
+                + " storage=\"Memory\"\r\n";
+        for (var encoding : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
+            var file = Files.writeString(dir.resolve("my conf"), text, encoding);
+            expectHeapOfTheProgram(Map.of(), "--config", file.toString());
+        }
+        expectHeapOfTheProgram(Map.of("BELLWETHER_MEMORY_LIMIT", "''", "BELLWETHER_CONFIG",
+                " \"" + dir.resolve("my conf") + "\"\r"));
+        expectHeapOfTheProgram(Map.of("BELLWETHER_MEMORY_LIMIT", size + "\r"));
+        expectHeapOfTheProgram(Map.of("BELLWETHER_STORAGE", "'MEMORY'"), "--memory-limit", size);
+    }
+
+    private static void expectHeapOfTheProgram(Map<String, String> variables, String... typed)
+            throws Exception {
+        var serve = new CommandLine(new ServeCommand());
+        var options = serve.parseArgs(new OptionSources(serve.getCommandSpec(), variables)
+                .complete(List.of(typed)).toArray(String[]::new));
+        long heap = MemoryBudget.heapBytes(options.matchedOptionValue("--memory-limit", 0L),
+                options.matchedOptionValue("--storage", StorageKind.ROCKSDB));
+        // On standard input, because the locale of this process may have only ASCII for arguments.
+        var script = new StringBuilder(". ../build/jvm.sh\n");
+        variables.forEach((name, value) -> script.append(name + "=" + Shell.quote(value) + "\n"));
+        script.append("heap_flag");
+        List.of(typed).forEach(word -> script.append(' ').append(Shell.quote(word)));
+        var bash = new ProcessBuilder("bash", "-euo", "pipefail").redirectErrorStream(true).start();
+        try (var input = bash.outputWriter(UTF_8)) {
+            input.append(script);
+        }
+        var said = new String(bash.getInputStream().readAllBytes(), UTF_8);
+        assertEquals("-Xmx" + (heap >> 20) + "m\n", said, script::toString);
+    }
+
+    /// The real JVM checks the flags, those for the nodes of `bell dev` too.
+    @ParameterizedTest
+    @CsvSource({"JAVA_TOOL_OPTIONS, -Xms600m, get", "JDK_JAVA_OPTIONS, -Xms1G, serve",
+            "JAVA_TOOL_OPTIONS, -XX:InitialHeapSize=600m, dev",
+            "JDK_JAVA_OPTIONS, \"-Xms1g\", backup",
+            "BELLWETHER_NODE_FLAGS, -Xms1g, serve"})
+    void initialHeapIsReducedToTheMaximum(String variable, String flag, String command,
+            @TempDir Path dir) throws Exception {
+        fakeJdk(dir, """
+                all="$*"
+                '%1$s' ${all%%%%-jar *} -version && '%1$s' -Xmx512m $NODES -version
+                """.formatted(BellProgram.JAVA).replace("$NODES",
+                command.equals("dev") ? "$BELLWETHER_NODE_FLAGS" : "-Xms64m"));
+        var said = run(Path.of(".."), dir, Map.of(variable, flag, "BELLWETHER_MEMORY_LIMIT", "1g",
+                "BELL_JAR", Files.createFile(dir.resolve("jar")).toString()), command);
+        assertTrue(said.contains("Runtime Environment"), said);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"get", "serve", "recover", "dev"})
+    void folderMayHaveSpacesInItsName(String command, @TempDir Path parent) throws Exception {
+        var dir = Files.createDirectory(parent.resolve("my *  apps"));
+        var jar = Files.createFile(dir.resolve("bell.jar"));
+        var cache = Files.createFile(dir.resolve("bell.aot"));
+        fakeJdk(dir,
+                "printf '%s\\n' \"$@\" \"nodes $BELL_AOT_CACHE\"; echo \"$BELLWETHER_NODE_FLAGS\"");
+        var lines = run(Path.of(".."), dir, Map.of("BELL_JAR", jar.toString()), command).lines()
+                .filter(line -> line.contains("apps")).toList();
+        assertEquals(List.of("-XX:AOTCache=" + cache, jar.toString(), "nodes " + cache), lines);
     }
 
     /// Runs `./bell` with a fake `java` that prints its arguments, and the flags for nodes.
