@@ -39,9 +39,9 @@ record AuditedChange(String action, String detail) {
         if (before.required() != after.required())
             changes.add(new AuditedChange("security_required", ""));
         if (!before.authorities().equals(after.authorities())) {
-            changes.add(new AuditedChange(after.authorities().size() > 1
-                    ? "authority_added"
-                    : "authority_replaced", ""));
+            var ending = after.authority().equals(before.authority()) ? "cancelled" : "replaced";
+            changes.add(new AuditedChange(
+                    "authority_" + (after.authorities().size() > 1 ? "added" : ending), ""));
         }
         compare("name", index(before.names(), name -> name), index(after.names(), name -> name),
                 changes);
@@ -84,6 +84,9 @@ record AuditedChange(String action, String detail) {
             parts.add(user.rules().stream().map(AuditedChange::describe)
                     .collect(Collectors.joining(", ", "rights [", "]")));
         }
+        var acl = user.acl();
+        if (!Objects.equals(acl, earlier == null ? null : earlier.acl()))
+            parts.add("ACL [" + AclText.describe(user.aclRules()) + "]");
         return ": " + String.join(", ", parts);
     }
 

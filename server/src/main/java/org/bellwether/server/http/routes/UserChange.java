@@ -10,6 +10,7 @@ import java.util.Locale;
 import org.bellwether.api.Bytes;
 import org.bellwether.server.http.exchange.BadRequest;
 import org.bellwether.server.http.exchange.JsonObject;
+import org.bellwether.server.security.AclText;
 import org.bellwether.server.security.PasswordHash;
 import org.bellwether.server.security.Right;
 import org.bellwether.server.security.Rule;
@@ -143,8 +144,10 @@ final class UserChange {
             else
                 rights.with(name(right), !prefixes.isEmpty());
         }
+        var acl = user.acl();
         return new JsonObject().with("name", user.name()).with("enabled", user.enabled())
-                .with("passwords", user.passwords().size()).with("rights", rights);
+                .with("passwords", user.passwords().size()).with("rights", rights)
+                .withPresent("acl", acl == null ? null : AclText.describe(acl));
     }
 
     /// Adds prefixes that are not text in a field of their own.

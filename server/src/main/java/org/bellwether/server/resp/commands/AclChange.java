@@ -15,6 +15,7 @@ import org.bellwether.server.resp.connection.AclCategory;
 import org.bellwether.server.resp.connection.CommandInfo;
 import org.bellwether.server.resp.connection.CommandTable;
 import org.bellwether.server.security.AclRules;
+import org.bellwether.server.security.AclText;
 import org.bellwether.server.security.CommandKind;
 import org.bellwether.server.security.PasswordHash;
 import org.bellwether.server.security.Right;

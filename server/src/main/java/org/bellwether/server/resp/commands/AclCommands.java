@@ -31,6 +31,7 @@ import org.bellwether.server.resp.protocol.OutcomeErrors;
 import org.bellwether.server.resp.protocol.RespWriter;
 import org.bellwether.server.resp.protocol.WholeNumber;
 import org.bellwether.server.security.Access;
+import org.bellwether.server.security.AclText;
 import org.bellwether.server.security.PasswordHash;
 import org.bellwether.server.security.Rule;
 import org.bellwether.server.security.SecuritySettings;

@@ -191,7 +191,10 @@ public final class RespRequest implements ReadCaller {
             accept(denied);
             return;
         }
-        if (connection.isLeaderless()) {
+        if (command instanceof Command.Change) {
+            // The store of the user writes the audit log.
+            session().store().write(command, Ack.QUORUM, timeout, this);
+        } else if (connection.isLeaderless()) {
             accept(NO_LEADER);
         } else {
             connection.writes().write(command, Ack.QUORUM, timeout, this);

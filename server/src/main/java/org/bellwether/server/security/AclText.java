@@ -1,4 +1,4 @@
-package org.bellwether.server.resp.commands;
+package org.bellwether.server.security;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.bellwether.server.security.CommandKind.ADMIN;
@@ -28,19 +28,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Bytes;
-import org.bellwether.server.security.AclRules;
-import org.bellwether.server.security.CommandKind;
-import org.bellwether.server.security.PasswordHash;
-import org.bellwether.server.security.Right;
-import org.bellwether.server.security.Rule;
-import org.bellwether.server.security.TypeCategory;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the rights of a user as rules of `ACL SETUSER`, and has the words that [AclChange] reads. Each char of a text stands
+/// Writes the rights of a user as rules of `ACL SETUSER`, and has the words that this command takes. Each char of a text stands
 /// for one byte.
-final class AclText {
+public final class AclText {
     /// The categories and commands that can be allowed and forbidden, without `+` or `-`.
-    static final Map<String, Set<CommandKind>> COMMANDS = allWords();
+    public static final Map<String, Set<CommandKind>> COMMANDS = allWords();
     /// The words in the order in which they are written, each with the kind that decides its sign. The categories of types
     /// stand between the two lists.
     private static final List<Map.Entry<String, CommandKind>> WRITTEN_FIRST = List.of(
@@ -52,8 +46,8 @@ final class AclText {
             Map.entry("sort_ro", SORT_RO), Map.entry("restore", RESTORE),
             Map.entry("swapdb", SWAPDB), Map.entry("@metrics", METRICS));
     /// How the ID of a password begins, by which it is told from a SHA-256.
-    static final String ID_PREFIX = "0".repeat(16);
-    static final int DIGEST_DIGITS = 64;
+    public static final String ID_PREFIX = "0".repeat(16);
+    public static final int DIGEST_DIGITS = 64;
     private static final String WILDCARDS = "*?[";
 
     private AclText() {}
@@ -83,7 +77,7 @@ final class AclText {
 
     /// Returns what stands for a stored password where Redis shows its SHA-256. It cannot be used to log in or to test guesses,
     /// because it depends on the salt, which stays secret.
-    static String id(PasswordHash password) {
+    public static String id(PasswordHash password) {
         try {
             var digest = MessageDigest.getInstance("SHA-256");
             digest.update(password.salt().array());
@@ -94,7 +88,23 @@ final class AclText {
         }
     }
 
-    static String commands(AclRules acl) {
+    /// Returns all rules in printable ASCII, for lists and logs.
+    public static String describe(AclRules acl) {
+        var text = new StringBuilder();
+        for (var part : List.of(keys(acl), channels(acl), commands(acl))) {
+            if (!part.isEmpty() && !text.isEmpty()) text.append(' ');
+            for (int i = 0; i < part.length(); i++) {
+                char letter = part.charAt(i);
+                if (letter < 0x7f)
+                    text.append(letter);
+                else
+                    text.append("\\x").append(HexFormat.of().toHexDigits((byte) letter));
+            }
+        }
+        return text.toString();
+    }
+
+    public static String commands(AclRules acl) {
         var wanted = acl.commands();
         var words = new ArrayList<String>();
         var given = EnumSet.noneOf(CommandKind.class);
@@ -142,7 +152,7 @@ final class AclText {
     }
 
     /// Allows or forbids the commands of a word in [#COMMANDS], and returns that rule.
-    static String apply(boolean allows, String word, Set<CommandKind> commands) {
+    public static String apply(boolean allows, String word, Set<CommandKind> commands) {
         if (allows) {
             commands.addAll(kinds(word));
         } else if (word.equals("@all")) {
@@ -157,7 +167,7 @@ final class AclText {
         return COMMANDS.getOrDefault(word, Set.of());
     }
 
-    static String keys(AclRules acl) {
+    public static String keys(AclRules acl) {
         if (acl.covers(Right.READ, Bytes.EMPTY) && acl.covers(Right.WRITE, Bytes.EMPTY))
             return "~*";
         var words = acl.patterns().stream().filter(rule -> rule.right() != Right.CHANNEL)
@@ -169,7 +179,7 @@ final class AclText {
         return String.join(" ", words);
     }
 
-    static String channels(AclRules acl) {
+    public static String channels(AclRules acl) {
         if (acl.covers(Right.CHANNEL, Bytes.EMPTY)) return "&*";
         return String.join(" ",
                 acl.patterns().stream().filter(rule -> rule.right() == Right.CHANNEL).distinct()
@@ -192,7 +202,7 @@ final class AclText {
     }
 
     /// Returns null unless the pattern is a prefix with one star behind it.
-    static @Nullable Bytes prefix(String pattern) {
+    public static @Nullable Bytes prefix(String pattern) {
         if (!pattern.endsWith("*")) return null;
         var prefix = new StringBuilder();
         int end = pattern.length() - 1;
