@@ -115,7 +115,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         this.terms = new TermChanges(parts, context, events, time, cluster, writes);
         this.applier = new EntryApplier(parts, context, events, time, cluster, maintenance,
                 writes, reads);
-        this.waits = new NodeWaitHost(parts, context, terms, writes, this).createWaits();
+        this.waits = new NodeWaitHost(parts, context, terms, writes, cluster, this).createWaits();
         this.shutdown = new GracefulShutdown(parts, context, writes,
                 () -> waits.hasClaims() || sender.hasWaitingReplies());
         this.broadcast = new Broadcast(self, limits, context);

@@ -11,6 +11,7 @@ import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.parts.NodeContext;
 import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.waits.WaitHost;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Connects the waiting calls with the other parts of a node.
 record NodeWaitHost(NodeParts parts, NodeContext context, TermChanges terms, Writes writes,
-        KeyValueStore store) implements WaitHost {
+        ClusterMonitor cluster, KeyValueStore store) implements WaitHost {
     /// Returns the waiting calls of this node.
     Waits createWaits() {
         return new Waits(new WaitParts(parts.identity().node(), this, parts.loop(), parts.machine(),
@@ -55,6 +56,25 @@ record NodeWaitHost(NodeParts parts, NodeContext context, TermChanges terms, Wri
                 ? List.of()
                 : core.membership().members().stream().map(Member::id)
                         .filter(parts.transport()::isLinked).toList();
+    }
+
+    @Override
+    public long appliedSecurityVersion() {
+        return cluster.security().version();
+    }
+
+    @Override
+    public long loggedSecurityVersion() {
+        var core = context.core();
+        return core == null ? 0 : core.membership().security().version();
+    }
+
+    @Override
+    public boolean hasLoggedSecurity(NodeId member) {
+        if (cluster.securityIndex() == 0 || member.equals(parts.identity().node())) return true;
+        var core = context.core();
+        var report = core == null ? null : core.report(member);
+        return report != null && report.matchIndex() >= cluster.securityIndex();
     }
 
     @Override

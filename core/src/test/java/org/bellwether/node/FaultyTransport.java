@@ -3,6 +3,7 @@ package org.bellwether.node;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.transport.PeerMessage;
@@ -15,6 +16,8 @@ public final class FaultyTransport implements Transport {
     volatile boolean isolated;
     /// Returns the message to send in place of this one, or empty to drop it.
     public volatile Function<PeerMessage, Optional<PeerMessage>> sendFilter = Optional::of;
+    /// Selects the received messages that are dropped.
+    volatile Predicate<PeerMessage> dropsReceived = _ -> false;
 
     FaultyTransport(Transport real) {
         this.real = real;
@@ -25,7 +28,7 @@ public final class FaultyTransport implements Transport {
         real.start(new Receiver() {
             @Override
             public void received(NodeId from, PeerMessage message) {
-                if (!isolated) receiver.received(from, message);
+                if (!isolated && !dropsReceived.test(message)) receiver.received(from, message);
             }
 
             @Override

@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -31,11 +32,13 @@ import org.bellwether.api.Read;
 import org.bellwether.api.RedisCall;
 import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Result;
+import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Wait;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.parts.ClusterConfig;
 import org.bellwether.node.parts.MaintenanceConfig;
+import org.bellwether.raft.Message;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitReply;
 import org.bellwether.transport.WaitRequest;
@@ -326,6 +329,70 @@ class WaitsTest {
                     pop(cluster.replica(), "0").outcome.join());
             assertEquals(Machine.needsNewerRules(4, 3), refused.why());
             assertEquals(0, messages.get());
+        }
+    }
+
+    /// Starts a call that its node ends at the next change of the security settings, as a front end
+    /// does when the user has lost the right.
+    private static Waiter blockUntilSecurityChanges(RunningNode at) {
+        var waiter = block(List.of(at), 1).getFirst();
+        at.loop.execute(() -> at.node.onSecurity(_ -> waiter.handle.end()));
+        return waiter;
+    }
+
+    private static void changeSecurity(RunningNode leader) {
+        SecurityRecord next = onLoop(leader, leader.node::security).next(Bytes.utf8("users"));
+        leader.store.write(new Command.SetSecurity(next), TIMEOUT).join().orThrow();
+    }
+
+    @Test
+    void callThatNewSecuritySettingsEnd_takesNoLaterElement_alsoIfItsNodeIsLate() throws Exception {
+        try (var cluster = start()) {
+            var leader = cluster.leader();
+            var replica = cluster.replica();
+            var ended = blockUntilSecurityChanges(replica);
+            var kept = block(List.of(replica), 1).getFirst();
+            var ofLeader = block(List.of(leader), 1).getFirst();
+            replica.transport.dropsReceived = message -> message instanceof PeerMessage.Consensus(Message.Append _);
+            changeSecurity(leader);
+            push(leader, 2);
+            assertEquals("0", ofLeader.element(), "a late node does not stop the others");
+            replica.transport.dropsReceived = _ -> false;
+            assertEmpty(ended);
+            assertEquals("1", kept.element());
+
+            var waiters = block(cluster.nodes(), 6);
+            changeSecurity(leader);
+            for (var node : cluster.nodes())
+                assertLength(0, node);
+            push(leader, 6);
+            assertServedInOrder(waiters);
+        }
+    }
+
+    @Test
+    void offerFromBeforeNewSecuritySettings_takesNoLaterElement() throws Exception {
+        try (var cluster = start()) {
+            var leader = cluster.leader();
+            var replica = cluster.replica();
+            var ended = blockUntilSecurityChanges(replica);
+            var held = new ConcurrentLinkedQueue<PeerMessage>();
+            replica.transport.sendFilter = message -> {
+                if (!(message instanceof PeerMessage.WaitRequests)) return Optional.of(message);
+                held.add(message);
+                return Optional.empty();
+            };
+            push(leader, 1);
+            await("a claim", () -> held.stream().anyMatch(WaitsTest::hasClaim));
+            leader.store.write(new Command.Delete(Bytes.utf8("q")), TIMEOUT).join().orThrow();
+            changeSecurity(leader);
+            push(leader, 1);
+            replica.loop.execute(() -> {
+                replica.transport.sendFilter = Optional::of;
+                held.forEach(message -> replica.transport.send(leader.self.id(), message));
+            });
+            assertEmpty(ended);
+            assertLength(1, leader);
         }
     }
 }

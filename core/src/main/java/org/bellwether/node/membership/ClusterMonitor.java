@@ -43,6 +43,7 @@ public final class ClusterMonitor {
     private final LeaderRelief relief;
     private final ClusterViewBuilder views;
     private final List<Consumer<? super SecurityRecord>> securityListeners = new ArrayList<>(1);
+    private long securityIndex;
 
     public ClusterMonitor(NodeParts parts, NodeContext context, EventLog events,
             LogWriter logWriter, StateMaintenance maintenance) {
@@ -79,6 +80,8 @@ public final class ClusterMonitor {
         var before = links.appliedOrNull();
         var securityBefore = links.security();
         if (before != null) events.addMembershipChange(before, next, entry.position(), isNew);
+        if (next.security().version() > (before == null ? 0 : before.security().version()))
+            securityIndex = entry.index();
         links.apply(entry, next);
         var security = links.security();
         if (!security.equals(securityBefore))
@@ -93,6 +96,11 @@ public final class ClusterMonitor {
 
     public SecurityRecord security() {
         return links.security();
+    }
+
+    /// Returns the index of an entry with the applied security settings; 0 in an open cluster.
+    public long securityIndex() {
+        return securityIndex;
     }
 
     public ScriptRecord scripts() {

@@ -15,7 +15,8 @@ import org.bellwether.transport.WaitRequest;
 /// The sessions of all nodes with this leader, in one term. It passes their requests to [WaitQueues], and drops the calls of a node
 /// whose messages are missing.
 final class LeaderSessions {
-    /// For how many heartbeats a new leader waits for the first message of a node.
+    /// For how many heartbeats a new leader waits for the first message of a node, and any leader
+    /// for a node to confirm new security settings.
     private static final int REPORT_HEARTBEATS = 3;
 
     final long term;
@@ -27,6 +28,8 @@ final class LeaderSessions {
     private final Map<NodeId, SessionFromNode> sessions = new LinkedHashMap<>();
     /// Whether calls are served. Before that, older calls of other nodes may be on their way.
     private boolean isServing;
+    /// Whether a node lacked the security settings at the last look.
+    private boolean hasLaggingSession;
     private long ticks;
     private long serial;
 
@@ -107,7 +110,7 @@ final class LeaderSessions {
 
     void onTick() {
         ticks++;
-        if (!isServing && mayServe()) turn.schedule();
+        if (isServing ? hasLaggingSession : mayServe()) turn.schedule();
         if (ticks % parts.heartbeatTicks() != 0) return;
         for (var session : List.copyOf(sessions.values())) {
             if (session.isSilentSince(ticks - parts.timeoutTicks())) drop(session.node);
@@ -119,14 +122,38 @@ final class LeaderSessions {
         for (var session : sessions.values()) {
             if (!session.isComplete) return false;
         }
-        return ticks >= (long) REPORT_HEARTBEATS * parts.heartbeatTicks()
+        return ticks >= reportTicks()
                 || sessions.containsKey(parts.self())
                         && sessions.keySet().containsAll(parts.host().linkedPeers());
     }
 
     void work() {
         isServing = isServing || mayServe();
-        queues.work(isServing);
+        boolean awaitsSecurity = followSecurity();
+        queues.work(isServing && !awaitsSecurity);
+    }
+
+    /// Notes which nodes lack the security settings.
+    ///
+    /// @return whether all calls wait for such a node, so that they keep their order
+    private boolean followSecurity() {
+        boolean awaitsNode = false;
+        hasLaggingSession = false;
+        for (var session : sessions.values()) {
+            if (!session.lacksSecurity) session.lacksSecuritySinceTick = ticks;
+            session.lacksSecurity = !parts.host().hasLoggedSecurity(session.node);
+            if (!session.lacksSecurity) {
+                queues.resume(session);
+            } else if (!session.calls.isEmpty()) {
+                hasLaggingSession = true;
+                awaitsNode |= ticks - session.lacksSecuritySinceTick < reportTicks();
+            }
+        }
+        return awaitsNode;
+    }
+
+    private long reportTicks() {
+        return (long) REPORT_HEARTBEATS * parts.heartbeatTicks();
     }
 
     /// Ends the term. Running calls still get their outcomes.

@@ -14,6 +14,8 @@ final class QueuedCall implements Comparable<QueuedCall> {
         ARRIVED,
         /// The call is in the queues of all its keys.
         WAITING,
+        /// The call is in no queue until its node has the security settings.
+        SUSPENDED,
         /// An element is reserved, and the call's node has not claimed it yet.
         OFFERED,
         /// The call waits for the claims of older calls on the same key.
@@ -40,6 +42,8 @@ final class QueuedCall implements Comparable<QueuedCall> {
     /// Null in the states before [State#OFFERED].
     @Nullable
     Reservation reservation;
+    /// The version of the security settings at the time of the offer.
+    long securityVersion;
 
     /// @param call the call for the keys from which it may take
     record Reservation(KeyQueue queue, BlockingCall call, long tick) {}

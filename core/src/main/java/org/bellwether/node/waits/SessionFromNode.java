@@ -13,6 +13,10 @@ final class SessionFromNode {
     final Map<Long, QueuedCall> calls = new LinkedHashMap<>();
     /// The calls with an offer that the node has not claimed, oldest offer first.
     final SequencedSet<QueuedCall> unclaimed = new LinkedHashSet<>();
+    final SequencedSet<QueuedCall> suspended = new LinkedHashSet<>();
+    /// Whether the node's log lacks the leader's security settings, and since when.
+    boolean lacksSecurity;
+    long lacksSecuritySinceTick;
     long nextSequence;
     long heardTick;
     /// Whether all calls have entered that the node had at the start of the session.

@@ -2,8 +2,10 @@ package org.bellwether.node.waits;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedSet;
 import org.bellwether.api.Limits;
 import org.bellwether.node.waits.WaitHost.KnownLeader;
@@ -16,6 +18,8 @@ final class SessionToLeader {
     final KnownLeader leader;
     /// The calls that have not entered yet, oldest first.
     final SequencedSet<PendingPop> unsent;
+    /// The offers that wait until this node has applied a version of the security settings.
+    final Map<PendingPop, Long> heldOffers = new LinkedHashMap<>();
     private List<WaitRequest> requests = new ArrayList<>();
     private long sequence;
     /// Total size of the calls that are [entering][PendingPop#isEntering].

@@ -26,6 +26,15 @@ public interface WaitHost {
     /// Returns the other members to which there is a link.
     List<NodeId> linkedPeers();
 
+    /// Returns the version of the security settings that this node has applied.
+    long appliedSecurityVersion();
+
+    /// Returns the version of the newest security settings in this node's log.
+    long loggedSecurityVersion();
+
+    /// Whether the log of a member has the security settings that this leader has applied.
+    boolean hasLoggedSecurity(NodeId member);
+
     void send(NodeId to, PeerMessage message);
 
     /// Adds a write behind all earlier ones, also while the node accepts no more from its own clients.

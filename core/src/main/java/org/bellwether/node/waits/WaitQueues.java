@@ -29,6 +29,10 @@ import org.jspecify.annotations.Nullable;
 /// still gets the first element. A call that finds nothing after all returns to its place.
 ///
 /// The queues only decide when a call is tried. The log decides its result, as for any other write.
+///
+/// Only a call's own node knows its user, and ends the call when that user loses the right. So the
+/// leader performs a call only if its offer was made under the present security settings, to a node
+/// whose log had them. [WaitingPops] applies these settings before it claims the offer.
 final class WaitQueues {
     private static final String STREAM_IS_GONE = "UNBLOCKED the stream key no longer exists";
     private static final String GROUP_IS_GONE = "NOGROUP the consumer group this client was"
@@ -108,6 +112,7 @@ final class WaitQueues {
 
     private void remove(QueuedCall call) {
         if (call.state == State.ARRIVED) arrived.remove(call);
+        if (call.state == State.SUSPENDED) call.session.suspended.remove(call);
         release(call);
         heldBytes -= call.heldBytes;
         for (var queue : call.queues) {
@@ -186,9 +191,30 @@ final class WaitQueues {
             if (!isDecided) mark(queue);
         }
         if (call.state != State.WAITING) return;
+        returnEarlyClaim(call);
+        call.isNew &= !isDecided;
+    }
+
+    private void returnEarlyClaim(QueuedCall call) {
         if (call.hasEarlyClaim) outbox.add(call.session, new WaitReply.Queued(call.id, call.place));
         call.hasEarlyClaim = false;
-        call.isNew &= !isDecided;
+    }
+
+    private void suspend(QueuedCall call) {
+        for (var queue : call.queues)
+            queue.waiting.remove(call);
+        call.state = State.SUSPENDED;
+        call.session.suspended.add(call);
+        returnEarlyClaim(call);
+    }
+
+    /// Returns the suspended calls of a session to their places.
+    void resume(SessionFromNode session) {
+        while (!session.suspended.isEmpty()) {
+            var call = session.suspended.removeFirst();
+            call.state = State.ARRIVED;
+            arrived.add(call);
+        }
     }
 
     private List<KeyQueue> queuesOf(QueuedCall call) {
@@ -213,7 +239,11 @@ final class WaitQueues {
             var call = queue.waiting.first();
             if (last != null && call.compareTo(last) > 0) break;
             if (!mayOffer() || call != last && !turn.hasTime()) return false;
-            offer(call, queue);
+            if (call.session.lacksSecurity) {
+                suspend(call);
+            } else {
+                offer(call, queue);
+            }
         }
         return true;
     }
@@ -226,6 +256,7 @@ final class WaitQueues {
         for (var queue : call.queues)
             queue.waiting.remove(call);
         call.reservation = new QueuedCall.Reservation(from, narrowed, ticks.getAsLong());
+        call.securityVersion = host.appliedSecurityVersion();
         from.reserved += call.count;
         from.offered.addLast(call);
         servedBytes += call.heldBytes;
@@ -255,6 +286,10 @@ final class WaitQueues {
                 startable.removeFirst();
                 continue;
             }
+            if (call.securityVersion != host.appliedSecurityVersion()) {
+                requeue(call);
+                continue;
+            }
             queue.offered.removeFirst();
             call.state = State.RUNNING;
             host.write(call.reservation().call().asCommand(), Limits.WAIT_LEADER_TIMEOUT,
@@ -265,11 +300,8 @@ final class WaitQueues {
     private void onOutcome(QueuedCall call, Outcome outcome) {
         var last = finalOutcome(call, outcome);
         if (last == null && !call.session.isDropped) {
-            release(call);
-            call.state = State.ARRIVED;
             call.isNew &= !(outcome instanceof Outcome.Applied);
-            arrived.add(call);
-            outbox.add(call.session, new WaitReply.Queued(call.id, call.place));
+            requeue(call);
             return;
         }
         outbox.add(call.session, last == null
@@ -277,6 +309,14 @@ final class WaitQueues {
                 : new WaitReply.Removed(call.id, last));
         call.session.calls.remove(call.id);
         remove(call);
+    }
+
+    /// Returns a call whose claim has taken nothing to its place.
+    private void requeue(QueuedCall call) {
+        release(call);
+        call.state = State.ARRIVED;
+        arrived.add(call);
+        outbox.add(call.session, new WaitReply.Queued(call.id, call.place));
     }
 
     /// Returns the outcome for the caller; null if the call has taken nothing and continues to wait.

@@ -103,6 +103,7 @@ final class WaitingPops {
         claimed.remove(pop);
         checks.remove(pop);
         if (session != null) session.unsent.remove(pop);
+        if (session != null) session.heldOffers.remove(pop);
         if (pop.session != null) pop.session.entered(pop);
         leave(pop);
     }
@@ -154,6 +155,7 @@ final class WaitingPops {
         var current = session;
         if (current == null) return;
         current.onTick();
+        if (!current.heldOffers.isEmpty()) turn.schedule();
         if (current.ticksWithoutReply() > parts.timeoutTicks()) {
             endSession();
         } else if (!pops.isEmpty() && current.ticksSinceSent() >= parts.heartbeatTicks()) {
@@ -165,6 +167,7 @@ final class WaitingPops {
     void work() {
         var current = session;
         if (current != null) {
+            claimHeldOffers(current);
             while (!current.unsent.isEmpty() && current.hasRoom() && turn.hasTime()) {
                 var pop = current.unsent.removeFirst();
                 if (!pop.hasClaim) current.enter(pop, registry.nowNanos());
@@ -216,10 +219,30 @@ final class WaitingPops {
         resume(pop);
     }
 
+    /// Security settings that this node has not applied yet may end the call, and the element may
+    /// have been pushed after they were acknowledged.
     private void offered(@Nullable PendingPop pop) {
         if (pop == null || pop.hasClaim || session == null || pop.session != session) return;
+        long version = parts.host().loggedSecurityVersion();
+        if (version > parts.host().appliedSecurityVersion()) {
+            session.heldOffers.put(pop, version);
+        } else {
+            claimOffer(pop, session);
+        }
+    }
+
+    private void claimOffer(PendingPop pop, SessionToLeader in) {
         claim(pop);
-        session.add(new WaitRequest.Claim(pop.id));
+        in.add(new WaitRequest.Claim(pop.id));
+    }
+
+    private void claimHeldOffers(SessionToLeader in) {
+        for (var offers = in.heldOffers.entrySet().iterator(); offers.hasNext();) {
+            var offer = offers.next();
+            if (offer.getValue() > parts.host().appliedSecurityVersion()) return;
+            if (offer.getKey().session == in) claimOffer(offer.getKey(), in);
+            offers.remove();
+        }
     }
 
     private void removed(PendingPop pop, Outcome outcome) {

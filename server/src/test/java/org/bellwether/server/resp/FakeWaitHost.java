@@ -48,6 +48,21 @@ record FakeWaitHost(KeyValueStore store, NodeId self) implements WaitHost {
     }
 
     @Override
+    public long appliedSecurityVersion() {
+        return 0;
+    }
+
+    @Override
+    public long loggedSecurityVersion() {
+        return 0;
+    }
+
+    @Override
+    public boolean hasLoggedSecurity(NodeId member) {
+        return true;
+    }
+
+    @Override
     public void send(NodeId to, PeerMessage message) {
         throw new IllegalStateException("there is no other node");
     }
