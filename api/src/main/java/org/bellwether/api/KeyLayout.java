@@ -12,7 +12,8 @@ enum KeyLayout {
     FIRST_COUNTS,
     /// The second argument is the number of keys, and they follow it.
     SECOND_COUNTS, FIRST_AND_SECOND_COUNTS,
-    /// The first argument, and each one after the word `STORE` or `STOREDIST`.
+    /// The first argument, and each one after the word `STORE` or `STOREDIST`, also where that word
+    /// is no option. [RedisCall#writtenKeys] is exact.
     FIRST_AND_STORE,
     /// The first half of the arguments after the option `STREAMS`.
     AFTER_STREAMS;

@@ -1,5 +1,6 @@
 package org.bellwether.api;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,12 +41,49 @@ public record RedisCall(RedisCommand command, List<Bytes> arguments, boolean isR
         boolean showsScore = command == RedisCommand.ZADD && arguments.stream().skip(1)
                 .takeWhile(each -> ZADD_OPTIONS.stream().anyMatch(it -> KeyLayout.isWord(each, it)))
                 .anyMatch(each -> KeyLayout.isWord(each, "incr"));
-        return showsScore ? keys() : command.effect.read(keys());
+        // `PFMERGE` keeps the elements of its target.
+        return showsScore || command == RedisCommand.PFMERGE
+                ? keys()
+                : command.effect.read(keys());
     }
 
     /// Returns the keys that the call may change.
     public List<Bytes> writtenKeys() {
-        return command.effect.written(keys());
+        return switch (command) {
+            case BITFIELD -> onlyGetsFields() ? List.of() : keys();
+            case GEORADIUS -> geoTargets(5);
+            case GEORADIUSBYMEMBER -> geoTargets(4);
+            case SORT -> sortTarget();
+            default -> command.effect.written(keys());
+        };
+    }
+
+    private boolean is(int at, String word) {
+        return KeyLayout.isWord(arguments.get(at), word);
+    }
+
+    private boolean onlyGetsFields() {
+        for (int at = 1; at < arguments.size(); at += is(at, "get") ? 3 : 2)
+            if (!is(at, "get") && !is(at, "overflow")) return false;
+        return true;
+    }
+
+    private List<Bytes> geoTargets(int firstOption) {
+        var targets = new ArrayList<Bytes>(1);
+        for (int at = firstOption; at < arguments.size() - 1; at++)
+            if (is(at, "store") || is(at, "storedist")) targets.add(arguments.get(++at));
+        return targets;
+    }
+
+    /// The last `STORE` counts. A pattern can be named `store` too.
+    private List<Bytes> sortTarget() {
+        List<Bytes> target = List.of();
+        for (int at = 1; at < arguments.size() - 1; at++) {
+            if (is(at, "store"))
+                target = List.of(arguments.get(++at));
+            else if (is(at, "by") || is(at, "get")) at++;
+        }
+        return target;
     }
 
     /// Whether the call may read keys that it does not name: `SORT` with a `*` after `BY` or `GET`.

@@ -60,6 +60,11 @@ public final class Access {
         return false;
     }
 
+    /// Whether there is a key that the client may write.
+    public boolean mayWriteAnyKey() {
+        return isAdmin || rules.stream().anyMatch(rule -> rule.right() == Right.WRITE);
+    }
+
     /// Whether a key pattern of the user gives this right, whatever commands the user may run.
     public boolean hasPattern(Right right, Bytes key) {
         return isAdmin || acl.covers(right, key);

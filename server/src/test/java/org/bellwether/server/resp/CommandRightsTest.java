@@ -40,7 +40,7 @@ class CommandRightsTest extends FakeNodeFixture {
             memory help, object help, pubsub help, sentinel help, slowlog help,
             eval return(1) 0, eval_ro return(1) 0, evalsha x 0, evalsha_ro x 0, fcall f 0,
             fcall_ro f 0, function dump, function help, function kill, function list,
-            function load x, function stats, script debug no, script exists x, script help,
+            function stats, script debug no, script exists x, script help,
             script kill, script load return(1), xgroup help, xinfo help""",
             Set.of(Right.READ), """
                     exists k, expiretime k, get k, getex k, getrange k 0 1, memory usage k,
@@ -73,12 +73,17 @@ class CommandRightsTest extends FakeNodeFixture {
     private static final List<String> BEFORE_LOGIN = List.of("auth admin pw",
             "hello 2 auth admin pw", "quit", "reset");
 
-    /// @param onAllKeys whether the rights must not be limited to a prefix
-    private record Case(String request, Set<Right> needed, boolean onAllKeys) {
+    /// The keys for which a user must have the rights.
+    private enum Scope {
+        NAMED, ALL, ANY
+    }
+
+    private record Case(String request, Set<Right> needed, Scope scope) {
         boolean isAllowed(Set<Right> rights, String prefix) {
             if (rights.contains(Right.ADMIN) || needed.isEmpty()) return true;
             return rights.containsAll(needed)
-                    && (prefix.isEmpty() || prefix.equals("k") && !onAllKeys);
+                    && (prefix.isEmpty() || scope == Scope.ANY
+                            || prefix.equals("k") && scope == Scope.NAMED);
         }
     }
 
@@ -89,9 +94,11 @@ class CommandRightsTest extends FakeNodeFixture {
     private static List<Case> cases() {
         var cases = new ArrayList<Case>();
         REQUESTS.forEach((needed, requests) -> split(requests)
-                .forEach(request -> cases.add(new Case(request, needed, false))));
-        ON_ALL_KEYS.forEach((request, right) -> cases.add(new Case(request, Set.of(right), true)));
-        BEFORE_LOGIN.forEach(request -> cases.add(new Case(request, Set.of(), false)));
+                .forEach(request -> cases.add(new Case(request, needed, Scope.NAMED))));
+        ON_ALL_KEYS.forEach(
+                (request, right) -> cases.add(new Case(request, Set.of(right), Scope.ALL)));
+        cases.add(new Case("function load x", Set.of(Right.WRITE), Scope.ANY));
+        BEFORE_LOGIN.forEach(request -> cases.add(new Case(request, Set.of(), Scope.NAMED)));
         cases.sort((one, other) -> one.request.compareTo(other.request));
         return cases;
     }

@@ -79,7 +79,8 @@ public record CommandInfo(String name, int arity, Set<CommandFlag> flags,
         boolean isAllowed = kind == CommandKind.ADMIN
                 ? access.isAdmin()
                 : kind == null || access.allows(kind) || permission.subscribesToSentinel(arguments);
-        if (!isAllowed) return Denial.ofCommand(name);
+        if (!isAllowed || permission == Permission.ANY_WRITE && !access.mayWriteAnyKey())
+            return Denial.ofCommand(name);
         return permission.refusedChannel(access, arguments) == null ? null : Denial.CHANNELS;
     }
 

@@ -12,6 +12,8 @@ public enum Permission {
     LOGIN,
     /// Only the requests to the store are checked.
     KEYS,
+    /// The user must be allowed to write some keys, because the command stores something for all.
+    ANY_WRITE,
     /// The first argument is a channel.
     CHANNEL,
     /// All arguments are channels.
@@ -24,7 +26,7 @@ public enum Permission {
     /// Returns the first channel or pattern that the user may not use; null if there is none.
     @Nullable
     public Bytes refusedChannel(Access access, Arguments arguments) {
-        if (this == LOGIN || this == KEYS || this == ADMIN) return null;
+        if (this == LOGIN || this == KEYS || this == ANY_WRITE || this == ADMIN) return null;
         if (this == CHANNEL)
             return ChannelRights.mayPublish(access, arguments.bytes(1)) ? null : arguments.bytes(1);
         for (var name : arguments.allBytes()) {

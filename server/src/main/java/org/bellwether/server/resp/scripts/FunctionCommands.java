@@ -56,7 +56,7 @@ public final class FunctionCommands {
                 question("list", -2, NOSCRIPT).exclusive(whenCaughtUp(this::list))
                         .tips("nondeterministic_output_order").cost(PER_FUNCTION)
                         .since(SINCE, "Returns the libraries and their functions."),
-                change("load", -3, WRITE, DENYOOM, NOSCRIPT).needs(Permission.LOGIN)
+                change("load", -3, WRITE, DENYOOM, NOSCRIPT).needs(Permission.ANY_WRITE)
                         .exclusive(this::load).cost(PER_BYTE)
                         .since(SINCE, "Stores a library on all nodes."),
                 change("restore", -3, WRITE, DENYOOM, NOSCRIPT).exclusive(this::restore)
