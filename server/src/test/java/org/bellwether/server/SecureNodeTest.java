@@ -240,6 +240,40 @@ class SecureNodeTest {
         }
     }
 
+    @Test
+    void certificateWithAnyKindOfKeyIsServed_orTheEarlierOneStays() throws Exception {
+        var end = Instant.now().plus(Duration.ofDays(90));
+        var served = OtherCertificate.create("Ed25519", "CN=localhost", end, false);
+        var file = Files.writeString(dir.resolve("tls.pem"), served.pem());
+        try (var _ = create(config("n1").withSecurity(
+                new SecurityConfig(false, new CertificateFiles(file, file), false)))) {
+            assertTrue(isShown(served, "localhost"));
+            Files.writeString(file,
+                    OtherCertificate.create("secp256k1", "CN=localhost", end, false).pem());
+            await("a warning", () -> asAdmin("GET", "/v1/cluster").body().contains("cannot sign"));
+            assertTrue(isShown(served, "localhost"));
+        }
+    }
+
+    @Test
+    void auditLogAndListOfUsersShowWhatRedisClientsChange() throws Exception {
+        try (var _ = create(config("n1")); var redis = withTls(connect(resp))) {
+            var requests = List.of("AUTH admin \"" + PASSWORD + "\"",
+                    "ACL SETUSER hashes on ~hä* +@hash", "ACL SETUSER hashes +@list", "FAILOVER",
+                    "SENTINEL FAILOVER mymaster", "REPLICAOF NO ONE", "QUIT\r\n");
+            redis.getOutputStream().write(String.join("\r\n", requests).getBytes(ISO_8859_1));
+            redis.getInputStream().readAllBytes();
+            var user = asAdmin("GET", "/v1/users/hashes").body();
+            assertTrue(user.contains("\"acl\":\"~h\\\\xe4* -@all +@hash +@list\""), user);
+        }
+        var changes = Files.readString(dir.resolve("n1/audit/changes.log"));
+        assertTrue(changes.contains("hashes: rights [], ACL [~h\\\\xe4* -@all +@hash]"), changes);
+        assertTrue(changes.contains("hashes: ACL [~h\\\\xe4* -@all +@hash +@list]"), changes);
+        assertEquals(3, changes.lines().filter(line -> line.contains(
+                "\"user\":\"admin\",\"from\":\"127.0.0.1\",\"action\":\"transfer\"")).count(),
+                changes);
+    }
+
     private boolean isShown(OtherCertificate certificate, String host) throws Exception {
         try (var other = ClientTls.trusting(certificate.certificatePem())
                 .configure(HttpClient.newBuilder()).build()) {

@@ -82,10 +82,19 @@ public final class CaCommand {
 
     @Command(name = "rotate", description = {
             "Replaces the authority while the cluster serves. The old key, which removed nodes and backups have, is then"
-                    + " worthless, and so are all tokens. All nodes must be up.",
+                    + " worthless, and so are all join tokens. All nodes must be up.",
             "Clients need the new ca.pem for their next connection: use --prepare first to give them time."})
     static final class Rotate implements Runnable {
         private static final String PATH = SecurityStatus.PATH + "/rotate";
+        private static final String REPLACED = """
+                the cluster has a new certificate authority
+                  clients need the new ca.pem, which is in the folder of each node
+                  take a new backup: restoring an older one brings the old key back
+                  if the old key was stolen, so were the hashes of all passwords: change them with `bell user set`
+                """;
+
+        @Option(names = "--cancel", description = "Discard the authority that --prepare has added.")
+        private boolean cancel;
 
         @Option(names = "--prepare",
                 description = "Only add the new authority. Clients can use the old or the new ca.pem until `bell ca rotate` removes the old authority.")
@@ -101,8 +110,13 @@ public final class CaCommand {
         @Override
         public void run() {
             var client = nodes.client();
+            if (cancel) {
+                cancel(client);
+                return;
+            }
             // With a file, the node refuses a second new authority.
-            if (keyFile != null || !SecurityStatus.ask(client).isRotating()) {
+            boolean wasPrepared = keyFile == null && SecurityStatus.ask(client).isRotating();
+            if (!wasPrepared) {
                 MembershipRequests.ask(client, Call.json("POST", PATH, keyFile == null
                         ? Map.of()
                         : Map.of("authority", SecretFiles.readAuthority(keyFile).secretPem())));
@@ -111,14 +125,25 @@ public final class CaCommand {
             if (prepare) {
                 System.out.println("all nodes have the new authority, and still trust the old one."
                         + " Give the clients the output of `bell ca show`, then run `bell ca rotate`");
-                return;
+            } else {
+                MembershipRequests.ask(client, Call.of("POST", PATH + "?finish=true"));
+                System.out.print(REPLACED);
             }
-            MembershipRequests.ask(client, Call.of("POST", PATH + "?finish=true"));
-            System.out.println(
-                    """
-                            the cluster has a new certificate authority
-                              clients need the new ca.pem, which is in the folder of each node
-                              if the old key was stolen, so were the hashes of all passwords: change them with `bell user set`""");
+            if (wasPrepared) {
+                System.out
+                        .println("warning: this authority was prepared earlier, so each folder and"
+                                + " backup since then has its key. If one may be stolen, "
+                                + (prepare
+                                        ? "run `bell ca rotate --cancel` first"
+                                        : "run `bell ca rotate` again"));
+            }
+        }
+
+        private void cancel(NodeClient client) {
+            if (prepare || keyFile != null)
+                throw new Failure(Exit.USAGE, "--cancel takes neither --prepare nor --ca-key-file");
+            MembershipRequests.ask(client, Call.of("POST", PATH + "?cancel=true"));
+            System.out.println("no new authority is prepared; the present one stays in effect");
         }
     }
 

@@ -240,12 +240,16 @@ class SecureCommandsTest {
         var next = dir.resolve("next");
         Typed.run(Exit.OK, "ca", "create", next.toString());
         assertContains("exists already", Typed.run(Exit.NO, "ca", "create", next.toString()));
+        bell("ca rotate --prepare");
+        assertContains("bell ca rotate --cancel", bell("status"));
+        bell("ca rotate --cancel");
+        assertFalse(bell("status").contains("prepared"));
         bell("ca rotate --prepare --ca-key-file " + next.resolve("ca.key"));
         var withNew = as("admin", "admin").replace(dir.resolve("ca.pem").toString(),
                 next.resolve("ca.pem").toString());
         bell("status" + as("admin", "admin"));
         bell("status" + withNew);
-        bell("ca rotate");
+        assertContains("prepared earlier", bell("ca rotate"));
         for (int node : List.of(1, 2, 3)) {
             Await.until("the old authority to end", () -> Typed
                     .run(words(node, "status" + as("admin", "admin"))).contains("cannot prove"));
@@ -269,7 +273,8 @@ class SecureCommandsTest {
         assertContains("bell ca rotate", bell("remove n3"));
         var audit = bell("audit");
         for (var action : List.of("security_enabled", "security_required", "user_added",
-                "user_changed", "invitation_added", "invitation_removed", "name_added",
+                "user_changed", "invitation_added", "invitation_removed", "authority_cancelled",
+                "name_added",
                 "authority_added", "authority_replaced", "remove"))
             assertContains("\"action\":\"" + action + "\"", audit);
         assertContains("\"user\":\"app\"", bell("audit --logins"));

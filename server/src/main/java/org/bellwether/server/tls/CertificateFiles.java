@@ -1,10 +1,13 @@
 package org.bellwether.server.tls;
 
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The operator's certificate for clients, such as one of a public authority. Files that are changed are loaded again, as soon
-/// as certificate and key belong together. Until then the earlier ones stay in use.
+/// as a client can connect with them. Until then the earlier ones stay in use.
 public final class CertificateFiles {
     private static final Logger log = LoggerFactory.getLogger(CertificateFiles.class);
     private static final Duration WARNING_TIME = Duration.ofDays(7);
@@ -82,18 +85,36 @@ public final class CertificateFiles {
         if (chain.isEmpty()) throw new IOException("there is no certificate in " + certificateFile);
         if (key == null)
             throw new IOException("there is no private key without a passphrase in " + keyFile);
-        if (!Pem.belongsTo(key, chain.getFirst())) {
-            throw new IOException("the key in " + keyFile
-                    + " does not belong to the first certificate in " + certificateFile);
-        }
         try {
-            return new Loaded(content,
-                    TlsContexts.forClients(key, chain.toArray(X509Certificate[]::new)),
+            if (!Pem.belongsTo(key, chain.getFirst())) {
+                throw new IOException("the key in " + keyFile
+                        + " does not belong to the first certificate in " + certificateFile);
+            }
+            return new Loaded(content, serve(key, chain.toArray(X509Certificate[]::new)),
                     chain.getFirst().getNotAfter().toInstant());
+        } catch (GeneralSecurityException unsupported) {
+            throw new IOException("cannot sign with the " + key.getAlgorithm() + " key in "
+                    + keyFile + "; use RSA, Ed25519, or EC on P-256, P-384 or P-521", unsupported);
         } catch (SSLException unfit) {
-            throw new IOException("cannot use the certificates in " + certificateFile + ": "
+            throw new IOException("clients cannot connect with the certificates in "
+                    + certificateFile + ": "
                     + Objects.requireNonNullElse(unfit.getCause(), unfit).getMessage(), unfit);
         }
+    }
+
+    /// Java's own TLS is slower, but signs with more kinds of keys, such as Ed25519.
+    private static SslContext serve(PrivateKey key, X509Certificate... chain) throws SSLException {
+        try {
+            return tried(TlsContexts.forClients(TlsContexts.PROVIDER, key, chain));
+        } catch (SSLException unfit) {
+            if (TlsContexts.PROVIDER == SslProvider.JDK) throw unfit;
+            return tried(TlsContexts.forClients(SslProvider.JDK, key, chain));
+        }
+    }
+
+    private static SslContext tried(SslContext context) throws SSLException {
+        TrialHandshake.perform(context);
+        return context;
     }
 
     private static Pem parse(Path file, String content) throws IOException {

@@ -38,6 +38,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
+import org.jspecify.annotations.Nullable;
 
 /// Makes the certificates of a cluster, with ECDSA keys on the curve P-256, which every client supports.
 public final class Certificates {
@@ -47,6 +48,8 @@ public final class Certificates {
     private static final Duration AUTHORITY_MARGIN = Duration.ofDays(100 * 365);
     private static final String AUTHORITY_NAME = "CN=cluster authority ";
     private static final int SERIAL_BITS = 127;
+    /// The position of `keyCertSign` among the usages of a key (RFC 5280 §4.2.1.3).
+    private static final int SIGNS_CERTIFICATES = 5;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private Certificates() {}
@@ -83,6 +86,41 @@ public final class Certificates {
     /// Whether a cluster has made this certificate for its authority.
     static boolean isOfCluster(X509Certificate authority) {
         return authority.getSubjectX500Principal().getName().startsWith(AUTHORITY_NAME);
+    }
+
+    /// Signs a certificate with an authority, and verifies it.
+    ///
+    /// @throws GeneralSecurityException if nodes could not use the authority
+    static void trySigning(Authority authority) throws GeneralSecurityException {
+        var own = decode(authority.certificate());
+        var name = own.getSubjectX500Principal();
+        try {
+            sign(builder(name, name, 0, NODE_MARGIN, own.getPublicKey()), authority)
+                    .verify(own.getPublicKey());
+        } catch (IOException | OperatorCreationException unfit) {
+            throw new GeneralSecurityException(unfit);
+        }
+    }
+
+    /// Checks what clients require of an authority, although nodes do not (RFC 5280 §6.1).
+    ///
+    /// @param present the authority that it replaces; null for the first one
+    /// @throws IllegalArgumentException if clients would refuse the certificates that it signs
+    public static void requireFitForClients(Authority authority, @Nullable Authority present,
+            long nowMillis) {
+        try {
+            var own = decode(authority.certificate());
+            boolean[] usage = own.getKeyUsage();
+            if (own.getBasicConstraints() < 0 || usage != null && !usage[SIGNS_CERTIFICATES])
+                throw new IllegalArgumentException("this authority may not sign certificates");
+            if (own.getNotAfter().toInstant().toEpochMilli() < nowMillis)
+                throw new IllegalArgumentException("this authority has expired");
+            if (present != null && own.getSubjectX500Principal()
+                    .equals(decode(present.certificate()).getSubjectX500Principal()))
+                throw new IllegalArgumentException("the present authority has the same name");
+        } catch (GeneralSecurityException garbled) {
+            throw new IllegalArgumentException("the certificate is garbled", garbled);
+        }
     }
 
     /// Makes a certificate for a node, which it uses towards other nodes and clients. The newest authority signs it. While

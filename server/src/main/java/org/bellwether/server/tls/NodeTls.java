@@ -54,7 +54,8 @@ public final class NodeTls {
     /// this must not run on the event loop.
     ///
     /// @param nowMillis the time since 1970
-    public synchronized void update(SecuritySettings settings, long nowMillis) {
+    public synchronized void update(SecuritySettings stored, long nowMillis) {
+        var settings = withoutUnusableAuthority(stored);
         var before = contexts;
         boolean fits = before != null && !before.own().isDueAt(nowMillis)
                 && before.settings().authorities().equals(settings.authorities())
@@ -68,6 +69,18 @@ public final class NodeTls {
                     : Certificates.issue(settings.authorities(), self, all, nowMillis));
         } catch (GeneralSecurityException | SSLException failed) {
             throw new IllegalStateException("cannot prepare TLS", failed);
+        }
+    }
+
+    /// An older program may have stored a prepared authority that cannot sign. The node starts
+    /// without it, so that the operator can cancel it.
+    private static SecuritySettings withoutUnusableAuthority(SecuritySettings settings) {
+        if (settings.authorities().size() == 1) return settings;
+        try {
+            Certificates.trySigning(settings.authorities().getLast());
+            return settings;
+        } catch (GeneralSecurityException unusable) {
+            return settings.withAuthorities(List.of(settings.authority()));
         }
     }
 

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.Signature;
-import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +27,7 @@ public record Pem(List<X509Certificate> certificates, @Nullable PrivateKey key) 
     private static final int FILE_BYTES_MAX = 1 << 20;
     /// Files that were concatenated have several.
     private static final String BYTE_ORDER_MARK = "\uFEFF";
+    private static final String HOW_TO_CREATE = " `bell ca create` writes one to ca.key";
 
     public static String readFile(Path file) throws IOException {
         return SavedText.read(file, FILE_BYTES_MAX);
@@ -53,34 +53,40 @@ public record Pem(List<X509Certificate> certificates, @Nullable PrivateKey key) 
 
     /// Reads what [Authority#secretPem] has written.
     ///
-    /// @throws IllegalArgumentException if this is something else
+    /// @throws IllegalArgumentException if this is something else, or nodes cannot sign with it
     public static Authority authority(String text) {
         var pem = parse(text);
         var key = pem.key();
-        if (key == null || pem.certificates().size() != 1
-                || !Certificates.isOfCluster(pem.certificates().getFirst())
-                || !belongsTo(key, pem.certificates().getFirst())) {
-            throw new IllegalArgumentException("this is not a certificate authority with its key;"
-                    + " `bell ca create` writes one to ca.key");
-        }
         try {
-            return new Authority(Bytes.wrap(pem.certificates().getFirst().getEncoded()),
+            if (key == null || pem.certificates().size() != 1
+                    || !Certificates.isOfCluster(pem.certificates().getFirst())
+                    || !belongsTo(key, pem.certificates().getFirst())) {
+                throw new IllegalArgumentException(
+                        "this is not a certificate authority with its key;" + HOW_TO_CREATE);
+            }
+            var authority = new Authority(Bytes.wrap(pem.certificates().getFirst().getEncoded()),
                     Bytes.wrap(key.getEncoded()));
-        } catch (CertificateException garbled) {
-            throw new IllegalArgumentException("the certificate is garbled", garbled);
+            Certificates.trySigning(authority);
+            return authority;
+        } catch (GeneralSecurityException unsupported) {
+            throw new IllegalArgumentException("nodes cannot sign with this authority, which needs"
+                    + " an EC key on P-256, P-384 or P-521;" + HOW_TO_CREATE, unsupported);
         }
     }
 
     /// Whether the certificate has the public key of this private key.
-    static boolean belongsTo(PrivateKey key, X509Certificate certificate) {
+    ///
+    /// @throws GeneralSecurityException if Java cannot sign with a key of this kind
+    static boolean belongsTo(PrivateKey key, X509Certificate certificate)
+            throws GeneralSecurityException {
+        var signature = Signature.getInstance(switch (key.getAlgorithm()) {
+            case "EC", "ECDSA" -> "SHA256withECDSA";
+            case "RSA" -> "SHA256withRSA";
+            case String other -> other;
+        });
+        signature.initSign(key);
+        byte[] signed = signature.sign();
         try {
-            var signature = Signature.getInstance(switch (key.getAlgorithm()) {
-                case "EC", "ECDSA" -> "SHA256withECDSA";
-                case "RSA" -> "SHA256withRSA";
-                case String other -> other;
-            });
-            signature.initSign(key);
-            byte[] signed = signature.sign();
             signature.initVerify(certificate.getPublicKey());
             return signature.verify(signed);
         } catch (GeneralSecurityException ofAnotherKind) {

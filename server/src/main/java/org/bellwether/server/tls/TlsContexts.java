@@ -57,7 +57,7 @@ public final class TlsContexts {
             authorities.add(Certificates.decode(authority.certificate()));
         this.newestAuthority = authorities.getLast();
         this.trust = new AuthorityTrust(authorities);
-        this.clients = forClients(own.key(), own.chainArray());
+        this.clients = forClients(PROVIDER, own.key(), own.chainArray());
         this.accept = SslContextBuilder.forServer(own.key(), own.chainArray()).sslProvider(PROVIDER)
                 .protocols(NEWEST).trustManager(trust).clientAuth(ClientAuth.REQUIRE).build();
         this.dial = SslContextBuilder.forClient().sslProvider(PROVIDER).protocols(NEWEST)
@@ -66,8 +66,9 @@ public final class TlsContexts {
     }
 
     /// Versions before 1.2 have known weaknesses.
-    static SslContext forClients(PrivateKey key, X509Certificate... chain) throws SSLException {
-        return SslContextBuilder.forServer(key, chain).sslProvider(PROVIDER)
+    static SslContext forClients(SslProvider provider, PrivateKey key, X509Certificate... chain)
+            throws SSLException {
+        return SslContextBuilder.forServer(key, chain).sslProvider(provider)
                 .protocols(NEWEST, "TLSv1.2").build();
     }
 

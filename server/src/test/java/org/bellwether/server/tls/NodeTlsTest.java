@@ -2,6 +2,7 @@ package org.bellwether.server.tls;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -21,6 +22,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.NodeId;
 import org.bellwether.server.security.Authority;
 import org.bellwether.server.security.SecuritySettings;
@@ -129,5 +131,42 @@ class NodeTlsTest {
         for (var wrong : List.of("", OLD.certificatePem(), OLD.secretPem().substring(0, 300),
                 new Authority(OLD.certificate(), NEW.privateKey()).secretPem()))
             assertThrows(IllegalArgumentException.class, () -> Pem.authority(wrong));
+    }
+
+    private static OtherCertificate otherAuthority(String kind, boolean maySign, long endMillis)
+            throws Exception {
+        return OtherCertificate.create(kind, "CN=cluster authority 2, O=Bellwether",
+                Instant.ofEpochMilli(endMillis), maySign);
+    }
+
+    @Test
+    void authorityOfOtherToolsIsRefusedUnlessNodesAndClientsCanUseIt() throws Exception {
+        for (var kind : List.of("RSA", "Ed25519", "secp256k1", "brainpoolP256r1")) {
+            var pem = otherAuthority(kind, true, NOW + DAY).pem();
+            var refusal = assertThrows(IllegalArgumentException.class, () -> Pem.authority(pem));
+            assertTrue(String.valueOf(refusal.getMessage()).contains("cannot sign"), kind);
+        }
+        var fit = Pem.authority(otherAuthority("secp384r1", true, NOW + DAY).pem());
+        Certificates.requireFitForClients(fit, OLD, NOW);
+        validate(chain(NOW, OLD, fit), fit, NOW);
+        var ofServer = Pem.authority(otherAuthority("secp256r1", false, NOW + DAY).pem());
+        assertThrows(IllegalArgumentException.class,
+                () -> Certificates.requireFitForClients(ofServer, OLD, NOW));
+        assertThrows(IllegalArgumentException.class,
+                () -> Certificates.requireFitForClients(fit, OLD, NOW + 2 * DAY));
+        assertThrows(IllegalArgumentException.class,
+                () -> Certificates.requireFitForClients(fit, ofServer, NOW), "the same name");
+    }
+
+    @Test
+    void storedAuthorityThatCannotSignIsLeftOut() throws Exception {
+        var pem = Pem.parse(otherAuthority("RSA", true, NOW + DAY).pem());
+        var stored = settings(OLD,
+                new Authority(Bytes.wrap(pem.certificates().getFirst().getEncoded()),
+                        Bytes.wrap(requireNonNull(pem.key()).getEncoded())));
+        var tls = new NodeTls(NODE, List.of("localhost"));
+        tls.update(stored, NOW);
+        validate(requireNonNull(tls.current()).own().chainArray(), OLD, NOW);
+        assertFalse(tls.follows(stored), "it must not come into effect");
     }
 }

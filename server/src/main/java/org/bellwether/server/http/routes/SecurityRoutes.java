@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Shows and changes the cluster's security settings, except for users and invitations.
 public final class SecurityRoutes {
+    static final String PREPARED = "a new certificate authority is prepared already;"
+            + " `bell ca rotate` puts it into effect, and `bell ca rotate --cancel` discards it";
     private static final AsciiString PEM = AsciiString.cached("application/x-pem-file");
     private static final String NAME_PREFIX = "/v1/security/names/";
     private static final int NAMES_MAX = 100;
@@ -149,6 +151,7 @@ public final class SecurityRoutes {
             exchange.answer(conflict("this cluster has users and certificates already"));
             return;
         }
+        requireFitForClients(chosen.authority(), null);
         var password = Objects.requireNonNullElseGet(chosen.password(), Secrets::random);
         long now = store.clusterMillis();
         boolean started = security.compute(
@@ -162,6 +165,15 @@ public final class SecurityRoutes {
                                         .reply()
                                 : ProblemResponse.of(outcome))));
         if (!started) exchange.answer(busy());
+    }
+
+    private void requireFitForClients(@Nullable Authority chosen, @Nullable Authority present) {
+        try {
+            if (chosen != null && !chosen.equals(present))
+                Certificates.requireFitForClients(chosen, present, store.clusterMillis());
+        } catch (IllegalArgumentException unfit) {
+            throw BadRequest.of(unfit.getMessage() + "; `bell ca create` makes one that fits");
+        }
     }
 
     private static Reply busy() {
@@ -190,26 +202,38 @@ public final class SecurityRoutes {
     private void rotate(Exchange exchange) {
         var parameters = new Parameters(exchange);
         boolean finishes = parameters.flag("finish");
+        boolean cancels = parameters.flag("cancel");
+        if (finishes && cancels) throw BadRequest.of("finish and cancel exclude each other");
         var chosen = SecretsBody.parse(exchange.body(), "authority").authority();
         var timeout = parameters.remainingOptions(store).timeout();
         var settings = security.settings();
         if (settings == null) {
             exchange.answer(notSecure());
+        } else if (cancels) {
+            change(exchange, timeout,
+                    before -> before.withAuthorities(List.of(before.authority())));
         } else if (finishes == (settings.authorities().size() == 1)) {
             exchange.answer(conflict(finishes
                     ? "there is no new certificate authority; `bell ca rotate` makes one"
-                    : "there is a new certificate authority already; `bell ca rotate`"
-                            + " puts it into effect"));
+                    : PREPARED));
         } else if (!finishes) {
+            requireFitForClients(chosen, settings.authority());
             addAuthority(exchange, chosen, timeout);
         } else if (!missing(settings).isEmpty()) {
             exchange.answer(stillMissing(settings));
         } else {
-            var last = settings.authorities().getLast();
-            // Tokens name the old authority, and a removed node may have read their hashes.
-            change(exchange, timeout,
-                    before -> before.withAuthorities(List.of(last)).withInvitations(List.of()));
+            finishRotation(exchange, settings.authorities().getLast(), timeout);
         }
+    }
+
+    /// @param prepared the authority that all nodes have
+    private static void finishRotation(Exchange exchange, Authority prepared, Duration timeout) {
+        change(exchange, timeout, before -> {
+            if (!before.authorities().getLast().equals(prepared))
+                throw new IllegalArgumentException("the prepared authority has changed meanwhile");
+            // Join tokens name the old authority, and a removed node may have read their hashes.
+            return before.withAuthorities(List.of(prepared)).withInvitations(List.of());
+        });
     }
 
     private void addAuthority(Exchange exchange, @Nullable Authority chosen, Duration timeout) {
