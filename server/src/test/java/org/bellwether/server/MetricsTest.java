@@ -146,6 +146,13 @@ class MetricsTest {
         assertEquals("application/openmetrics-text; version=1.0.0; charset=utf-8",
                 open.headers().firstValue("Content-Type").orElseThrow());
         assertTrue(open.body().endsWith("# EOF\n"), open.body());
+        var binary = "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;"
+                + "encoding=delimited";
+        for (var accept : List.of(binary, binary + ",application/openmetrics-text;q=0.8")) {
+            var page = get(servers.getFirst(), "/metrics", "Accept", accept);
+            assertTrue(page.body().contains("bellwether_ready"), page.body());
+            assertEquals(!accept.equals(binary), page.body().endsWith("# EOF\n"));
+        }
     }
 
     @Test
@@ -153,6 +160,9 @@ class MetricsTest {
         var leader = leader();
         for (var server : servers) {
             assertEquals(server == leader ? 200 : 503, get(server, "/role/leader").statusCode());
+            assertEquals(server == leader ? 200 : 503,
+                    send(HttpRequest.newBuilder(uri(server, "/role/leader")).method("OPTIONS",
+                            HttpRequest.BodyPublishers.noBody())).statusCode());
             assertEquals(200, get(server, "/role/replica").statusCode());
             assertEquals(200, get(server, "/role/replica?max_lag=10s").statusCode());
             assertEquals(400, get(server, "/role/replica?max_lag=soon").statusCode());

@@ -89,7 +89,8 @@ public final class NodeClient {
         }
 
         public boolean isOfNode() {
-            return headers.firstValue(NODE).isPresent();
+            return headers.firstValue(NODE).isPresent()
+                    || status == 401 && header("WWW-Authenticate").contains("realm=\"bellwether\"");
         }
 
         public String header(String name) {
@@ -248,7 +249,7 @@ public final class NodeClient {
                     var answer = new Answer(node, response.statusCode(), response.headers(),
                             body.readNBytes(REFUSAL_BYTES_MAX));
                     if (needsTls(answer) || ServerProblem.isAboutLogin(answer)) code = Exit.USAGE;
-                    tried.add(isOfNode
+                    tried.add(answer.isOfNode()
                             ? node + ": " + ServerProblem.of(answer)
                             : describeStranger(answer));
                 }

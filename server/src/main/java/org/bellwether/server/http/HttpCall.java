@@ -35,6 +35,8 @@ final class HttpCall {
     Reservation reservation;
     /// The connection closes after the reply to an earlier request.
     boolean dropped;
+    /// Whether the request has a login that was checked, or needs none in this cluster.
+    boolean isOfUser;
 
     HttpCall(HttpRequest head, Bytes body, @Nullable Reply refusal) {
         this.head = head;
@@ -59,7 +61,13 @@ final class HttpCall {
     }
 
     boolean isWrite() {
-        return !head.method().equals(HttpMethod.GET) && !wantsHeadersOnly();
+        return !head.method().equals(HttpMethod.GET) && !wantsHeadersOnly()
+                && !head.method().equals(HttpMethod.OPTIONS);
+    }
+
+    /// Whether this is `OPTIONS *` (RFC 9112 §3.2.4).
+    boolean asksAboutServer() {
+        return head.method().equals(HttpMethod.OPTIONS) && head.uri().equals("*");
     }
 
     boolean wantsHeadersOnly() {
@@ -78,7 +86,8 @@ final class HttpCall {
     }
 
     private Operation operation() {
-        if (!KeyValueRoutes.isPathOfKeys(head.uri())) return Operation.OTHER;
+        if (!KeyValueRoutes.isPathOfKeys(head.uri()) || head.method().equals(HttpMethod.OPTIONS))
+            return Operation.OTHER;
         return isWrite() ? Operation.WRITE : Operation.READ;
     }
 

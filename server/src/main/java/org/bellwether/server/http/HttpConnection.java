@@ -328,13 +328,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             return;
         }
         try {
-            var target = Target.parse(request.head.uri());
+            var target = Target.parse(request.asksAboutServer() ? "/" : request.head.uri());
             var route = server.routes().find(request.head.method(), target.path());
             var store = login.find(route.access(), request.head);
             if (store == null) {
                 logIn(request);
                 return;
             }
+            request.isOfUser = !store.login().isStranger();
             var refusal = route.access().refusal(store);
             if (refusal != null) {
                 onReply(request, refusal);
@@ -482,7 +483,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         if (reply.body.length > SlicedWrites.WHOLE_BYTES_MAX) SlicedWrites.addTo(channel());
         boolean last = draining && !isBusy();
         var response = reply.response(request.wantsHeadersOnly());
-        server.addCommonHeaders(response.headers(), request.head);
+        server.addCommonHeaders(response, request);
         if (last) {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
             ctx.write(response).addListener(this::closeGracefully);
@@ -502,7 +503,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         var headers = response.headers();
         if (chunked) headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
         if (draining && !isBusy()) headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-        server.addCommonHeaders(headers, request.head);
+        server.addCommonHeaders(response, request);
         ctx.write(response, ctx.voidPromise());
         streamedBody = new StreamedBody(ctx, stream, () -> {
             streamedBody = null;

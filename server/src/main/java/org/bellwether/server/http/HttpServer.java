@@ -8,9 +8,8 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
@@ -219,20 +218,26 @@ public final class HttpServer implements AutoCloseable {
 
     /// Adds the headers that every response has: when and by which node it was made, how fresh its
     /// data is, and which web pages may read it.
-    void addCommonHeaders(HttpHeaders headers, HttpRequest request) {
-        browsers.addHeaders(headers, request);
+    ///
+    /// The state of the cluster is for its users. Other clients get the node's name, by which `bell`
+    /// and joining nodes recognise a node; in a 401, the challenge serves for that.
+    void addCommonHeaders(HttpResponse response, HttpCall request) {
+        var headers = response.headers();
+        browsers.addHeaders(headers, request.head);
         headers.set(HttpHeaderNames.DATE, date());
+        // A cache must ask this node before it answers from a stored response.
+        headers.set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_CACHE);
+        if (response.status().equals(HttpResponseStatus.UNAUTHORIZED)) return;
         var node = store.node();
+        headers.set(KV_NODE, node.self().name());
+        if (!request.isOfUser && security.cluster().requiresLogin()) return;
         headers.set(KV_REVISION, node.revision().toString());
         headers.set(KV_APPLIED, Long.toString(node.appliedIndex()));
         headers.set(KV_ROLE, node.leads() ? LEADER_ROLE : REPLICA_ROLE);
-        headers.set(KV_NODE, node.self().name());
         var leader = node.leader();
         if (leader != null) headers.set(KV_LEADER, uri(leader));
         var staleness = node.staleness();
         if (staleness != null) headers.set(KV_STALENESS, Long.toString(millisRoundedUp(staleness)));
-        // A cache must ask this node before it answers from a stored response.
-        headers.set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_CACHE);
     }
 
     private String date() {

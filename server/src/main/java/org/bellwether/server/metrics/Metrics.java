@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
@@ -117,7 +118,7 @@ public final class Metrics implements AutoCloseable {
         var samples = node.sample();
         try {
             thread.execute(() -> {
-                var writer = formats.findWriter(accept);
+                var writer = writerFor(accept);
                 var text = new ByteArrayOutputStream();
                 try {
                     storage.sample(samples);
@@ -137,6 +138,13 @@ public final class Metrics implements AutoCloseable {
         } catch (RejectedExecutionException busy) {
             return false;
         }
+    }
+
+    /// The library would choose its binary format, which the program does not contain. Every
+    /// Prometheus that asks for that format also takes text.
+    private ExpositionFormatWriter writerFor(@Nullable String accept) {
+        var openMetrics = formats.getOpenMetricsTextFormatWriter();
+        return openMetrics.accepts(accept) ? openMetrics : formats.getPrometheusTextFormatWriter();
     }
 
     private MetricSnapshots withJvm(Samples samples) {

@@ -155,7 +155,7 @@ class HttpTest {
 
     @Test
     void malformedConditionsAreExplained() throws Exception {
-        for (var tag : new String[]{"17", "\"x\"", "\"-1\"", "\"\"", "\"1\", \"2\""}) {
+        for (var tag : new String[]{"17", "W/17", "\"17", "\"", "\"1\", \"2\""}) {
             var answer = node.put("c", "v", "If-Match", tag);
             assertEquals(400, answer.statusCode(), tag);
             assertTrue(text(answer).contains("If-Match takes a revision in quotes"), text(answer));

@@ -193,6 +193,21 @@ class KeyValueApiTest {
     }
 
     @Test
+    void tagThatNoNodeHasIssuedFailsTheCondition() throws Exception {
+        server.put("/v1/kv/k", "v");
+        for (var tag : new String[]{"W/\"1\"", "\"1-gzip\"", "W/\"1-br\"", "\"1-json-gzip\"",
+                "\"x\"", "\"01\"", "\"+1\"", "\"-1\"", "\"\"", "\"99999999999999999999\""}) {
+            var refused = server.put("/v1/kv/k", "w", "If-Match", tag);
+            assertEquals(412, refused.statusCode(), tag);
+            assertEquals("\"1\"", header(refused, "ETag"));
+            assertTrue(refused.body().contains("proxy"), refused.body());
+            assertEquals(412, server.delete("/v1/kv/k", "If-Match", tag).statusCode(), tag);
+            assertEquals(412, server.put("/v1/kv/absent", "w", "If-Match", tag).statusCode(), tag);
+        }
+        assertAnswer(200, "v", server.get("/v1/kv/k"));
+    }
+
+    @Test
     void conditionsOfReads() throws Exception {
         server.put("/v1/kv/other", "v");
         server.put("/v1/kv/k", "v");
@@ -237,9 +252,9 @@ class KeyValueApiTest {
         }
         assertEquals(200, server.put("/v1/kv/k", "w", "If-Match", "\"1-json\"").statusCode());
         assertEquals(412, server.put("/v1/kv/k", "x", "If-Match", "\"1-json\"").statusCode());
-        for (var malformed : new String[]{"\"01-json\"", "\"-json\"", "\"2-json-json\"",
+        for (var foreign : new String[]{"\"01-json\"", "\"-json\"", "\"2-json-json\"",
                 "\"2json\""})
-            assertEquals(400, server.put("/v1/kv/k", "x", "If-Match", malformed).statusCode());
+            assertEquals(412, server.put("/v1/kv/k", "x", "If-Match", foreign).statusCode());
         assertEquals(200, server.delete("/v1/kv/k", "If-Match", "\"2-json\"").statusCode());
     }
 

@@ -96,6 +96,38 @@ class LoginHttpTest {
     }
 
     @Test
+    void onlyUsersGetTheStateOfTheClusterInHeaders() throws Exception {
+        try (var client = new RawClient(server.address)) {
+            assertTrue(ownHeaders(client.get("/v1/kv/app:1", APP).read())
+                    .containsAll(List.of("kv-node", "kv-revision", "kv-leader")));
+            assertEquals(List.of(), ownHeaders(client.get("/v1/kv/app:1").read()));
+            assertEquals(List.of(),
+                    ownHeaders(client.get("/version", "Authorization: Bearer app.old").read()));
+            for (var path : List.of("/readyz", "/v1/ca.pem", "/unknown", "no-path"))
+                assertEquals(List.of("kv-node"), ownHeaders(client.get(path).read()), path);
+        }
+    }
+
+    private static List<String> ownHeaders(Response response) {
+        return response.headers().keySet().stream().filter(name -> name.startsWith("kv-")).toList();
+    }
+
+    @Test
+    void optionsNeedsNoLogin_andIsAHealthCheckOrListsTheMethods() throws Exception {
+        for (var path : List.of("/", "*", "/readyz", "/role/leader", "/role/replica?max_lag=9s")) {
+            try (var client = new RawClient(server.address)) {
+                assertEquals(200,
+                        client.send("OPTIONS " + path + " HTTP/1.0\r\n\r\n").read().status(), path);
+            }
+        }
+        var ofKey = ask("OPTIONS", "/v1/kv/app:1");
+        assertEquals(204, ofKey.status());
+        assertEquals("GET, HEAD, PUT, DELETE", ofKey.header("Allow"));
+        assertEquals(404, ask("OPTIONS", "/unknown").status());
+        assertEquals(400, ask("GET", "*").status());
+    }
+
+    @Test
     void anUnknownUserAndAWrongPasswordGetTheSameAnswer() throws Exception {
         var unknown = ask("GET", "/v1/kv/k", "Authorization: " + basic("nobody", "x"));
         var wrong = ask("GET", "/v1/kv/k", "Authorization: " + basic("admin", "x"));

@@ -91,7 +91,7 @@ class RouteRightsTest {
             var asked = new TreeSet<String>();
             for (var route : server.routes()) {
                 var method = route.method().name();
-                var name = method.replace("HEAD", "GET") + " " + route.path();
+                var name = method.replaceFirst("HEAD|OPTIONS", "GET") + " " + route.path();
                 asked.add(name);
                 var expected = ROUTES.get(name);
                 assertNotNull(expected, "which right does " + name + " need?");

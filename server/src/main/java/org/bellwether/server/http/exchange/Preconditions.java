@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// could answer with the value when JSON is wanted. `If-Match` accepts both, because both say that
 /// the key has not changed.
 public final class Preconditions {
+    /// The condition for a tag that no node has issued. No store reaches this revision.
+    public static final Condition FOREIGN_TAG = new Condition.At(new Revision(Long.MAX_VALUE));
     private static final String JSON_END = "-json\"";
 
     private Preconditions() {}
@@ -29,9 +31,7 @@ public final class Preconditions {
             throw BadRequest.of("If-Match and If-None-Match cannot be combined in a write");
         }
         if (match != null) {
-            return match.equals("*")
-                    ? Condition.EXISTS
-                    : new Condition.At(revision(match));
+            return match.equals("*") ? Condition.EXISTS : match(match);
         }
         if ("*".equals(noneMatch)) return Condition.ABSENT;
         throw BadRequest.of("If-None-Match of a write takes only *");
@@ -91,23 +91,22 @@ public final class Preconditions {
         return values.getFirst().strip();
     }
 
-    /// Parses the tag of a write. Here a tag that is no revision is an error, because it must be a
-    /// mistake.
-    private static Revision revision(String tag) {
-        if (tag.startsWith("W/"))
-            throw BadRequest.of("If-Match of a write takes no weak tag; got " + quote(tag));
-        if (isOpaqueTag(tag)) {
-            try {
-                int end = tag.length() - (tag.endsWith(JSON_END) ? JSON_END.length() : 1);
-                var revision = new Revision(AsciiNumbers.parseLong(tag.substring(1, end)));
-                // Refuses "+17" and "017", which no node has issued.
-                if (tag(revision).equals(tag) || jsonTag(revision).equals(tag)) return revision;
-            } catch (IllegalArgumentException invalid) {
-                // Continues to the error below.
-            }
+    /// Parses the tag of a write. A proxy that compresses makes a tag weak, or adds to it. Such a tag
+    /// is well-formed, and matches no revision (§13.1.1).
+    private static Condition match(String tag) {
+        if (!isOpaqueTag(tag.startsWith("W/") ? tag.substring(2) : tag)) {
+            throw BadRequest.of("If-Match takes a revision in quotes, as in \"17\", or *; got "
+                    + quote(tag));
         }
-        throw BadRequest.of("If-Match takes a revision in quotes, as in \"17\", or *; got "
-                + quote(tag));
+        try {
+            int end = tag.length() - (tag.endsWith(JSON_END) ? JSON_END.length() : 1);
+            var revision = new Revision(AsciiNumbers.parseLong(tag.substring(1, end)));
+            // No node issues "+17" or "017".
+            boolean isIssued = tag(revision).equals(tag) || jsonTag(revision).equals(tag);
+            return isIssued ? new Condition.At(revision) : FOREIGN_TAG;
+        } catch (IllegalArgumentException noRevision) {
+            return FOREIGN_TAG;
+        }
     }
 
     private static String quote(String tag) {

@@ -105,6 +105,15 @@ public final class ProblemResponse {
                 .with(HttpHeaderNames.ETAG, Preconditions.tag(current.modified()));
     }
 
+    /// Names the cause, because a client that repeats its read gets such a tag again.
+    public static Reply foreignTag(@Nullable Versioned current) {
+        var reply = of(HttpResponseStatus.PRECONDITION_FAILED, "condition_failed",
+                "no node has issued the tag in If-Match; a proxy that compresses may have changed it");
+        return current == null
+                ? reply
+                : reply.with(HttpHeaderNames.ETAG, Preconditions.tag(current.modified()));
+    }
+
     private static Reply of(Refusal refusal) {
         return switch (refusal) {
             case Refusal.ConditionFailed(var current, var _) -> conditionFailed(current);

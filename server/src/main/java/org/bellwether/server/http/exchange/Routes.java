@@ -10,9 +10,14 @@ import java.util.function.Consumer;
 
 /// Maps a method and a path to a handler. A path that ends with a slash is a prefix. Each GET route
 /// also serves HEAD; the connection leaves out the body then (RFC 9110 §9.3.2).
+///
+/// `OPTIONS` returns the methods of a path. A health check answers it as it answers `GET`, because
+/// HAProxy checks with `OPTIONS` unless it is told otherwise, and with the path `/`.
 public final class Routes {
-    private static final Route UNKNOWN = error(ProblemResponse.of(HttpResponseStatus.NOT_FOUND,
+    private static final Route UNKNOWN = answering(ProblemResponse.of(HttpResponseStatus.NOT_FOUND,
             "no_such_route", "there is nothing at this path; see /v1/kv/{key} and /v1/cluster"));
+
+    public static final String READY = "/readyz";
 
     private final List<Route> rows = new ArrayList<>();
 
@@ -30,7 +35,7 @@ public final class Routes {
         }
     }
 
-    private static Route error(Reply reply) {
+    private static Route answering(Reply reply) {
         return new Route(HttpMethod.GET, "", RouteAccess.ANYBODY, true,
                 exchange -> exchange.answer(reply));
     }
@@ -44,6 +49,12 @@ public final class Routes {
     public Routes addWithParameters(HttpMethod method, String path, RouteAccess access,
             Consumer<Exchange> handler) {
         return add(new Route(method, path, access, true, handler));
+    }
+
+    /// Adds a route that needs no login, and whose handler checks the query parameters.
+    public Routes addHealthCheck(String path, Consumer<Exchange> handler) {
+        return addWithParameters(HttpMethod.GET, path, RouteAccess.ANYBODY, handler)
+                .addWithParameters(HttpMethod.OPTIONS, path, RouteAccess.ANYBODY, handler);
     }
 
     private Routes add(Route route) {
@@ -67,17 +78,19 @@ public final class Routes {
 
     /// Returns the route of a request. If there is none, the result answers with the reason.
     public Route find(HttpMethod method, String path) {
+        boolean asksOptions = method.equals(HttpMethod.OPTIONS);
+        if (asksOptions && path.equals("/")) return find(method, READY);
         var allowed = new StringJoiner(", ");
         for (var row : rows) {
             if (!row.matches(path)) continue;
             if (row.method.equals(method)) return row;
-            allowed.add(row.method.name());
+            if (!row.method.equals(HttpMethod.OPTIONS)) allowed.add(row.method.name());
         }
-        return allowed.length() == 0
-                ? UNKNOWN
-                : error(ProblemResponse
-                        .of(HttpResponseStatus.METHOD_NOT_ALLOWED, "method_not_allowed",
-                                "this path takes " + allowed)
-                        .with(HttpHeaderNames.ALLOW, allowed.toString()));
+        if (allowed.length() == 0) return UNKNOWN;
+        var reply = asksOptions
+                ? new Reply(HttpResponseStatus.NO_CONTENT)
+                : ProblemResponse.of(HttpResponseStatus.METHOD_NOT_ALLOWED, "method_not_allowed",
+                        "this path takes " + allowed);
+        return answering(reply.with(HttpHeaderNames.ALLOW, allowed.toString()));
     }
 }

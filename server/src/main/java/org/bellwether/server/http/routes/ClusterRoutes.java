@@ -6,11 +6,11 @@ import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.bellwether.api.AsciiNumbers;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.CatchUp;
@@ -48,9 +48,9 @@ public final class ClusterRoutes {
         routes.add(HttpMethod.GET, "/v1/cluster", RouteAccess.USER, this::cluster);
         routes.addWithParameters(HttpMethod.GET, "/v1/cluster/events", RouteAccess.ADMIN,
                 this::events);
-        routes.addWithParameters(HttpMethod.GET, "/livez", RouteAccess.ANYBODY, this::live);
-        routes.addWithParameters(HttpMethod.GET, "/readyz", RouteAccess.ANYBODY, this::ready);
-        routes.addWithParameters(HttpMethod.GET, "/healthz", RouteAccess.ANYBODY, this::ready);
+        routes.addHealthCheck("/livez", this::live);
+        routes.addHealthCheck(Routes.READY, this::ready);
+        routes.addHealthCheck("/healthz", this::ready);
         routes.add(HttpMethod.GET, "/version", RouteAccess.USER, this::version);
     }
 
@@ -112,8 +112,13 @@ public final class ClusterRoutes {
     }
 
     private List<String> warnings(ClusterView view) {
-        return Stream.concat(view.warnings().stream(), Stream.ofNullable(security.tls().warning()))
-                .toList();
+        var warnings = new ArrayList<>(view.warnings());
+        var ofCertificate = security.tls().warning();
+        if (ofCertificate != null) warnings.add(ofCertificate);
+        var settings = security.cluster().settings();
+        if (settings != null && settings.authorities().size() > 1)
+            warnings.add(SecurityRoutes.PREPARED);
+        return warnings;
     }
 
     private String securityMode() {

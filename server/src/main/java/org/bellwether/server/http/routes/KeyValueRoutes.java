@@ -231,7 +231,7 @@ public final class KeyValueRoutes {
         write(exchange, delete, options);
     }
 
-    private void write(Exchange exchange, Command command, Options options) {
+    private void write(Exchange exchange, Command.Single command, Options options) {
         boolean minimal = prefersMinimal(exchange.headers());
         exchange.write(command, options.ack(), options.timeout(),
                 outcome -> exchange.answer(switch (outcome) {
@@ -241,6 +241,9 @@ public final class KeyValueRoutes {
                                 .with(ACKED, all ? "all" : "quorum");
                     case Outcome.Applied(var result, var at) -> writeReply(result, at, minimal, "");
                     case Outcome.Accepted(var token) -> acceptedReply(token);
+                    case Outcome.Refused(Refusal.ConditionFailed failed) when command.condition()
+                            .equals(Preconditions.FOREIGN_TAG) ->
+                        ProblemResponse.foreignTag(failed.current());
                     default -> ProblemResponse.of(outcome);
                 }));
     }

@@ -129,7 +129,7 @@ public final class PageForwarder {
     }
 
     private static Reply reply(Member of, HttpResponse<byte[]> response) {
-        if (response.headers().firstValue(NODE).isEmpty())
+        if (response.statusCode() != 401 && response.headers().firstValue(NODE).isEmpty())
             return unavailable(of, "has another server at its address " + of.http());
         return switch (response.statusCode()) {
             case 200 -> new Reply(HttpResponseStatus.OK, Reply.JSON, response.body())

@@ -3,7 +3,6 @@ package org.bellwether.server.http.routes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.HttpHeaderValues;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +17,6 @@ import org.bellwether.server.http.exchange.Options;
 import org.bellwether.server.http.exchange.Parameters;
 import org.bellwether.server.http.exchange.ProblemResponse;
 import org.bellwether.server.http.exchange.Reply;
-import org.bellwether.server.http.exchange.RouteAccess;
 import org.bellwether.server.http.exchange.Routes;
 import org.jspecify.annotations.Nullable;
 
@@ -34,13 +32,13 @@ public final class RoleRoutes {
     }
 
     public void addTo(Routes routes) {
-        routes.add(HttpMethod.GET, "/role/leader", RouteAccess.ANYBODY, this::leader);
-        routes.addWithParameters(HttpMethod.GET, "/role/replica", RouteAccess.ANYBODY,
-                this::replica);
+        routes.addHealthCheck("/role/leader", this::leader);
+        routes.addHealthCheck("/role/replica", this::replica);
     }
 
     /// A leader that is stopping still leads, so writes must still reach it.
     private void leader(Exchange exchange) {
+        new Parameters(exchange).refuseRemaining();
         var node = store.node();
         if (node.notReady() != null) {
             exchange.answer(ProblemResponse.notReady(node.notReady()));
