@@ -39,6 +39,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.cli.terminal.Output;
+import org.bellwether.cli.terminal.Printable;
 import org.bellwether.server.StartException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -175,7 +176,8 @@ final class Bell {
     private static int report(Exception failure, PrintWriter err) {
         return switch (failure) {
             case Failure foreseen -> {
-                if (!foreseen.isSilent()) err.println("bell: " + foreseen.getMessage());
+                if (!foreseen.isSilent())
+                    err.println(Printable.lines("bell: " + foreseen.getMessage()));
                 yield foreseen.exitCode();
             }
             case StartException refused -> {

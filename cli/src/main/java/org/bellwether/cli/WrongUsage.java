@@ -3,6 +3,7 @@ package org.bellwether.cli;
 import java.util.ArrayList;
 import org.bellwether.cli.terminal.ClosestName;
 import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Printable;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -18,7 +19,7 @@ record WrongUsage(
         var command = wrong.getCommandLine().getCommandSpec();
         if (command.parent() == null) return ofUnknownCommands.handleParseException(wrong, args);
         var err = wrong.getCommandLine().getErr();
-        err.println("bell: " + describe(wrong));
+        err.println(Printable.lines("bell: " + describe(wrong)));
         err.println("See: " + command.qualifiedName().replaceFirst(" ", " help "));
         return Exit.USAGE;
     }

@@ -19,6 +19,7 @@ import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.login.NodeOptions;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.Printable;
 import org.bellwether.cli.terminal.ProgressBar;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -262,7 +263,6 @@ public final class VerifyCommand implements Runnable {
     }
 
     private static String key(String base64) {
-        return "'" + new String(Base64.getUrlDecoder().decode(base64),
-                java.nio.charset.StandardCharsets.UTF_8) + "'";
+        return "'" + Printable.line(Base64.getUrlDecoder().decode(base64)) + "'";
     }
 }

@@ -6,6 +6,7 @@ import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.login.NodeOptions;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.Printable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -29,7 +30,7 @@ public final class DeleteCommand implements Runnable {
         if (answer.status() != 200) throw condition.failure(key, answer);
         var result = NodeJson.object(answer);
         if (NodeJson.number(result, "deleted") == 0)
-            throw new Failure(Exit.NO, "no such key: " + KeyPage.printable(key));
+            throw new Failure(Exit.NO, "no such key: " + Printable.line(key));
         System.out.println("deleted at revision " + NodeJson.number(result, "revision"));
     }
 }

@@ -7,6 +7,7 @@ import org.bellwether.cli.client.ServerProblem;
 import org.bellwether.cli.login.NodeOptions;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.Printable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,7 +41,7 @@ public final class GetCommand implements Runnable {
         var answer = nodes.client().ask(Call.get(NodeClient.pathOf(key) + "?" + freshness()));
         switch (answer.status()) {
             case 200 -> System.out.writeBytes(answer.body());
-            case 404 -> throw new Failure(Exit.NO, "no such key: " + KeyPage.printable(key));
+            case 404 -> throw new Failure(Exit.NO, "no such key: " + Printable.line(key));
             default -> throw ServerProblem.failure(answer);
         }
     }

@@ -1,13 +1,12 @@
 package org.bellwether.cli.keys;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.avaje.json.JsonException;
 import io.avaje.json.JsonReader;
 import io.avaje.json.stream.JsonStream;
 import java.util.Base64;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.Printable;
 import org.bellwether.server.json.JsonValues;
 
 /// One page of keys as `bell list` prints it.
@@ -29,7 +28,7 @@ record KeyPage(String lines, int keys, String next) {
                         in.beginArray();
                         for (; in.hasNextElement(); keys++) {
                             if (asJson)
-                                lines.append(in.readRaw());
+                                lines.append(Printable.json(in.readRaw()));
                             else
                                 appendLine(lines, in);
                             lines.append('\n');
@@ -57,43 +56,13 @@ record KeyPage(String lines, int keys, String next) {
                 case "key", "value", "key_b64", "value_b64" -> {
                     if (name.startsWith("value")) line.append('\t');
                     var text = JsonValues.readString(in);
-                    if (name.endsWith("_b64"))
-                        appendBytes(line, Base64.getDecoder().decode(text));
-                    else
-                        appendText(line, text);
+                    line.append(name.endsWith("_b64")
+                            ? Printable.line(Base64.getDecoder().decode(text))
+                            : Printable.line(text));
                 }
                 default -> in.skipValue();
             }
         }
         in.endObject();
-    }
-
-    private static void appendText(StringBuilder line, String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (Character.isISOControl(c))
-                appendBytes(line, Character.toString(c).getBytes(UTF_8));
-            else
-                line.append(c);
-        }
-    }
-
-    /// Returns a key as a listing prints it.
-    static String printable(String key) {
-        var line = new StringBuilder();
-        appendText(line, key);
-        return line.toString();
-    }
-
-    /// Escapes everything except printable ASCII. Control characters would break lines, and could change the terminal.
-    private static void appendBytes(StringBuilder line, byte[] bytes) {
-        for (byte each : bytes) {
-            if (each >= ' ' && each < 0x7f) {
-                line.append((char) each);
-            } else {
-                line.append("\\x").append(Character.forDigit(each >> 4 & 0xf, 16))
-                        .append(Character.forDigit(each & 0xf, 16));
-            }
-        }
     }
 }

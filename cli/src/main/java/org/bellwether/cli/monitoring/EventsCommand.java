@@ -15,6 +15,7 @@ import org.bellwether.cli.login.NodeOptions;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.Output;
+import org.bellwether.cli.terminal.Printable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -70,8 +71,8 @@ public final class EventsCommand implements Runnable {
         }
         for (var event : NodeJson.objects(fields, "events")) {
             System.out.println(json
-                    ? NodeJson.write(event)
-                    : time(event) + "  " + NodeJson.text(event, "text"));
+                    ? Printable.json(NodeJson.write(event))
+                    : Printable.line(time(event) + "  " + NodeJson.text(event, "text")));
         }
         // Ends `bell events --follow | head` when `head` has ended.
         Output.check();

@@ -6,6 +6,7 @@ import org.bellwether.cli.client.ClusterStatus.Row;
 import org.bellwether.cli.client.NodeClient.Answer;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.terminal.Printable;
 import org.bellwether.cli.terminal.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,7 +25,7 @@ public final class StatusCommand implements Runnable {
         var answer = nodes.client().ask(Call.get("/v1/cluster"));
         var status = ClusterStatus.of(answer);
         if (json) {
-            System.out.println(answer.text());
+            System.out.println(Printable.json(answer.text()));
         } else {
             print(answer, status);
         }
@@ -61,7 +62,7 @@ public final class StatusCommand implements Runnable {
                     : "security: TLS and a login are optional; `bell secure --require` changes that");
         }
         for (var warning : status.warnings())
-            System.out.println("warning: " + warning);
+            System.out.println("warning: " + Printable.line(warning));
     }
 
     /// Says which nodes are down, since when, and how many more voters may fail.

@@ -3,6 +3,7 @@ package org.bellwether.cli.security;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.ServerProblem;
 import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.terminal.Printable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,6 +21,6 @@ public final class AuditCommand implements Runnable {
     public void run() {
         var answer = nodes.client().ask(Call.get("/v1/audit?logins=" + logins));
         if (answer.status() != 200) throw ServerProblem.failure(answer);
-        System.out.print(answer.text());
+        System.out.print(Printable.json(answer.text()));
     }
 }

@@ -2,6 +2,7 @@ package org.bellwether.cli.security;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.bellwether.cli.login.NodeOptions;
 import org.bellwether.cli.options.PasswordFile;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.Printable;
 import org.bellwether.cli.terminal.TextTable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,6 +28,7 @@ import picocli.CommandLine.Parameters;
                 UserCommand.ListUsers.class})
 public final class UserCommand {
     private static final String USERS = "/v1/users";
+    private static final String BASE64 = "_b64";
 
     private static String pathOf(String user) {
         return USERS + "/" + NodeClient.escape(user);
@@ -175,7 +178,7 @@ public final class UserCommand {
                 table.row(NodeJson.text(user, "name"), isEnabled(user) ? "yes" : "no",
                         Long.toString(NodeJson.number(user, "passwords")), rights(user));
             }
-            System.out.print(json ? answer.text() + "\n" : table);
+            System.out.print(json ? Printable.json(answer.text()) + "\n" : table);
         }
     }
 
@@ -188,10 +191,16 @@ public final class UserCommand {
         if (user.get("rights") instanceof Map<?, ?> rights) {
             rights.forEach((right, given) -> {
                 if (Boolean.TRUE.equals(given)) words.add(right.toString());
-                for (var prefix : NodeJson.texts(rights, right.toString()))
-                    words.add(right + " " + prefix.replaceAll("\\p{Cc}", "?") + "*");
+                var name = right.toString();
+                for (var prefix : NodeJson.texts(rights, name)) {
+                    words.add(name.replace(BASE64, "") + " " + (name.endsWith(BASE64)
+                            ? Printable.line(Base64.getDecoder().decode(prefix))
+                            : Printable.line(prefix)) + "*");
+                }
             });
         }
+        var acl = NodeJson.text(user, "acl");
+        if (!acl.isEmpty()) words.add("ACL " + Printable.line(acl));
         return words.isEmpty() ? "no rights" : String.join(", ", words);
     }
 }

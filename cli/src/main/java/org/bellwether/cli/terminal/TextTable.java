@@ -2,13 +2,14 @@ package org.bellwether.cli.terminal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// A text table with aligned columns. The first row is the heading.
 public final class TextTable {
     private final List<List<String>> rows = new ArrayList<>();
 
     public TextTable row(String... cells) {
-        rows.add(List.of(cells));
+        rows.add(Stream.of(cells).map(Printable::line).toList());
         return this;
     }
 

@@ -24,6 +24,16 @@ class ListTest {
         return KeyPage.parse(answer.getBytes(UTF_8), asJson);
     }
 
+    @Test
+    void charactersThatATerminalObeysAreEscaped_alsoInJson() {
+        var page = PAGE.formatted(new String(new char[]{0x7f, 0x9b, 0x202e, 0x2067, 0x2028, 'ß'}));
+        var lines = parse(page, false).lines();
+        assertEquals("\\x7f\\xc2\\x9b\\xe2\\x80\\xae\\xe2\\x81\\xa7\\xe2\\x80\\xa8ß\n",
+                lines.substring(lines.lastIndexOf('\t') + 1));
+        assertEquals("\\u007f\\u009b\\u202e\\u2067\\u2028ß", parse(page, true).lines()
+                .replaceAll("(?s).*\"value\":\"|\",\"revision.*", ""));
+    }
+
     /// The JSON library accepts only shorter strings.
     @Test
     void longValuesAndControlCharactersArePrinted() {
