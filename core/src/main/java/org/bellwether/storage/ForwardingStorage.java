@@ -100,6 +100,16 @@ public class ForwardingStorage implements Storage {
     }
 
     @Override
+    public void reclaimSpace() {
+        real.reclaimSpace();
+    }
+
+    @Override
+    public boolean needsDiskSpace() {
+        return real.needsDiskSpace();
+    }
+
+    @Override
     public Restore restore() {
         return real.restore();
     }

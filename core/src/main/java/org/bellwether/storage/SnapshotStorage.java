@@ -27,6 +27,15 @@ public interface SnapshotStorage extends AppliedState {
         return false;
     }
 
+    /// Begins to return the space of deleted rows to the disk, if that is due. Called regularly on the event loop.
+    default void reclaimSpace() {}
+
+    /// Whether the disk will soon have too little space for the tables, so that the log should leave it to them.
+    /// Called on the event loop.
+    default boolean needsDiskSpace() {
+        return false;
+    }
+
     /// Starts a new state next to the current one, which stays unchanged. Called on a background thread.
     ///
     /// @throws StorageFullException if the disk is full

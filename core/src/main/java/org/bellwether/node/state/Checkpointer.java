@@ -78,6 +78,7 @@ final class Checkpointer {
         if (!flushing && !installing && nowNanos - retryNanos >= 0 && isFlushDue(nowNanos))
             flush(nowNanos);
         if (!compacting && !suspected) compactLog(core);
+        storage.reclaimSpace();
     }
 
     private boolean isPast(Sample sample, long nowNanos) {
@@ -96,7 +97,11 @@ final class Checkpointer {
     private long flushBytes() {
         return logWriter.isFull()
                 ? config.flushBytes() / 16
-                : logWriter.isNearlyFull() ? config.flushBytes() / 4 : config.flushBytes();
+                : isNearlyFull() ? config.flushBytes() / 4 : config.flushBytes();
+    }
+
+    private boolean isNearlyFull() {
+        return logWriter.isNearlyFull() || storage.needsDiskSpace();
     }
 
     private void flush(long nowNanos) {
@@ -141,7 +146,7 @@ final class Checkpointer {
         // A full disk keeps only what this node needs, because it could accept no writes otherwise.
         boolean full = logWriter.isFull();
         // A nearly full disk keeps no entries for replicas that are behind, so that it need not refuse writes.
-        boolean nearlyFull = logWriter.isNearlyFull();
+        boolean nearlyFull = isNearlyFull();
         if (!nearlyFull) through = Math.min(through, olderThanKeepTime);
         if (!full)
             through = Math.min(through, source.neededAfter(bytesApplied - config.keepBytesMax()));

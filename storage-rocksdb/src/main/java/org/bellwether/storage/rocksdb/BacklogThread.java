@@ -1,5 +1,6 @@
 package org.bellwether.storage.rocksdb;
 
+import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -9,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 final class BacklogThread implements AutoCloseable {
     private static final long IDLE_SECONDS = 10;
     /// Far longer than it takes to write one buffer.
-    private static final long HANGING_SECONDS = 10;
+    private static final Duration HANGING = Duration.ofSeconds(10);
 
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(1, 1, IDLE_SECONDS,
             TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
@@ -37,10 +38,20 @@ final class BacklogThread implements AutoCloseable {
     public void close() {
         thread.getQueue().clear();
         thread.shutdown();
+        awaitEnd(timeout -> thread.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS));
+    }
+
+    /// Waits for the end of a thread, at most for the given time.
+    interface Ending {
+        boolean await(Duration timeout) throws InterruptedException;
+    }
+
+    /// Waits for a thread that writes files, also if the caller is interrupted.
+    static void awaitEnd(Ending ending) {
         boolean interrupted = false;
         while (true) {
             try {
-                thread.awaitTermination(HANGING_SECONDS, TimeUnit.SECONDS);
+                ending.await(HANGING);
                 break;
             } catch (InterruptedException later) {
                 interrupted = true;

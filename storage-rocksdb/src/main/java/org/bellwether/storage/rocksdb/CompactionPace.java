@@ -7,24 +7,47 @@ import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/// Makes RocksDB merge new files at once while the disk has little free space. Normally it waits for several files, and
-/// old values in them could fill a small disk. Then there would be no space left to merge them. For the same reason, new
-/// data must wait while a merge needs most of the free space.
+/// Fits RocksDB's merges of files to the disk, and keeps space free for them.
+///
+/// Deleted rows leave the disk only in a merge, which writes its new files before it deletes the old ones. A merge that
+/// runs out of space is worse than none: RocksDB then starts no other unless twice its input is free. So:
+/// * A merge takes only a small part of the space that the tables have or can get, a *step*.
+/// * With little free space, new files are merged at once. Otherwise their old values could fill the disk.
+/// * New data waits, and is then refused, while it would take the space that merges need.
 ///
 /// *Threads.* One at a time calls [#adapt], but not the event loop. The results can be read on any thread.
 final class CompactionPace {
-    /// Little space is less than this number of memtables. That is more than the files which RocksDB normally collects.
+    /// Little space is less than this number of memtables, besides the space for merges. That is more than the files
+    /// which RocksDB normally collects.
     private static final long MEMTABLES = 12;
-    /// A merge of new files with the next level takes at most about this number of memtables.
-    private static final long MERGED_MEMTABLES_MAX = 8;
+    private static final long STEPS_PER_DISK = 32;
+    private static final long FILES_PER_STEP = 4;
+    /// A merge may exceed its step by some files.
+    private static final long RESERVED_STEPS = 2;
+    // RocksDB's defaults, which suit large disks.
+    private static final long STEP_BYTES_MAX = 1600 << 20;
+    private static final long FILE_BYTES_MAX = 64 << 20;
+    private static final long FIRST_LEVEL_BYTES_MAX = 256 << 20;
+
     private static final long PATIENCE_NANOS = Duration.ofSeconds(5).toNanos();
+    /// Listing the files of large tables takes milliseconds.
+    private static final long IDLE_CHECK_NANOS = Duration.ofMillis(50).toNanos();
 
     private final RocksDB db;
     private final File folder;
     private final boolean compacts;
     private final long memtableBytes;
-    private boolean merges;
+    /// 0 until RocksDB has accepted the options.
+    private long stepBytes;
+    private boolean hasLittleSpace;
+    private boolean mergesAtOnce;
+    private long errorsSeen;
+    private long errorNanos = System.nanoTime() - PATIENCE_NANOS;
+    private volatile long checkedNanos;
+    private volatile long fileBytes;
+    private volatile boolean isShortOfSpace;
     private volatile boolean lacksSpace;
+    private volatile boolean isMergingNewFiles;
     private volatile long lackingSinceNanos;
 
     CompactionPace(RocksDB db, Path folder, RocksConfig config) {
@@ -34,40 +57,96 @@ final class CompactionPace {
         this.memtableBytes = config.memtableBytes();
     }
 
-    /// Whether new data must wait until files are merged.
+    /// Returns the size of all files with rows, as of the last check.
+    long fileBytes() {
+        return fileBytes;
+    }
+
+    /// Whether the space that merges need may soon be lacking.
+    boolean isShortOfSpace() {
+        return isShortOfSpace;
+    }
+
+    /// Whether less is free than merges need.
     boolean lacksSpace() {
         return lacksSpace;
     }
 
-    /// Whether this has taken so long that the merge probably needs more space than there is.
+    /// Whether space is lacking for so long that the disk counts as full.
     boolean isStuck() {
         return lacksSpace && System.nanoTime() - lackingSinceNanos > PATIENCE_NANOS;
     }
 
-    /// Checks the free space. Takes a few microseconds if nothing has changed.
+    /// Whether all writes must wait for a merge. Deletes write rows too, and could otherwise use up the rest.
+    boolean delaysWrites() {
+        return lacksSpace && (isMergingNewFiles || !isStuck());
+    }
+
+    /// Whether [#adapt] should look for space again, although nothing was written.
+    boolean isCheckDue() {
+        return lacksSpace && System.nanoTime() - checkedNanos >= IDLE_CHECK_NANOS;
+    }
+
+    /// Checks the free space. Takes a few microseconds while there is plenty. The first call enables merges.
     void adapt() {
         if (!compacts) return;
+        checkedNanos = System.nanoTime();
         long free = folder.getUsableSpace();
-        // Twice as much before it returns to normal, so that it does not change all the time.
-        boolean now = free < (merges ? 2L : 1L) * MEMTABLES * memtableBytes;
         try {
-            boolean lacking = now && free < bytesForMerge();
-            if (lacking && !lacksSpace) lackingSinceNanos = System.nanoTime();
+            fileBytes = db.getLongProperty("rocksdb.live-sst-files-size");
+            long step = step(fileBytes + free);
+            long reserved = Math.min(fileBytes, RESERVED_STEPS * step);
+            // Twice as much before it returns to normal, so that it does not change all the time.
+            hasLittleSpace = free < (hasLittleSpace ? 2L : 1L)
+                    * (MEMTABLES * memtableBytes + reserved);
+            long needed = hasLittleSpace ? bytesForMerges(reserved) : 0;
+            isShortOfSpace = free < 2 * needed;
+            boolean lacking = free < needed;
+            if (lacking && !lacksSpace) lackingSinceNanos = checkedNanos;
             lacksSpace = lacking;
-            if (now == merges) return;
-            db.setOptions(MutableColumnFamilyOptions.builder()
-                    .setLevel0FileNumCompactionTrigger(now ? 1 : Tuning.LEVEL0_FILES).build());
-            merges = now;
+            if (step != stepBytes || hasLittleSpace != mergesAtOnce) setOptions(step);
         } catch (RocksDBException later) {
             // RocksDB also writes the options to a file. The next call tries again.
         }
     }
 
-    /// Returns 0 if there is nothing to merge.
-    private long bytesForMerge() throws RocksDBException {
-        if (Long.parseLong(db.getProperty("rocksdb.num-files-at-level0")) == 0) return 0;
-        return db.getLongProperty("rocksdb.cur-size-all-mem-tables")
-                + Math.min(db.getLongProperty("rocksdb.live-sst-files-size"),
-                        MERGED_MEMTABLES_MAX * memtableBytes);
+    /// Keeps the current step unless it is far off, because the free space changes all the time.
+    private long step(long diskBytes) {
+        long wanted = Math.min(Math.max(diskBytes / STEPS_PER_DISK, memtableBytes / 4),
+                STEP_BYTES_MAX);
+        return Math.abs(wanted - stepBytes) > stepBytes / 3 ? wanted : stepBytes;
+    }
+
+    /// A memtable needs its space twice: as a new file, and in the merge of that file.
+    private long bytesForMerges(long reserved) throws RocksDBException {
+        var levels = db.getColumnFamilyMetaData().levels();
+        long newFiles = levels.getFirst().size();
+        long firstLevel = levels.get((int) db.getLongProperty("rocksdb.base-level")).size();
+        // The first level grows beyond its step while merges are behind.
+        long waiting = newFiles + Math.max(0, firstLevel - reserved);
+        isMergingNewFiles = waiting >= memtableBytes / 2 && isMerging();
+        // Such small tables have no space to give back.
+        if (newFiles == 0 && fileBytes < memtableBytes) return 0;
+        return reserved + waiting + 2 * db.getLongProperty("rocksdb.cur-size-all-mem-tables");
+    }
+
+    /// RocksDB counts a merge as running also while it waits to try it again.
+    private boolean isMerging() throws RocksDBException {
+        long errors = db.getLongProperty("rocksdb.background-errors");
+        if (errors != errorsSeen) errorNanos = checkedNanos;
+        errorsSeen = errors;
+        return checkedNanos - errorNanos > PATIENCE_NANOS
+                && db.getLongProperty("rocksdb.num-running-compactions") > 0;
+    }
+
+    /// Each new file holds the metadata, so it overlaps most of the first level, and is merged with all of that.
+    private void setOptions(long step) throws RocksDBException {
+        db.setOptions(MutableColumnFamilyOptions.builder().setDisableAutoCompactions(false)
+                .setLevel0FileNumCompactionTrigger(hasLittleSpace ? 1 : Tuning.LEVEL0_FILES)
+                .setMaxBytesForLevelBase(Math.min(step, FIRST_LEVEL_BYTES_MAX))
+                .setTargetFileSizeBase(Math.min(step / FILES_PER_STEP, FILE_BYTES_MAX))
+                .setMaxCompactionBytes(step).build());
+        stepBytes = step;
+        mergesAtOnce = hasLittleSpace;
     }
 }

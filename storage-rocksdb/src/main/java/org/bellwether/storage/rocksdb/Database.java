@@ -54,6 +54,7 @@ final class Database {
     private final SlowDiskDetector slowDiskDetector;
     private final DatabaseHealth health;
     private final CompactionPace pace;
+    final SpaceReclaimer reclaimer;
     private volatile CommitMetadata metadata;
     /// The metadata of the newest commit in RocksDB.
     private volatile CommitMetadata writtenMetadata;
@@ -90,6 +91,8 @@ final class Database {
             this.db = opened;
             this.health = new DatabaseHealth(opened, config, writing);
             this.pace = new CompactionPace(opened, place.path(), config);
+            this.reclaimer = new SpaceReclaimer(this, pace, config);
+            pace.adapt();
             this.durations = ExpirySearch.forDurations(opened, backlog);
             this.dates = ExpirySearch.forDates(opened, backlog);
             if (!place.fresh()) {
@@ -202,6 +205,7 @@ final class Database {
         }
         durations.committed(changes);
         dates.committed(changes);
+        reclaimer.committed(changes, replaces);
         metadata = next;
     }
 
@@ -214,7 +218,8 @@ final class Database {
         freezeAll();
     }
 
-    private void freezeAll() {
+    /// Passes all commits so far to the thread that writes them.
+    void freezeAll() {
         health.addWrittenBytes(backlog.fillingBytes());
         backlog.freeze();
         if (backlog.isFrozen()) scheduleDrain();
@@ -280,6 +285,17 @@ final class Database {
         }
     }
 
+    /// Makes RocksDB rewrite the files in which a merge has kept deleted rows for a view, as soon as that is closed. It
+    /// looks for them when a snapshot is released, and only if there was a write after their last row.
+    void revisitKeptRows() throws RocksDBException {
+        synchronized (draining) {
+            db.put(writing, Rows.metadataKey(), Rows.metadata(writtenMetadata));
+        }
+        try (var snapshot = db.getSnapshot()) {
+            db.releaseSnapshot(snapshot);
+        }
+    }
+
     /// Returns all commits so far. Together with a RocksDB snapshot that is taken afterwards, they form a view.
     List<CommitBuffer> freeze() {
         freezeAll();
@@ -313,12 +329,21 @@ final class Database {
         if (!isLong && !health.isCheckDue() && !pace.lacksSpace()) return false;
         health.check();
         freezeIfLarge();
-        if (health.isInDoubt() || pace.lacksSpace() || backlog.isFrozen()) scheduleDrain();
-        return isLong || health.isBehind() || pace.lacksSpace() && !pace.isStuck();
+        if (health.isInDoubt() || pace.isCheckDue() || backlog.isFrozen()) scheduleDrain();
+        return isLong || health.isBehind() || pace.delaysWrites();
     }
 
     boolean isFull() {
-        return health.isFull() || pace.isStuck();
+        return health.isFull();
+    }
+
+    boolean hasRoom() {
+        return !health.isFull() && !pace.isStuck();
+    }
+
+    /// [CompactionPace#isShortOfSpace]
+    boolean isShortOfSpace() {
+        return pace.isShortOfSpace();
     }
 
     /// [DatabaseHealth#isClosedForWrites]

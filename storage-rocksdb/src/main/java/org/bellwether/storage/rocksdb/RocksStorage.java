@@ -232,6 +232,11 @@ public final class RocksStorage implements Storage {
         var next = replacement.poll(database);
         if (next == null) return;
         next.continueFor(database);
+        replaceBy(next);
+    }
+
+    private void replaceBy(Database next) {
+        database.reclaimer.cancel();
         retired.add(database);
         database = next;
     }
@@ -245,10 +250,21 @@ public final class RocksStorage implements Storage {
     @Override
     public boolean hasRoom() {
         // Only this call checks whether the disk is still full.
-        if (database.isFull()) {
+        if (!database.hasRoom()) {
             var _ = isCongested();
         }
-        return !database.isFull();
+        return database.hasRoom();
+    }
+
+    @Override
+    public void reclaimSpace() {
+        requireOpen();
+        if (config.compacts() && !database.isClosedForWrites()) database.reclaimer.poll();
+    }
+
+    @Override
+    public boolean needsDiskSpace() {
+        return database.isShortOfSpace();
     }
 
     /// Returns what RocksDB reports about itself, or null if the storage is closed. It can be called on any thread, and may
@@ -328,8 +344,7 @@ public final class RocksStorage implements Storage {
             throw new IllegalStateException("this restore belongs to another storage");
         }
         var installed = restored.take(this);
-        retired.add(database);
-        database = installed;
+        replaceBy(installed);
         durable = Math.min(durable, installed.writtenMetadata().appliedIndex());
         rows.clear();
     }
@@ -347,6 +362,7 @@ public final class RocksStorage implements Storage {
         closed = true;
         readers.close();
         drain.close();
+        database.reclaimer.close();
         replacement.close();
         database.references.release();
         for (var replaced = retired.poll(); replaced != null; replaced = retired.poll())

@@ -88,8 +88,9 @@ final class Tuning implements AutoCloseable {
         neverStall(options);
         // Halves the number of compactions for keys that are written repeatedly, at the cost of more filter checks
         // per read.
-        options.setLevelZeroFileNumCompactionTrigger(LEVEL0_FILES)
-                .setDisableAutoCompactions(!config.compacts());
+        options.setLevelZeroFileNumCompactionTrigger(LEVEL0_FILES);
+        // [CompactionPace] enables merges when it has fitted their size to the disk.
+        options.setDisableAutoCompactions(true);
         if (config.compacts()) {
             options.setTablePropertiesCollectorFactory(List.of(TablePropertiesCollectorFactory
                     .NewCompactOnDeletionCollectorFactory(0, 0, TOMBSTONES_SHARE)));

@@ -74,6 +74,13 @@ class MountTest {
         assertTrue(output.contains("good\n"), output);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"drain", "drain-scattered", "drain-after-failed-merge"})
+    void deletesMakeRoomOnAFullDisk(String what) throws IOException {
+        var output = run("size=64m", what);
+        assertTrue(output.contains("good\n"), output);
+    }
+
     @Test
     void temporaryFolderMayForbidExecution() throws IOException {
         var noexec = run("size=64m,noexec", "open");

@@ -1,8 +1,10 @@
 package org.bellwether.storage.rocksdb;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
@@ -11,6 +13,8 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.StorageFullException;
 import org.bellwether.storage.TestCommits;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.RocksDBException;
 
 /// The child process that uses the special file systems of [MountTest].
 final class MountedChild {
@@ -29,6 +33,9 @@ final class MountedChild {
                 case "full-after-restore" -> fillTheDisk(mount, true);
                 case "open-full" -> openOnFullDisk(mount);
                 case "rewrite" -> rewriteRows(mount);
+                case "drain" -> drain(mount, 1, false);
+                case "drain-scattered" -> drain(mount, 7_919, false);
+                case "drain-after-failed-merge" -> drain(mount, 7_919, true);
                 case "open" -> RocksStorage.open(mount.resolve("tables"), KilledWriter.small())
                         .close();
                 default -> throw new IllegalArgumentException(arguments[0]);
@@ -110,10 +117,48 @@ final class MountedChild {
                 random.nextBytes(bytes);
                 var key = Bytes.utf8("key-" + i % REWRITTEN_ROWS);
                 var now = new Revision(i);
-                await(() -> storage.hasRoom() && !storage.isCongested());
+                await(() -> {
+                    storage.reclaimSpace();
+                    return storage.hasRoom() && !storage.isCongested();
+                });
                 TestCommits.commit(storage, List.of(TestCommits.change(key,
                         new Versioned(Bytes.wrap(bytes), now, now, i))), i, now);
                 if (i % REWRITTEN_ROWS == 0) await(() -> isFlushed(storage));
+            }
+        }
+    }
+
+    /// Fills the disk with jobs, and deletes nine tenths of them.
+    ///
+    /// @param stride     between two jobs that are deleted after each other; a prime, or 1
+    /// @param failsMerge whether another program takes nearly all free space for a while
+    private static void drain(Path mount, int stride, boolean failsMerge) throws Exception {
+        try (var storage = RocksStorage.open(mount.resolve("tables"), StoredJobs.CONFIG)) {
+            var jobs = new StoredJobs(storage);
+            long free = mount.toFile().getUsableSpace();
+            int count = 0;
+            for (; storage.hasRoom(); count++)
+                jobs.add(count);
+            check(count > 0.7 * free / StoredJobs.JOB_BYTES, "only " + count + " jobs fit");
+            if (failsMerge) failMerge(storage, mount);
+            for (int i = 0; i < count * 9 / 10; i++)
+                jobs.delete(i * stride % count);
+            jobs.await("room", storage::hasRoom);
+            jobs.awaitFilesOf(count / 10);
+        }
+    }
+
+    /// Leaves as much free as RocksDB needs to resume.
+    private static void failMerge(RocksStorage storage, Path mount) throws Exception {
+        BatchReplay.flush(storage);
+        fillUp(mount);
+        try (var all = new CompactRangeOptions().setBottommostLevelCompaction(
+                CompactRangeOptions.BottommostLevelCompaction.kForce)) {
+            storage.database().db().compactRange(null, null, null, all);
+            check(false, "the merge has found space");
+        } catch (RocksDBException noSpace) {
+            try (var more = FileChannel.open(mount.resolve("more"), StandardOpenOption.WRITE)) {
+                more.truncate(Math.max(0, more.size() - 3 * StoredJobs.CONFIG.memtableBytes()));
             }
         }
     }

@@ -1,0 +1,177 @@
+package org.bellwether.storage.rocksdb;
+
+import java.time.Duration;
+import java.util.List;
+import org.bellwether.api.Versioned;
+import org.bellwether.storage.RowStorage.Change;
+import org.bellwether.storage.StorageException;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactionOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileMetaData;
+
+/// Returns the space of deleted rows to the disk.
+///
+/// RocksDB writes and merges files when new data arrives. A tombstone is tiny, however large its row is, so after a
+/// delete nothing happens on an idle or full node. This class counts by how much the rows have shrunk. A *pass* then
+/// writes the tombstones to a file. If that is worth the work, or space is lacking, it also merges all levels into the
+/// last one, in the steps of [CompactionPace]. A queue that is filled as fast as it is emptied causes no pass.
+///
+/// *Threads.* The event loop. A pass has a thread of its own, because it can take many minutes.
+final class SpaceReclaimer {
+    /// Less than this fraction of a memtable is not worth a file.
+    private static final int MEMTABLE_SHARE = 8;
+    /// All levels are merged when the rows have shrunk by this fraction of the files.
+    private static final int FILES_SHARE = 10;
+    /// More deletes usually follow, and new data may soon take the place of the old.
+    private static final long DELAY_NANOS = Duration.ofSeconds(3).toNanos();
+    private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+    /// RocksDB looks for free space every 5 s.
+    private static final long RETRY_NANOS = Duration.ofSeconds(6).toNanos();
+
+    private final Database database;
+    private final CompactionPace pace;
+    private final long shrunkBytesMin;
+    /// By how much the rows have shrunk since the last pass, and since the last merge of all levels.
+    private long shrunkSincePass;
+    private long shrunkSinceMerge;
+    /// Whether rows were replaced or deleted since that merge. That is unknown for files of an earlier process.
+    private boolean mayHaveOldRows = true;
+    /// When the rows had last shrunk too little for a pass.
+    private long contentNanos = System.nanoTime();
+    private @Nullable Pass latest;
+
+    SpaceReclaimer(Database database, CompactionPace pace, RocksConfig config) {
+        this.database = database;
+        this.pace = pace;
+        this.shrunkBytesMin = config.memtableBytes() / MEMTABLE_SHARE;
+    }
+
+    /// @param replaces whether the commit has deleted all other rows
+    void committed(List<Change> changes, boolean replaces) {
+        long shrunk = replaces ? pace.fileBytes() : 0;
+        mayHaveOldRows |= replaces;
+        for (var change : changes) {
+            shrunk += bytes(change, change.before()) - bytes(change, change.value());
+            mayHaveOldRows |= change.before() != null;
+        }
+        shrunkSincePass = Math.max(0, shrunkSincePass + shrunk);
+        shrunkSinceMerge = Math.max(0, shrunkSinceMerge + shrunk);
+    }
+
+    private static long bytes(Change change, @Nullable Versioned row) {
+        return row == null ? 0 : Rows.keyBytes(change.key()) + Rows.valueBytes(row);
+    }
+
+    /// Called regularly. Starts a pass if one is due.
+    void poll() {
+        long now = System.nanoTime();
+        if (shrunkSincePass < shrunkBytesMin) contentNanos = now;
+        boolean isUrgent = pace.lacksSpace();
+        if (latest != null && !latest.allowsNext(now, isUrgent)) return;
+        boolean retries = latest != null && latest.hasFailed;
+        boolean needsSpace = isUrgent && mayHaveOldRows;
+        if (!needsSpace && !retries && now - contentNanos < DELAY_NANOS) return;
+        boolean merges = needsSpace || retries
+                || shrunkSinceMerge >= pace.fileBytes() / FILES_SHARE;
+        shrunkSincePass = 0;
+        if (merges) {
+            shrunkSinceMerge = 0;
+            mayHaveOldRows = false;
+        }
+        database.freezeAll();
+        database.references.acquire("the storage");
+        latest = new Pass(merges, retries);
+        latest.thread.start();
+    }
+
+    /// Makes a running pass end soon.
+    void cancel() {
+        if (latest != null) latest.cancel();
+    }
+
+    /// Ends a running pass, and waits until it has released the database.
+    void close() {
+        cancel();
+        if (latest != null) latest.await();
+    }
+
+    private final class Pass {
+        final Thread thread = Thread.ofPlatform().name("tables-space").daemon()
+                .unstarted(this::run);
+        private final boolean merges;
+        private final boolean retries;
+        private final CompactRangeOptions options = new CompactRangeOptions()
+                .setExclusiveManualCompaction(false).setAllowWriteStall(true);
+        private final long begunNanos = System.nanoTime();
+        /// Published by `hasEnded`.
+        private long endedNanos;
+        private boolean hasFailed;
+        private volatile boolean hasEnded;
+
+        Pass(boolean merges, boolean retries) {
+            this.merges = merges;
+            this.retries = retries;
+        }
+
+        private void run() {
+            try {
+                database.whileDraining(this::reclaim);
+            } finally {
+                end();
+                database.references.release();
+            }
+        }
+
+        private void reclaim() {
+            try {
+                database.drain();
+                database.flush();
+                if (retries) divertNewFiles(database.db());
+                if (merges) database.db().compactRange(null, null, null, options);
+                database.revisitKeptRows();
+                database.drain(); // Measures the space again.
+            } catch (RocksDBException | StorageException later) {
+                // [DatabaseHealth] learns of the error from the flush, or from RocksDB's error counter.
+                hasFailed = true;
+            }
+        }
+
+        /// Merges the new files into an empty level, because their merge with the first level may be the one that is too
+        /// large. RocksDB moves them on from there in small steps. A small merge also makes it forget that space was lacking.
+        private static void divertNewFiles(RocksDB db) throws RocksDBException {
+            var files = db.getColumnFamilyMetaData().levels().getFirst().files();
+            if (files.isEmpty()) return;
+            int level = (int) Math.max(1, db.getLongProperty("rocksdb.base-level") - 2);
+            try (var plain = new CompactionOptions()
+                    .setCompression(CompressionType.NO_COMPRESSION)) {
+                db.compactFiles(plain, files.stream().map(SstFileMetaData::fileName).toList(),
+                        level, 0, null);
+            }
+        }
+
+        private synchronized void end() {
+            options.close();
+            endedNanos = System.nanoTime();
+            hasEnded = true;
+        }
+
+        synchronized void cancel() {
+            if (!hasEnded) options.setCanceled(true);
+        }
+
+        /// Unless space is lacking, passes take at most half of the time.
+        boolean allowsNext(long nowNanos, boolean isUrgent) {
+            if (!hasEnded) return false;
+            long pause = isUrgent && !hasFailed ? 0 : endedNanos - begunNanos;
+            return nowNanos - endedNanos >= Math.max(pause, hasFailed ? RETRY_NANOS : PAUSE_NANOS);
+        }
+
+        void await() {
+            BacklogThread.awaitEnd(thread::join);
+        }
+    }
+}
