@@ -74,7 +74,7 @@ final class MemoryRows {
 
     /// Returns an upper bound for the memory that only frozen copies use.
     long frozenBytes() {
-        return records.frozenBytes();
+        return records.frozenBytes() + index.frozenBytes();
     }
 
     /// Whether less than this fraction of the capacity is left.
@@ -82,13 +82,31 @@ final class MemoryRows {
         return !records.hasChunks(chunksMax / part);
     }
 
-    /// Returns an immutable copy. It copies only one reference per some hundred rows.
-    MemoryRecords freeze() {
-        return records.freeze();
+    /// Returns an immutable copy. It copies only one reference per some hundred rows. Until it is released, changes are
+    /// more expensive.
+    Frozen freeze() {
+        return new Frozen(records.freeze(), index.freeze());
     }
 
-    /// Must be called when no frozen copy is read any more; until then, changes are more expensive.
-    void thaw() {
-        records.thaw();
+    /// The rows at one moment.
+    final class Frozen {
+        final MemoryRecords records;
+        private final FrozenIndex slots;
+
+        private Frozen(MemoryRecords records, FrozenIndex slots) {
+            this.records = records;
+            this.slots = slots;
+        }
+
+        @Nullable
+        Versioned get(Bytes key) {
+            int place = index.findPlace(key, slots, records);
+            return place < 0 ? null : records.value(place);
+        }
+
+        /// Must be called, by the thread that changes the rows, when this copy is not read any more.
+        void release() {
+            if (index.release(slots)) MemoryRows.this.records.thaw();
+        }
     }
 }

@@ -152,7 +152,8 @@ public final class MemoryStorage implements Storage {
 
     /// Forgets closed views. Until then, rows that they contain are copied before a change.
     private void forgetClosedViews() {
-        if (views.removeIf(MemoryView::isReleased) && views.isEmpty()) rows.thaw();
+        for (int i = views.size() - 1; i >= 0; i--)
+            if (views.get(i).isReleased()) views.remove(i).frozen.release();
         replaced.removeIf(each -> each.views().stream().allMatch(MemoryView::isReleased));
     }
 

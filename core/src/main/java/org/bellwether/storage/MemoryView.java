@@ -1,6 +1,5 @@
 package org.bellwether.storage;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
@@ -12,9 +11,8 @@ import org.jspecify.annotations.Nullable;
 final class MemoryView implements View {
     /// Scans with different prefixes can take turns.
     private static final int SORTED_MAX = 4;
-    /// The blocks of collections have so many bytes in common.
-    private static final int LOOKUP_PREFIX_BYTES = 9;
 
+    final MemoryRows.Frozen frozen;
     private final MemoryRecords rows;
     private final CommitMetadata metadata;
     private final Bytes origin;
@@ -23,8 +21,9 @@ final class MemoryView implements View {
     private volatile boolean closed;
     private volatile boolean isRead;
 
-    MemoryView(MemoryRecords rows, CommitMetadata metadata, Bytes origin) {
-        this.rows = rows;
+    MemoryView(MemoryRows.Frozen frozen, CommitMetadata metadata, Bytes origin) {
+        this.frozen = frozen;
+        this.rows = frozen.records;
         this.metadata = metadata;
         this.origin = origin;
     }
@@ -63,11 +62,17 @@ final class MemoryView implements View {
         }
     }
 
-    /// Each new prefix costs a pass over all rows, so after a few of them it sorts all rows.
     @Override
     public @Nullable Versioned get(Bytes key) {
-        int length = sorted.size() < SORTED_MAX ? Math.min(key.length(), LOOKUP_PREFIX_BYTES) : 0;
-        return View.find(this, Bytes.wrap(Arrays.copyOf(key.array(), length)), key);
+        // A visitor may look rows up, and its scan then goes on.
+        boolean wasRead = isRead;
+        isRead = true;
+        try {
+            requireOpen();
+            return frozen.get(key);
+        } finally {
+            isRead = wasRead;
+        }
     }
 
     private RowOrder order(Bytes prefix) {

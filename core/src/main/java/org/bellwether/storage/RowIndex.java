@@ -3,6 +3,7 @@ package org.bellwether.storage;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.bellwether.api.Bytes;
@@ -46,6 +47,9 @@ public final class RowIndex {
     /// Prevents the compiler from removing the reads in [#warm].
     @SuppressWarnings("UnusedVariable")
     private long warmed;
+    /// Oldest first.
+    private final List<FrozenIndex> frozen = new ArrayList<>(0);
+    private long savedBytes;
 
     public RowIndex(FlatRecords records) {
         this.records = records;
@@ -60,12 +64,53 @@ public final class RowIndex {
         int hash = hash(key.array(), 0, key.length());
         int part = part(hash);
         var slots = parts[part];
-        for (int at = home(hash, slots);; at = after(at, slots)) {
+        for (int at = home(hash, slots.length);; at = after(at, slots.length)) {
             long known = slots[at];
             if (known == 0) return -1;
             if (hashOf(known) == hash && records.hasKey(placeOf(known), key))
                 return part << PART_AT | at;
         }
+    }
+
+    /// Looks a key up in a frozen state of this index. On any thread.
+    ///
+    /// @param records frozen at the same moment
+    /// @return the place of the row; negative if there is none
+    int findPlace(Bytes key, FrozenIndex in, FlatRecords records) {
+        int hash = hash(key.array(), 0, key.length());
+        int part = part(hash, in.partCount());
+        int count = in.slotCount(part);
+        for (int at = home(hash, count);; at = after(at, count)) {
+            long known = in.slot(part, at);
+            if (known == 0) return -1;
+            if (hashOf(known) == hash && records.hasKey(placeOf(known), key)) return placeOf(known);
+        }
+    }
+
+    /// Returns the current state for [#findPlace]. It copies no slots.
+    FrozenIndex freeze() {
+        var now = new FrozenIndex(parts);
+        frozen.add(now);
+        return now;
+    }
+
+    /// Stops saving pages for a frozen state, and returns whether it was the last one.
+    boolean release(FrozenIndex state) {
+        frozen.remove(state);
+        if (frozen.isEmpty()) savedBytes = 0;
+        return frozen.isEmpty();
+    }
+
+    /// Returns an upper bound for the pages that only frozen states use.
+    long frozenBytes() {
+        return savedBytes;
+    }
+
+    /// All changes of the current arrays happen here.
+    private void set(int part, int at, long row) {
+        var slots = parts[part];
+        if (!frozen.isEmpty()) savedBytes += FrozenIndex.savePage(frozen, slots, part, at);
+        slots[at] = row;
     }
 
     private long row(int slot) {
@@ -81,12 +126,12 @@ public final class RowIndex {
     }
 
     public void mark(int slot) {
-        parts[slot >>> PART_AT][indexOf(slot)] |= MARK;
+        set(slot >>> PART_AT, indexOf(slot), row(slot) | MARK);
     }
 
     /// Changes the place of a row, and removes its mark.
     public void move(int slot, int place) {
-        parts[slot >>> PART_AT][indexOf(slot)] = slotOf(hashOf(row(slot)), place);
+        set(slot >>> PART_AT, indexOf(slot), slotOf(hashOf(row(slot)), place));
     }
 
     /// Adds a key that is not in the table yet.
@@ -105,21 +150,21 @@ public final class RowIndex {
 
     private void put(long row) {
         int part = part(hashOf(row));
-        put(row, parts[part]);
+        set(part, freeSlot(row, parts[part]), row);
         sizes[part]++;
     }
 
-    private static void put(long row, long[] slots) {
-        int at = home(hashOf(row), slots);
+    private static int freeSlot(long row, long[] slots) {
+        int at = home(hashOf(row), slots.length);
         while (slots[at] != 0)
-            at = after(at, slots);
-        slots[at] = row;
+            at = after(at, slots.length);
+        return at;
     }
 
     private void grow(int part) {
         var slots = new long[2 * parts[part].length];
         for (long row : parts[part])
-            if (row != 0) put(row, slots);
+            if (row != 0) slots[freeSlot(row, slots)] = row;
         parts[part] = slots;
     }
 
@@ -136,23 +181,24 @@ public final class RowIndex {
         int hash = hash(records.bytes(place), records.keyAt(place), records.keyEnd(place));
         int part = part(hash);
         var slots = parts[part];
-        for (int at = home(hash, slots); slots[at] != 0; at = after(at, slots))
+        for (int at = home(hash, slots.length); slots[at] != 0; at = after(at, slots.length))
             if (placeOf(slots[at]) == place) return part << PART_AT | at;
         return -1;
     }
 
     /// Moves later entries closer to their preferred slots, so that searches do not end too early.
     public void remove(int slot) {
-        var slots = parts[slot >>> PART_AT];
+        int part = slot >>> PART_AT;
+        var slots = parts[part];
         int free = indexOf(slot);
-        for (int next = after(free, slots); slots[next] != 0; next = after(next, slots)) {
-            int home = home(hashOf(slots[next]), slots);
+        for (int next = after(free, slots.length); slots[next] != 0; next = after(next, slots.length)) {
+            int home = home(hashOf(slots[next]), slots.length);
             if (distance(home, next, slots) < distance(free, next, slots)) continue;
-            slots[free] = slots[next];
+            set(part, free, slots[next]);
             free = next;
         }
-        slots[free] = 0;
-        sizes[slot >>> PART_AT]--;
+        set(part, free, 0);
+        sizes[part]--;
         size--;
     }
 
@@ -172,7 +218,7 @@ public final class RowIndex {
             var key = keys.get(i);
             int hash = hash(key.array(), 0, key.length());
             var slots = parts[part(hash)];
-            warming[i] = slots[home(hash, slots)];
+            warming[i] = slots[home(hash, slots.length)];
         }
         for (int i = 0; i < count; i++)
             if (warming[i] != 0) warmed += look(placeOf(warming[i]));
@@ -190,19 +236,23 @@ public final class RowIndex {
 
     /// The upper bits of the hash determine the part, and the lower ones the slot there.
     private int part(int hash) {
-        return hash >>> PART_AT + 1 & parts.length - 1;
+        return part(hash, parts.length);
+    }
+
+    private static int part(int hash, int partCount) {
+        return hash >>> PART_AT + 1 & partCount - 1;
     }
 
     private static int indexOf(int slot) {
         return slot & (1 << PART_AT) - 1;
     }
 
-    private static int home(int hash, long[] slots) {
-        return hash >>> 1 & slots.length - 1;
+    private static int home(int hash, int slotCount) {
+        return hash >>> 1 & slotCount - 1;
     }
 
-    private static int after(int at, long[] slots) {
-        return at + 1 & slots.length - 1;
+    private static int after(int at, int slotCount) {
+        return at + 1 & slotCount - 1;
     }
 
     private static int distance(int from, int to, long[] slots) {

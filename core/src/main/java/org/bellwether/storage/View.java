@@ -40,13 +40,8 @@ public interface View extends AppliedState, AutoCloseable {
     ///
     /// @throws StorageException if it cannot be read
     default @Nullable Versioned get(Bytes key) {
-        return find(this, key, key);
-    }
-
-    /// Finds one row by a scan of the keys with a prefix.
-    static @Nullable Versioned find(View view, Bytes prefix, Bytes key) {
         var found = new ArrayList<Versioned>(1);
-        view.scanPrefix(prefix, key, (next, value) -> {
+        scanPrefix(key, key, (next, value) -> {
             if (next.equals(key)) found.add(value);
             return false;
         });

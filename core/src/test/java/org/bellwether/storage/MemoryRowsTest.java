@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
@@ -28,8 +29,10 @@ class MemoryRowsTest {
     private final List<Frozen> frozen = new ArrayList<>();
     private SplittableRandom random = new SplittableRandom(1);
 
-    private record Frozen(MemoryRecords rows, TreeMap<Bytes, Versioned> model) {
+    private record Frozen(MemoryRows.Frozen copy, TreeMap<Bytes, Versioned> model) {
         void assertIsTheModel(String when) {
+            model.forEach((key, row) -> assertEquals(row, copy.get(key), when));
+            var rows = copy.records;
             var order = new RowOrder(rows, rows.places(Bytes.EMPTY));
             var keys = new ArrayList<Bytes>();
             for (int rank = 0; rank < order.size(); rank++) {
@@ -81,6 +84,8 @@ class MemoryRowsTest {
                     ? model.firstKey()
                     : key(most);
             assertEquals(model.get(key), rows.get(key), when);
+            for (var each : frozen)
+                assertEquals(each.model.get(key), each.copy.get(key), when);
             if (random.nextInt(3) == 0)
                 remove(key);
             else
@@ -90,8 +95,12 @@ class MemoryRowsTest {
                 case 1 -> {
                     for (var copy : frozen)
                         copy.assertIsTheModel(when);
+                    frozen.forEach(each -> each.copy.release());
                     frozen.clear();
-                    rows.thaw();
+                }
+                case 2 -> {
+                    if (!frozen.isEmpty())
+                        frozen.remove(random.nextInt(frozen.size())).copy.release();
                 }
                 default -> {
                 }
@@ -166,8 +175,32 @@ class MemoryRowsTest {
         var empty = rows.freeze();
         for (int i = 0; i < 1_000; i++)
             put(Bytes.utf8("key:" + i), row(100, i));
-        assertEquals(0, empty.places(Bytes.EMPTY).length);
+        assertEquals(0, empty.records.places(Bytes.EMPTY).length);
         assertIsTheModel("after all");
+    }
+
+    /// The index splits and grows several times meanwhile.
+    @Test
+    void frozenCopyIsLookedUpOnAnotherThread_whileRowsComeAndGo() {
+        int keys = 10_000;
+        for (int i = 0; i < keys; i++)
+            rows.put(Bytes.utf8("key:" + i), row(8, i));
+        var copy = rows.freeze();
+        var changes = CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 10 * keys; i++) {
+                if (i % 2 == 0) rows.remove(Bytes.utf8("key:" + i / 2));
+                rows.put(Bytes.utf8("key:" + (keys + i)), row(8, i));
+            }
+        });
+        for (boolean isLast = false; !isLast;) {
+            isLast = changes.isDone();
+            for (int i = 0; i < 2 * keys; i++)
+                assertEquals(i < keys ? row(8, i) : null, copy.get(Bytes.utf8("key:" + i)));
+        }
+        changes.join();
+        assertTrue(rows.frozenBytes() > 0);
+        copy.release();
+        assertEquals(0, rows.frozenBytes());
     }
 
     /// The same object is returned, and released when the row is deleted.

@@ -24,7 +24,7 @@ class RowOrderTest {
         var rows = new MemoryRows();
         for (var key : shuffled)
             rows.put(key, ROW);
-        var frozen = rows.freeze();
+        var frozen = rows.freeze().records;
         var order = new RowOrder(frozen, frozen.places(Bytes.EMPTY));
         var sorted = new ArrayList<Bytes>();
         for (int rank = 0; rank < order.size(); rank++)
