@@ -80,9 +80,15 @@ public interface KeyValueStore {
 
     /// Starts a backup of this node's own data, which is as recent as a local read. The caller must close it.
     ///
-    /// @return null if this node is not ready, or too many backups are being read
+    /// @return null if this node is not ready, or too many backups are being read; see [#backupRefusal]
     @Nullable
     Backup backup();
+
+    /// Returns why [#backup] has just returned null; null if it would start a backup now, or the store does not say.
+    default Outcome.@Nullable Overloaded backupRefusal() {
+        var why = node().notReady();
+        return why == null ? null : new Outcome.Overloaded(Outcome.Busy.NOT_READY, why);
+    }
 
     /// Opens this node's data at the state of one log entry, to compare it with other nodes. This node must not have
     /// applied a later entry.

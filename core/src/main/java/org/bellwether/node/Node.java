@@ -369,8 +369,13 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
 
     @Override
     public @Nullable Backup backup() {
-        if (state != State.RUNNING || reads.freshAsOfNanos() == null) return null;
-        return maintenance.backup(raft());
+        return backupRefusal() == null ? maintenance.backup(raft()) : null;
+    }
+
+    @Override
+    public Outcome.@Nullable Overloaded backupRefusal() {
+        if (state != State.RUNNING || reads.freshAsOfNanos() == null) return notReady();
+        return maintenance.backupRefusal(raft());
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.bellwether.node;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -105,6 +107,20 @@ class LongEntryTest {
         assertEquals(":" + (ELEMENTS + 1), reply(during.join()));
         assertEquals(":" + ELEMENTS, reply(removed));
         assertEquals(":2", reply(pushed));
+    }
+
+    @Test
+    void aBackupBeginsMeanwhile_withTheStateBeforeTheEntry() {
+        var before = node.metadata().revision();
+        var during = betweenSlices(() -> {
+            assertNull(node.node.backupRefusal());
+            try (var backup = Objects.requireNonNull(node.node.backup())) {
+                return backup.revision();
+            }
+        });
+        var removed = write(REMOVE_ALL);
+        assertEquals(before, during.join());
+        assertEquals(":" + ELEMENTS, reply(removed));
     }
 
     @Test

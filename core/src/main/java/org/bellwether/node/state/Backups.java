@@ -21,13 +21,12 @@ final class Backups {
         this.background = background;
     }
 
-    /// Returns null if too many backups are being read. The view is then closed.
-    @Nullable
+    /// Whether another backup may begin.
+    boolean hasRoom() {
+        return open.size() < Limits.BACKUPS_MAX;
+    }
+
     Backup begin(KeyView view, SnapshotHead head) {
-        if (open.size() >= Limits.BACKUPS_MAX) {
-            view.close();
-            return null;
-        }
         var reading = new Reading(view, head);
         open.add(reading);
         return reading;

@@ -11,6 +11,7 @@ import org.bellwether.node.parts.BackgroundThread;
 import org.bellwether.node.parts.Loop;
 import org.bellwether.node.parts.MaintenanceConfig;
 import org.bellwether.node.parts.NodeContext;
+import org.bellwether.raft.Raft;
 import org.bellwether.storage.Slice;
 import org.bellwether.storage.SnapshotStorage;
 import org.bellwether.storage.TableChecksum;
@@ -110,13 +111,19 @@ public final class SnapshotSource {
         }
     }
 
+    /// Whether the log knows the term of the last entry in the tables. It does not while a snapshot is being installed.
+    /// The tables may be behind the core, which counts an entry as applied when it has delivered it.
+    static boolean hasPosition(SnapshotStorage storage, Raft core) {
+        long applied = storage.appliedIndex();
+        return applied >= core.base().index() && applied <= core.appliedIndex();
+    }
+
     private void begin(NodeId from, long transfer, long bytesApplied) {
         var before = transfers.remove(from);
         if (before != null) close(before);
         var core = context.core();
         long applied = storage.appliedIndex();
-        // While a snapshot is being installed here, the log does not match the tables.
-        boolean able = core != null && applied == core.appliedIndex() && context.tablesAreTrusted()
+        boolean able = core != null && hasPosition(storage, core) && context.tablesAreTrusted()
                 && transfers.size() < Limits.SNAPSHOTS_SENT_MAX;
         if (core == null || !able) return;
         var view = storage.view();

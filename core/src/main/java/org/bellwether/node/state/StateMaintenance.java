@@ -7,10 +7,12 @@ import org.bellwether.api.Backup;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.Comparison;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
@@ -171,14 +173,22 @@ public final class StateMaintenance {
         fetch.connected(peer);
     }
 
-    /// Returns null if too many backups are being read, the tables are in doubt, or the log does not know of an
-    /// installed snapshot yet.
-    @Nullable
+    /// Returns why no backup can begin now, or null.
+    public Outcome.@Nullable Overloaded backupRefusal(Raft core) {
+        var suspicion = divergence.suspicion();
+        if (suspicion != null) return new Outcome.Overloaded(Busy.NOT_READY, suspicion);
+        if (!SnapshotSource.hasPosition(storage, core))
+            return new Outcome.Overloaded(Busy.NOT_READY, "this node is installing a snapshot");
+        return backups.hasRoom()
+                ? null
+                : new Outcome.Overloaded(Busy.FULL, Limits.BACKUPS_MAX
+                        + " backups are being read from this node, which is the limit");
+    }
+
+    /// Begins a backup for which there is no [refusal][#backupRefusal].
     public Backup backup(Raft core) {
-        long applied = storage.appliedIndex();
-        if (applied != core.appliedIndex() || divergence.suspicion() != null) return null;
         var view = keyView();
-        return backups.begin(view, new SnapshotHead(core.termAt(applied),
+        return backups.begin(view, new SnapshotHead(core.termAt(storage.appliedIndex()),
                 context.appliedMembership(), view.rows().metadata()));
     }
 

@@ -130,6 +130,11 @@ public final class UserStore implements KeyValueStore {
     }
 
     @Override
+    public Outcome.@Nullable Overloaded backupRefusal() {
+        return store.backupRefusal();
+    }
+
+    @Override
     public void compare(long index, Duration timeout, Consumer<? super Comparison> opened,
             Consumer<String> refused) {
         if (access().isAdmin())

@@ -8,7 +8,7 @@ import io.netty.util.AsciiString;
 import java.util.function.Consumer;
 import org.bellwether.api.Backup;
 import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome.Busy;
 import org.bellwether.server.http.exchange.Exchange;
 import org.bellwether.server.http.exchange.ProblemResponse;
 import org.bellwether.server.http.exchange.Reply;
@@ -36,12 +36,11 @@ public final class BackupRoutes {
     private void backup(Exchange exchange) {
         var backup = exchange.store().backup();
         if (backup == null) {
-            var why = store.node().notReady();
-            exchange.answer(why != null
+            var refusal = store.backupRefusal();
+            var why = refusal == null ? "this node begins no backup now" : refusal.what();
+            exchange.answer(refusal != null && refusal.cause() == Busy.NOT_READY
                     ? ProblemResponse.notReady(why)
-                    : ProblemResponse
-                            .busy(Limits.BACKUPS_MAX + " backups are being read from this node,"
-                                    + " which is the limit; nothing happened"));
+                    : ProblemResponse.busy(why + "; nothing happened"));
             return;
         }
         exchange.answer(new Reply(HttpResponseStatus.OK,
