@@ -85,6 +85,16 @@ public class ForwardingStorage implements Storage {
     }
 
     @Override
+    public long roomBytes() {
+        return real.roomBytes();
+    }
+
+    @Override
+    public void requireEnoughMemory() {
+        real.requireEnoughMemory();
+    }
+
+    @Override
     public long durableIndex() {
         return real.durableIndex();
     }

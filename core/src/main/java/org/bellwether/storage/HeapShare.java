@@ -4,8 +4,9 @@ package org.bellwether.storage;
 /// other nodes.
 ///
 /// Above the first limit, the node accepts only writes that delete data. Entries that are already in the log are
-/// still applied. Above the second limit, the storage is congested. Above the third limit, a commit that adds data
-/// fails, so that the process does not run out of memory.
+/// still applied; the leader appends only as many as fit below the second limit. If views or a restore exceed that one,
+/// the storage is congested. Above the third limit, a commit that adds data fails, so that the process does not run out
+/// of memory.
 ///
 /// @param writeBytes     limit for the tables
 /// @param congestedBytes limit for the tables and everything that is held in addition
@@ -24,10 +25,13 @@ record HeapShare(long writeBytes, long congestedBytes, long commitBytes) {
 
     /// Checks whether saved tables fit into this heap. They may come from a node with a larger one.
     void requireFits(long bytes) {
-        if (bytes - commitBytes <= commitBytes / PARTS) return;
-        throw new StorageException(
-                "tables in memory of more than %d MB need a larger heap, for example"
-                        .formatted(bytes >> 20)
-                        + " JDK_JAVA_OPTIONS=-Xmx%dm".formatted(bytes >> 19));
+        if (bytes - commitBytes > commitBytes / PARTS) throw tooSmallFor(bytes);
+    }
+
+    static StorageException tooSmallFor(long bytes) {
+        return new StorageException(
+                ("tables in memory of more than %d MB need a larger heap, for example with"
+                        + " --memory-limit %dm, or JDK_JAVA_OPTIONS=-Xmx%dm")
+                        .formatted(bytes >> 20, bytes >> 18, bytes >> 19));
     }
 }

@@ -34,6 +34,8 @@ public final class MemoryStorage implements Storage {
     private volatile long heldBytes;
     /// Written by the thread that restores.
     private volatile long restoredBytes;
+    /// Whether the last commit was refused for lack of memory.
+    private boolean hasRefused;
 
     private record Replaced(List<MemoryView> views, long bytes) {}
 
@@ -114,11 +116,27 @@ public final class MemoryStorage implements Storage {
     }
 
     private void requireRoom(List<Change> changes, CommitMetadata next) {
-        if (heldBytes + restoredBytes < share.commitBytes() && !rows.isFullBut(PLACES_FOR_COMMITS))
-            return;
-        if (changes.stream().allMatch(change -> change.value() == null)) return;
+        boolean isTight = heldBytes + restoredBytes >= share.commitBytes()
+                || rows.isFullBut(PLACES_FOR_COMMITS);
+        hasRefused = isTight && needsMemory(changes);
+        if (!hasRefused) return;
         var refusal = "cannot commit entry " + next.appliedIndex() + ": not enough memory";
         throw isFull() ? new StorageFullException(refusal) : new StorageBehindException(refusal);
+    }
+
+    /// Removing elements of a collection also writes rows, in the place of larger ones. A view keeps those.
+    private boolean needsMemory(List<Change> changes) {
+        boolean freesOldRows = views.isEmpty() && !rows.isFullBut(PLACES_FOR_COMMITS);
+        long added = 0;
+        for (var change : changes) {
+            added += rowBytes(change.key(), change.value());
+            if (freesOldRows) added -= rowBytes(change.key(), change.before());
+        }
+        return added > 0;
+    }
+
+    private static long rowBytes(Bytes key, @Nullable Versioned row) {
+        return row == null ? 0 : MemoryRows.ROW_BYTES + key.length() + row.value().length();
     }
 
     /// Estimates the heap that the tables take.
@@ -191,13 +209,26 @@ public final class MemoryStorage implements Storage {
     }
 
     @Override
+    public long roomBytes() {
+        return share.congestedBytes() - bytes();
+    }
+
+    /// Waiting helps only against the memory of views and restores. Tables that are too large by themselves need deletes,
+    /// so they are congested only while they refuse a commit.
+    @Override
     public boolean isCongested() {
-        if (heldBytes + restoredBytes >= share.congestedBytes()) {
-            forgetClosedViews();
-            heldBytes = bytesHeld();
-        }
-        return heldBytes + restoredBytes >= share.congestedBytes()
-                || rows.isFullBut(PLACES_UNTIL_CONGESTED);
+        if (rows.isFullBut(PLACES_UNTIL_CONGESTED)) return true;
+        if (heldBytes + restoredBytes < share.congestedBytes()) return false;
+        forgetClosedViews();
+        heldBytes = bytesHeld();
+        long all = heldBytes + restoredBytes;
+        boolean isHeldUp = all - bytes() >= share.commitBytes() - share.congestedBytes();
+        return isHeldUp && all >= share.congestedBytes() || hasRefused && all >= share.commitBytes();
+    }
+
+    @Override
+    public void requireEnoughMemory() {
+        if (hasRefused && bytes() >= share.commitBytes()) throw HeapShare.tooSmallFor(bytes());
     }
 
     @Override

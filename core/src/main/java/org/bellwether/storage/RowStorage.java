@@ -61,6 +61,17 @@ public interface RowStorage extends RowReader {
         return true;
     }
 
+    /// Returns how many bytes the tables can still take without being [full][#isFull], if memory limits them. The leader
+    /// appends no more than that, because an entry that does not fit would block all deletes behind it.
+    default long roomBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /// Called while the storage is congested at the start of a node.
+    ///
+    /// @throws StorageException if waiting is in vain, because the process has too little memory
+    default void requireEnoughMemory() {}
+
     /// A new value for one key.
     ///
     /// @param before the result of [#get] before the commit

@@ -73,6 +73,8 @@ public final class LocalCluster implements AutoCloseable {
     private final List<RunningNode> running = new ArrayList<>();
     /// Version of the state machine for nodes that are started later.
     public int machineVersion;
+    /// The heap that the tables of later nodes assume.
+    long heapBytes = Long.MAX_VALUE;
     /// Called for each node before it starts.
     volatile Consumer<RunningNode> beforeStart = _ -> {
     };
@@ -107,7 +109,7 @@ public final class LocalCluster implements AutoCloseable {
             if (!SegmentedLog.exists(disk)) {
                 SegmentedLog.create(disk, LOG_CONFIG, identity, membership.bootstrapEntry());
             }
-            this.storage = new FaultyStorage(new MemoryStorage(tables), initialCommitFault);
+            this.storage = new FaultyStorage(new MemoryStorage(tables, heapBytes), initialCommitFault);
             this.transport = new FaultyTransport(network.transport(self.id(), loop));
             var random = new SplittableRandom();
             this.node = new Node(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
@@ -70,6 +71,18 @@ class HeapShareTest {
         });
         assertTrue(storage.isCongested() && storage.isFull());
         delete(storage, 0);
+    }
+
+    /// Deleting a collection writes a small row that lists its blocks.
+    @Test
+    void overfilledTablesTakeCommitsThatShrinkThem() {
+        var storage = new MemoryStorage(null, HeapShare.of(HEAP), MemoryRecords.CHUNKS_MAX);
+        for (int i = 0; storage.roomBytes() > -HEAP / 20; i++)
+            put(storage, i, VALUE_BYTES);
+        assertTrue(storage.isFull());
+        assertFalse(storage.isCongested(), "a delete must not wait");
+        put(storage, 0, 100);
+        assertEquals(100, Objects.requireNonNull(storage.get(Bytes.utf8("key0"))).value().length());
     }
 
     /// The real limit is 32 GiB, in chunks of 16 KiB; here it is 2 MiB.

@@ -75,12 +75,13 @@ import org.bellwether.api.Read;
 import org.bellwether.api.RedisCall;
 import org.bellwether.api.RedisCommand;
 import org.bellwether.api.StoreRequest;
+import org.bellwether.api.Upload;
 
-/// A command of Redis in a write, as far as the time matters that it takes.
+/// A command of Redis in a write, as far as the time and the memory matter that it takes.
 ///
 /// @param isBounded whether it uses no more elements than it has arguments. Otherwise it may go through whole collections
 public record CallUse(int database, List<Bytes> keys, int arguments, int longestArgument,
-        boolean isBounded) {
+        boolean isBounded, Growth growth) {
     private static final Set<RedisCommand> BOUNDED = EnumSet.of(HDEL, HEXISTS, HEXPIRE, HEXPIREAT,
             HGET, HGETDEL, HGETEX, HINCRBY, HINCRBYFLOAT, HLEN, HMGET, HMSET, HPERSIST, HPEXPIRE,
             HPEXPIREAT, HSET, HSETEX, HSETNX, BLMOVE, BLPOP, BRPOP, BRPOPLPUSH, LINDEX, LLEN, LMOVE,
@@ -102,7 +103,12 @@ public record CallUse(int database, List<Bytes> keys, int arguments, int longest
         switch (request) {
             case Command.Call(var call) -> uses.add(of(database, call));
             case Read.Query query -> uses.add(of(database, query.call()));
-            case Command.Copy copy -> uses.add(new CallUse(database, copy.keys(), 0, 0, false));
+            case Command.Copy copy -> uses.add(new CallUse(database, copy.keys(), 0, 0, false,
+                    new Growth.Stores(List.of(copy.from()), copy.to())));
+            case Command.Rename rename ->
+                uses.add(withoutWork(database, new Growth.Renames(rename.from(), rename.to())));
+            case Upload.Finish _ ->
+                uses.add(withoutWork(database, new Growth.Unknown()));
             case Command.InDatabase(int other, var command) -> add(other, command, uses);
             case Read.InDatabase(int other, var read) -> add(other, read, uses);
             case Command.Transaction(var _, var steps) ->
@@ -112,13 +118,22 @@ public record CallUse(int database, List<Bytes> keys, int arguments, int longest
         }
     }
 
+    private static CallUse withoutWork(int database, Growth growth) {
+        return new CallUse(database, List.of(), 0, 0, true, growth);
+    }
+
     private static CallUse of(int database, RedisCall call) {
         int arguments = call.arguments().size();
         int longest = 0;
-        for (var argument : call.arguments())
+        long bytes = 0;
+        for (var argument : call.arguments()) {
             longest = Math.max(longest, argument.length());
-        return new CallUse(database, call.keys(), arguments, longest,
+            bytes += argument.length();
+        }
+        var keys = call.keys();
+        return new CallUse(database, keys, arguments, longest,
                 BOUNDED.contains(call.command())
-                        || arguments == 1 && BOUNDED_WITHOUT_COUNT.contains(call.command()));
+                        || arguments == 1 && BOUNDED_WITHOUT_COUNT.contains(call.command()),
+                Growth.of(call, keys, bytes));
     }
 }

@@ -20,6 +20,8 @@ public final class LogApplier {
     private final LogWriter logWriter;
     private final NodeParts parts;
     private final Predicate<Entry> apply;
+    private Runnable waiting = () -> {
+    };
 
     /// @param apply applies one entry, or returns false if it needs another turn, or throws
     ///              [StorageCongestedException] and changes nothing
@@ -73,7 +75,13 @@ public final class LogApplier {
         applyThrough(through, done);
     }
 
+    /// Sets a task that runs whenever congested tables make this wait.
+    void whileWaiting(Runnable task) {
+        waiting = task;
+    }
+
     private void retry(LongSupplier through, Runnable done) {
+        waiting.run();
         parts.loop().schedule(RETRY, () -> applyThrough(through, done));
     }
 }

@@ -1,5 +1,6 @@
 package org.bellwether.node.state;
 
+import java.time.Duration;
 import java.util.function.BiConsumer;
 import org.bellwether.log.LogStore;
 import org.bellwether.log.LogStore.LogSpace;
@@ -8,6 +9,8 @@ import org.bellwether.node.parts.LogWriter;
 import org.bellwether.node.parts.NodeParts;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Opens the log and applies all entries to the tables that are known to be committed.
 ///
@@ -15,13 +18,18 @@ import org.jspecify.annotations.Nullable;
 /// missing entries are applied. If they are ahead, because a snapshot was just installed, the log restarts
 /// at the position of the snapshot.
 public final class Startup {
+    private static final Logger logger = LoggerFactory.getLogger(Startup.class);
+    private static final long WARNING_NANOS = Duration.ofSeconds(10).toNanos();
+
     private final NodeParts parts;
     private final LogStore log;
     private final LogWriter logWriter;
     private final Storage storage;
     private final LogApplier applier;
     private final BiConsumer<Recovered, LogSpace> started;
+    /// Null before and after the replay.
     private @Nullable Recovered replaying;
+    private long warnedNanos;
 
     /// @param started called on the loop at the end, with the log and its space
     public Startup(NodeParts parts, LogWriter logWriter, LogApplier applier,
@@ -67,7 +75,24 @@ public final class Startup {
         LogReplay.requireLogHolds(recovered, storage);
         var log = recovered.committedThrough(storage.appliedIndex());
         replaying = log;
+        warnedNanos = parts.loop().nanoTime();
+        applier.whileWaiting(this::reportCongestion);
         applier.applyThrough(log::commitIndex,
-                () -> logWriter.run(this.log::prepare, space -> started.accept(log, space)));
+                () -> logWriter.run(this.log::prepare, space -> {
+                    replaying = null;
+                    started.accept(log, space);
+                }));
+    }
+
+    /// The node has no port for clients yet, so only its log can tell why it waits.
+    private void reportCongestion() {
+        if (replaying == null) return;
+        storage.requireEnoughMemory();
+        long now = parts.loop().nanoTime();
+        if (now - warnedNanos < WARNING_NANOS) return;
+        warnedNanos = now;
+        logger.warn("the start waits for {}; {}", storage.isFull()
+                ? "free space"
+                : "the tables, which are behind with their disk writes", status());
     }
 }

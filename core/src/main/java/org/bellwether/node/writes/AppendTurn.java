@@ -6,15 +6,22 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.parts.PendingWrite;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the writes that the leader appends in one turn of the loop, and divides them into entries that each node can
-/// apply in a few milliseconds. It accepts writes in order until their size or their work reaches its limit.
+/// apply in a few milliseconds. It accepts writes in order until their size or their work reaches its limit, or
+/// the tables might not have room for them.
 final class AppendTurn {
+    /// A write adds fewer bytes to the tables than it has work, but a long value can take twice its length of the heap.
+    private static final int HEAP_PER_BYTE = 2;
+
     private final int entryBytesMax;
     private final WorkEstimator estimator;
     private final boolean isAllApplied;
+    private final long appendedWork;
+    private final long roomBytes;
     private long bytes;
     private long work;
     private boolean isFull;
@@ -27,8 +34,11 @@ final class AppendTurn {
     private final Set<Location> changedKeys = new HashSet<>(0);
 
     /// @param isAllApplied whether the tables have all entries of the log
-    AppendTurn(Limits limits, WorkEstimator estimator, boolean isAllApplied) {
-        this.entryBytesMax = limits.entryBytesMax();
+    /// @param appendedWork of the writes that are not applied yet
+    AppendTurn(NodeParts parts, WorkEstimator estimator, boolean isAllApplied, long appendedWork) {
+        this.appendedWork = appendedWork;
+        this.roomBytes = parts.storage().roomBytes();
+        this.entryBytesMax = parts.limits().entryBytesMax();
         this.estimator = estimator;
         this.isAllApplied = isAllApplied;
     }
@@ -52,9 +62,19 @@ final class AppendTurn {
             refusal = new Refusal.OverLimit("command", changedBytes, Limits.CHANGED_BYTES_MAX,
                     "bytes in the values that it changes");
         }
+        long callWork = write.calls.isEmpty() ? 0 : estimator.callWork(write);
+        long storedBytes = write.calls.isEmpty() ? 0 : estimator.storedBytes(write);
         write.entry = entry;
         write.work = (long) Limits.COMMAND_WORK_BYTES_MIN * write.parts + write.command.length
-                + changedBytes + (write.calls.isEmpty() ? 0 : estimator.callWork(write));
+                + changedBytes + Math.max(callWork, storedBytes);
+        if (!write.onlyRemoves && HEAP_PER_BYTE * (appendedWork + work + write.work) > roomBytes) {
+            isFull = true;
+            if (!isFirst || appendedWork > 0) return false;
+            if (refusal == null && write.command.length + changedBytes + storedBytes > roomBytes) {
+                refusal = new Refusal.StorageFull("the leader has no memory for a result that may"
+                        + " be so large; deletes and reads still work");
+            }
+        }
         bytes += write.command.length;
         work += write.work;
         entryBytes += writeBytes;

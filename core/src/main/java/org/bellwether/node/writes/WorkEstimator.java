@@ -3,6 +3,7 @@ package org.bellwether.node.writes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
@@ -11,6 +12,7 @@ import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.node.parts.CallUse;
+import org.bellwether.node.parts.Growth;
 import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.parts.PendingWrite;
 import org.bellwether.node.parts.ValueUse;
@@ -34,6 +36,15 @@ final class WorkEstimator {
     /// A collection may grow by writes that are not applied yet.
     private static final int SCAN_WORK_MIN = 64 * 1024;
 
+    /// A stored result has blocks that are partly empty, and may have a second tree.
+    private static final int RESULT_FACTOR = 4;
+    /// At least; as in `SETBIT key offset bit`.
+    private static final int ARGUMENTS_PER_OFFSET = 3;
+    /// The results of one write, which may be a transaction.
+    private static final long STORED_BYTES_MAX = 2L * Limits.CHANGED_BLOCK_BYTES_MAX;
+    /// Stands for all keys in `grown`. No write has an empty key.
+    private static final Bytes ANY_KEY = Bytes.EMPTY;
+
     private final Machine machine;
     private final RowStorage storage;
     private final int valueBytesMax;
@@ -41,6 +52,9 @@ final class WorkEstimator {
     private Map<Location, Long> lengths = new HashMap<>();
     /// The same for older writes, of which the last one is in this entry.
     private Map<Location, Long> olderLengths = new HashMap<>();
+    /// By how much the taken writes may make keys larger, in any database; and the same for older writes.
+    private Map<Bytes, Long> grown = new HashMap<>();
+    private Map<Bytes, Long> olderGrown = new HashMap<>();
     private long olderThrough;
 
     WorkEstimator(NodeParts parts) {
@@ -53,11 +67,14 @@ final class WorkEstimator {
     ///
     /// @param lastIndex of the log
     void forgetApplied(long lastIndex) {
-        if (lengths.isEmpty() && olderLengths.isEmpty()) return;
+        if (lengths.isEmpty() && olderLengths.isEmpty() && grown.isEmpty() && olderGrown.isEmpty())
+            return;
         long applied = storage.appliedIndex();
         if (applied < olderThrough) return;
         olderLengths = applied >= lastIndex ? new HashMap<>() : lengths;
         lengths = new HashMap<>();
+        olderGrown = applied >= lastIndex ? new HashMap<>() : grown;
+        grown = new HashMap<>();
         olderThrough = lastIndex;
     }
 
@@ -88,10 +105,85 @@ final class WorkEstimator {
         return work;
     }
 
+    /// Returns an upper bound for the bytes that the write stores beyond its arguments. The next estimates assume that it
+    /// is applied.
+    long storedBytes(PendingWrite write) {
+        long bytes = 0;
+        for (var call : write.calls)
+            bytes += Math.min(storedBytes(call), Limits.CHANGED_BLOCK_BYTES_MAX);
+        return Math.min(bytes, STORED_BYTES_MAX);
+    }
+
+    private long storedBytes(CallUse call) {
+        return switch (call.growth()) {
+            case Growth.Adds(var keys, long bytes) -> {
+                for (var key : keys)
+                    grown.merge(key, bytes, Long::sum);
+                yield 0;
+            }
+            case Growth.Stores(var sources, var target) -> {
+                long bytes = 0;
+                for (var source : sources)
+                    bytes += size(new Location(call.database(), source));
+                yield RESULT_FACTOR * growTo(target, bytes);
+            }
+            case Growth.Creates(var target, long bytes) -> growTo(target, bytes);
+            case Growth.Extends(var target, long length) ->
+                extend(call, new Location(call.database(), target), length);
+            case Growth.Renames(var source, var target) -> {
+                growTo(target, size(new Location(call.database(), source)));
+                yield 0;
+            }
+            case Growth.Unknown _ -> {
+                growTo(ANY_KEY, Limits.CHANGED_BLOCK_BYTES_MAX);
+                yield 0;
+            }
+        };
+    }
+
+    /// Notes the size of a result, and returns it as far as one command can store it.
+    private long growTo(Bytes key, long bytes) {
+        long limited = Math.min(bytes, Limits.CHANGED_BLOCK_BYTES_MAX);
+        grown.merge(key, limited, Math::max);
+        return limited;
+    }
+
+    /// Returns the zeros that a string gets. A long string stores only the pieces in which the call sets bits.
+    private long extend(CallUse call, Location key, long length) {
+        if (length > valueBytesMax) {
+            growTo(key.key(), length);
+            return (long) StringPieces.PIECE_BYTES * call.arguments() / ARGUMENTS_PER_OFFSET;
+        }
+        if (length < Limits.COMMAND_WORK_BYTES_MIN) return 0;
+        long before = length(key);
+        if (length <= before || !isOnSlowDisk(key)
+                && CollectionRow.isIn(machine.stored(key.database(), key.key())))
+            return 0;
+        lengths.put(key, length);
+        return length - before;
+    }
+
+    /// Estimates the size of a value of any type, as the taken writes leave it.
+    private long size(Location key) {
+        long taken = grownBy(key.key()) + grownBy(ANY_KEY)
+                + Math.max(lengths.getOrDefault(key, 0L), olderLengths.getOrDefault(key, 0L));
+        if (isOnSlowDisk(key)) return taken + Limits.ENTRY_WORK_BYTES;
+        var row = machine.stored(key.database(), key.key());
+        if (row == null) return taken;
+        if (!CollectionRow.isIn(row)) return taken + row.value().length();
+        return taken + Math.max(LongStrings.length(row),
+                CollectionRow.decode(row.value()).estimatedBytes());
+    }
+
+    private long grownBy(Bytes key) {
+        return grown.getOrDefault(key, 0L) + olderGrown.getOrDefault(key, 0L);
+    }
+
     private long work(CallUse call, Location key) {
         if (call.longestArgument() > Tree.BLOCK_BYTES_MAX)
             lengths.merge(key, (long) call.longestArgument(), Math::max);
         long longest = Math.max(lengths.getOrDefault(key, 0L), olderLengths.getOrDefault(key, 0L));
+        if (!call.isBounded()) longest += grownBy(key.key()) + grownBy(ANY_KEY);
         if (isOnSlowDisk(key))
             return call.isBounded() ? UNKNOWN_VALUE_BYTES : Limits.ENTRY_WORK_BYTES;
         var row = machine.stored(key.database(), key.key());

@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 public final class Writes {
     private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration MOVE_RETRY = Duration.ofSeconds(1);
+    private static final Outcome TABLES_FULL = new Outcome.Refused(new Refusal.StorageFull(
+            "the leader's tables are full, on its disk or in memory; reads still work"));
 
     private final Limits limits;
     private final NodeParts parts;
@@ -183,8 +185,7 @@ public final class Writes {
             if (parts.storage().isCongested()) {
                 // Congestion ends when the storage has caught up, so the writes wait. A full disk stays full.
                 if (parts.storage().isFull()) {
-                    inbox.answerAll(new Outcome.Refused(new Refusal.StorageFull(
-                            "the disk of the leader's tables is full; reads still work")));
+                    inbox.answerAll(TABLES_FULL);
                 }
             } else if (leading.acceptsWrites(core) && !isBatchFilling()
                     && appended.work() < Limits.APPENDED_WORK_BYTES) {
@@ -216,7 +217,8 @@ public final class Writes {
     private void append(Raft core, LeaderTerm leading, @Nullable ReservedSpace reserve) {
         long last = core.last().index();
         estimator.forgetApplied(last);
-        var turn = new AppendTurn(limits, estimator, parts.storage().appliedIndex() == last);
+        var turn = new AppendTurn(parts, estimator, parts.storage().appliedIndex() == last,
+                appended.work());
         var stamp = leading.stamp();
         var programs = new ProgramTurn(parts.machine(), context.programRunner(), turn, stamp,
                 reserve);
@@ -352,9 +354,12 @@ public final class Writes {
     }
 
     private Outcome whyNotAccepted(Raft core) {
-        if (core.leads() && parts.storage().isCongested())
-            return new Outcome.Overloaded(Busy.FULL,
-                    "the leader's tables are congested; reads still work");
+        if (core.leads() && parts.storage().isCongested()) {
+            return parts.storage().isFull()
+                    ? TABLES_FULL
+                    : new Outcome.Overloaded(Busy.FULL,
+                            "the leader's tables are congested; reads still work");
+        }
         return appended.work() >= Limits.APPENDED_WORK_BYTES
                 ? new Outcome.Overloaded(Busy.FULL,
                         "the leader is still busy with earlier writes, many of large values")
