@@ -223,7 +223,8 @@ public final class MemoryStorage implements Storage {
         heldBytes = bytesHeld();
         long all = heldBytes + restoredBytes;
         boolean isHeldUp = all - bytes() >= share.commitBytes() - share.congestedBytes();
-        return isHeldUp && all >= share.congestedBytes() || hasRefused && all >= share.commitBytes();
+        return isHeldUp && all >= share.congestedBytes()
+                || hasRefused && all >= share.commitBytes();
     }
 
     @Override

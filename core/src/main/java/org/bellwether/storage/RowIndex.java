@@ -191,7 +191,8 @@ public final class RowIndex {
         int part = slot >>> PART_AT;
         var slots = parts[part];
         int free = indexOf(slot);
-        for (int next = after(free, slots.length); slots[next] != 0; next = after(next, slots.length)) {
+        for (int next = after(free, slots.length); slots[next] != 0; next = after(next,
+                slots.length)) {
             int home = home(hashOf(slots[next]), slots.length);
             if (distance(home, next, slots) < distance(free, next, slots)) continue;
             set(part, free, slots[next]);

@@ -109,7 +109,8 @@ public final class LocalCluster implements AutoCloseable {
             if (!SegmentedLog.exists(disk)) {
                 SegmentedLog.create(disk, LOG_CONFIG, identity, membership.bootstrapEntry());
             }
-            this.storage = new FaultyStorage(new MemoryStorage(tables, heapBytes), initialCommitFault);
+            this.storage = new FaultyStorage(new MemoryStorage(tables, heapBytes),
+                    initialCommitFault);
             this.transport = new FaultyTransport(network.transport(self.id(), loop));
             var random = new SplittableRandom();
             this.node = new Node(

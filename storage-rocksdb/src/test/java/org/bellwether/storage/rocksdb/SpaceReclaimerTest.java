@@ -57,8 +57,7 @@ class SpaceReclaimerTest {
                     jobs.delete(i);
                 jobs.await("a pass",
                         () -> storage.database().writtenMetadata().equals(storage.metadata()));
-                jobs.await("its merge", () -> storage.statistics() instanceof RocksStatistics now
-                        && now.level0Files() == 0);
+                jobs.await("its merge", () -> storage.database().statistics().level0Files() == 0);
             }
             jobs.awaitFilesOf(0);
         }
