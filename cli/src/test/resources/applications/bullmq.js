@@ -2,8 +2,8 @@
 const { Queue, Worker } = require('bullmq');
 const { report, serve } = require('./requests');
 
-const [role, port] = process.argv.slice(2);
-const connection = { host: '127.0.0.1', port: Number(port), db: 3 };
+const [role, target] = process.argv.slice(2);
+const connection = Number(target) ? { host: '127.0.0.1', port: Number(target), db: 3 } : require(target);
 
 if (role === 'produce') {
   const queue = new Queue('jobs', { connection }).on('error', report);

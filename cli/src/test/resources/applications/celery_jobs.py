@@ -1,13 +1,17 @@
 """A producer or a worker of Celery. See JobQueuesTest for the arguments and the output."""
 import os
+import runpy
 import sys
 
 from celery import Celery, group, signals
 
 BULK = 1000
-role, port = sys.argv[1:]
-app = Celery('jobs', broker=f'redis://127.0.0.1:{port}/5', backend=f'redis://127.0.0.1:{port}/6')
-app.conf.task_acks_late = True
+role, target = sys.argv[1:]
+if target.isdigit():
+    app = Celery('jobs', broker=f'redis://127.0.0.1:{target}/5', backend=f'redis://127.0.0.1:{target}/6')
+    app.conf.task_acks_late = True
+else:
+    app = Celery('jobs', config_source=runpy.run_path(target))
 
 
 def say(line):
@@ -32,7 +36,7 @@ def add(job):
 
 if role == 'work':
     signals.worker_ready.connect(lambda **_: say('ready'), weak=False)
-    app.worker_main(['--quiet', 'worker', '--concurrency=2', f'--hostname=worker-{port}'])
+    app.worker_main(['--quiet', 'worker', '--concurrency=2', f'--hostname=worker-{os.getpid()}'])
 else:
     say('ready')
     for request in map(str.strip, sys.stdin):

@@ -33,10 +33,14 @@ def add(id)
   end
 end
 
-role, port = ARGV
-ENV['REDIS_URL'] = "redis://127.0.0.1:#{port}/7"
+role, target = ARGV
+require 'sidekiq/cli' if role == 'work'
+if target.match?(/\A\d+\z/)
+  ENV['REDIS_URL'] = "redis://127.0.0.1:#{target}/7"
+else
+  load target
+end
 if role == 'work'
-  require 'sidekiq/cli'
   Sidekiq.logger.level = Logger::WARN
   Sidekiq.options[:poll_interval_average] = 1
   Sidekiq.server_middleware { |chain| chain.add NoteRepetition }

@@ -28,6 +28,9 @@ class ManualTest {
     private static final String[] OPERATION = {"docs/running-nodes.md", "docs/membership.md",
             "docs/backup-and-repair.md"};
     private static final String SECURITY = "docs/security.md";
+    /// Each has a test of its own, with a secure cluster.
+    private static final Set<String> GUIDES = Set.of("docs/coming-from-redis.md",
+            "docs/one-address.md", "docs/job-queues.md");
     private static final Pattern STATUS = Pattern.compile("^curl -i .* # (\\d{3})\\b.*");
 
     @Test
@@ -66,6 +69,7 @@ class ManualTest {
             for (var page : pages.filter(each -> each.toString().endsWith(".md")).toList()) {
                 var name = ROOT.relativize(page).toString();
                 boolean known = followed.contains(name) || name.equals(SECURITY)
+                        || GUIDES.contains(name)
                         || Arrays.asList(OPERATION).contains(name);
                 if (!known && !ManualPage.read(page).steps().isEmpty()) unknown.add(name);
             }

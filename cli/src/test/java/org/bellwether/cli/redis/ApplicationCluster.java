@@ -1,5 +1,8 @@
 package org.bellwether.cli.redis;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -7,13 +10,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bellwether.cli.BellProcess;
+import org.bellwether.cli.Terminal;
 import org.bellwether.cli.TestCluster;
 import org.bellwether.server.StartException;
 
 /// Three nodes, one plain address for each, and the programs that use them. The address of a node that has died leads to
 /// another node.
 final class ApplicationCluster implements AutoCloseable {
-    static final Path PROGRAMS = Path.of("src/test/resources/applications");
+    static final Path PROGRAMS = Path.of("src/test/resources/applications").toAbsolutePath();
+    static final String PYTHON = "/usr/bin/python3";
 
     private final TestCluster cluster;
     private final List<LoadBalancer> addresses = new ArrayList<>();
@@ -37,6 +42,17 @@ final class ApplicationCluster implements AutoCloseable {
         } catch (IOException missing) {
             return false;
         }
+    }
+
+    /// Installs the packages in the folder, and returns the command that runs the file.
+    static List<String> node(Path dir, String file, List<String> packages)
+            throws InterruptedException {
+        assumeTrue(Terminal.has("npm"), "npm is not on the PATH");
+        var install = Stream.of("npm", "install", "--prefix", dir.toString(), "--ignore-scripts",
+                "--silent");
+        assertTrue(succeeds(Stream.concat(install, packages.stream()).toArray(String[]::new)));
+        return List.of("env", "NODE_PATH=" + dir.resolve("node_modules"), "node",
+                PROGRAMS.resolve(file).toString());
     }
 
     List<String> ports() {

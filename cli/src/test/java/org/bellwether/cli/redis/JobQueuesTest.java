@@ -1,9 +1,10 @@
 package org.bellwether.cli.redis;
 
 import static org.bellwether.cli.redis.ApplicationCluster.PROGRAMS;
+import static org.bellwether.cli.redis.ApplicationCluster.PYTHON;
+import static org.bellwether.cli.redis.ApplicationCluster.node;
 import static org.bellwether.cli.redis.ApplicationCluster.succeeds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
@@ -17,7 +18,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.cli.Await;
 import org.bellwether.cli.BellProcess;
-import org.bellwether.cli.Terminal;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,14 +27,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Published job queues, with a producer and a worker on each node, while the leader dies.
 ///
-/// The programs in `applications` take `produce` or `work`, and a port, and print `ready`. A producer reads the ID of a job
-/// from each line, and answers `added ID` or `failed ID`. An ID begins with the kind of the job; `bulk` stands for 1,000 jobs,
-/// `ID-0` to `ID-999`. A worker prints `done ID`, for a job of the kind `retried` only at the second attempt.
+/// The programs in `applications` take `produce` or `work`, and a port or a file with settings, and print `ready`. A
+/// producer reads the ID of a job from each line, and answers `added ID` or `failed ID`. An ID begins with the kind of the job;
+/// `bulk` stands for 1,000 jobs, `ID-0` to `ID-999`. A worker prints `done ID`, for a job of the kind `retried` only
+/// at the second attempt.
 @Tag("long")
 @Timeout(600)
 class JobQueuesTest {
-    private static final String PYTHON = "/usr/bin/python3";
-    private static final List<String> KINDS = List.of("plain", "delayed", "retried");
+    static final List<String> BULLMQ = List.of("bullmq@6.9.0", "ioredis@5.8.2");
+    static final List<String> KINDS = List.of("plain", "delayed", "retried");
     private static final int BULK = 1_000;
     /// The number of jobs of each kind that a producer gets at a time.
     private static final int ROUNDS = 10;
@@ -58,19 +59,19 @@ class JobQueuesTest {
 
     @Test
     void bullMqLosesNoJob() throws Exception {
-        expectJobsDone(node("bullmq.js", "bullmq@6.9.0", "ioredis@5.8.2"), () -> 0);
+        expectJobsDone(node(dir, "bullmq.js", BULLMQ), () -> 0);
     }
 
     @Test
     void scriptsOfBullMqForThousandsOfJobsStayWithinTheLimits() throws Exception {
-        var program = cluster.start(node("bullmq-bulk.js", "bullmq@6.9.0", "ioredis@5.8.2"),
+        var program = cluster.start(node(dir, "bullmq-bulk.js", BULLMQ),
                 cluster.ports().getFirst());
         assertEquals(0, program.awaitExit(), program.text());
     }
 
     @Test
     void beeQueueLosesNoJob() throws Exception {
-        expectJobsDone(node("bee-queue.js", "bee-queue@2.0.0"), () -> 0);
+        expectJobsDone(node(dir, "bee-queue.js", List.of("bee-queue@2.0.0")), () -> 0);
     }
 
     @Test
@@ -86,16 +87,6 @@ class JobQueuesTest {
         assumeTrue(succeeds("ruby", "-e", "require 'sidekiq'"), "ruby-sidekiq is not installed");
         expectJobsDone(List.of("ruby", PROGRAMS.resolve("sidekiq_jobs.rb").toString()),
                 cluster::unansweredPops);
-    }
-
-    /// Installs the packages, and returns the command that runs the file.
-    private List<String> node(String file, String... packages) throws InterruptedException {
-        assumeTrue(Terminal.has("npm"), "npm is not on the PATH");
-        var install = Stream.of("npm", "install", "--prefix", dir.toString(), "--ignore-scripts",
-                "--silent");
-        assertTrue(succeeds(Stream.concat(install, Stream.of(packages)).toArray(String[]::new)));
-        return List.of("env", "NODE_PATH=" + dir.resolve("node_modules"), "node",
-                PROGRAMS.resolve(file).toString());
     }
 
     private void expectJobsDone(List<String> program, IntSupplier lostMax) {
