@@ -58,6 +58,8 @@
           <arguments>
             <argument>--enable-native-access=ALL-UNNAMED</argument>
             <argument>-XX:+ExitOnOutOfMemoryError</argument>
+            <!-- With info, the nodes log each election and each change of the membership. -->
+            <argument>-Dorg.slf4j.simpleLogger.defaultLogLevel=error</argument>
             <argument>-cp</argument>
             <classpath/>
             <argument>example.ThreeNodes</argument>

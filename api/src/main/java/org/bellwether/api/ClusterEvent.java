@@ -42,7 +42,7 @@ public record ClusterEvent(long number, @Nullable Instant time, Kind kind, @Null
         CATCHING_UP,
         /// The node has caught up.
         LEVEL,
-        /// This node leads, and detects a problem of a node: [ClusterView.Trouble].
+        /// This node leads, and detects a problem of a node: it is down, or has a [ClusterView.Trouble].
         NODE_TROUBLED,
         /// The problem is over.
         NODE_WELL,

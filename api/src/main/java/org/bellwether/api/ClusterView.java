@@ -72,7 +72,7 @@ public record ClusterView(ClusterId id, long term, @Nullable NodeId leader, int 
         SLOW_DISK("its disk is slow"),
         /// The disk of its log or of its tables is full.
         DISK_FULL("its disk is full"),
-        /// It has not caught up for a while, because it is silent or slow.
+        /// It answers, but has not caught up for a while. A silent node is not [up][Peer#isUp] instead.
         FAR_BEHIND("it is far behind"),
         /// Its process stands still for at least two thirds of the time: because of other processes, the limit of its container,
         /// or a heap that is too small.

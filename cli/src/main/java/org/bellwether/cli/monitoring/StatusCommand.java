@@ -40,9 +40,12 @@ public final class StatusCommand implements Runnable {
         var table = new TextTable().row("NODE", "ROLE", "VOTER", "HTTP", "PEER", "APPLIED", "LAG",
                 "BYTES", "BEHIND", "HEARD", "TROUBLE", "ID");
         for (var row : status.members()) {
+            // A leader knows nothing about a node that was down before its election.
+            boolean isKnown = row.up() || row.applied() > 0;
             table.row(row.name(), row.up() ? row.role() : "down", row.voter() ? "yes" : "no",
-                    row.http(), row.peer(), count(row.applied()), count(row.lag()),
-                    count(row.lagBytes()), row.lagMillis() < 0 ? "?" : time(row.lagMillis()),
+                    row.http(), row.peer(), count(isKnown ? row.applied() : -1),
+                    count(isKnown ? row.lag() : -1), count(row.lagBytes()),
+                    row.lagMillis() < 0 ? "?" : time(row.lagMillis()),
                     row.heardMillis() < 0 ? "never" : time(row.heardMillis()) + " ago",
                     row.troubles().isEmpty() ? "-" : String.join(",", row.troubles()), row.id());
         }

@@ -1,5 +1,6 @@
 package org.bellwether.node.membership;
 
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -15,8 +16,8 @@ import org.bellwether.api.NodeId;
 import org.bellwether.node.parts.EventLog;
 import org.bellwether.node.parts.LogWriter;
 import org.bellwether.node.parts.NodeContext;
-import org.bellwether.raft.Message;
 import org.bellwether.node.parts.NodeParts;
+import org.bellwether.raft.Message;
 import org.bellwether.raft.PeerReport;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowStorage;
@@ -33,6 +34,10 @@ import org.jspecify.annotations.Nullable;
 /// follower in its report, a leader by sending one.
 final class NodeHealth {
     private static final long REPORT_AGE_MAX_NANOS = 2_000_000_000L;
+    /// A node that is silent for this long is reported as down.
+    private static final Duration DOWN_AFTER = Duration.ofSeconds(10);
+    /// A node is a member before its process has started.
+    private static final Duration JOIN_MAX = Duration.ofMinutes(1);
 
     private final NodeId self;
     private final RowStorage storage;
@@ -41,6 +46,7 @@ final class NodeHealth {
     private final EventLog events;
     private final ReplicationLag replicationLag;
     private final PauseMeter pauses;
+    private final Duration tick;
     private boolean reportedFull;
 
     /// Used by a leader only.
@@ -57,12 +63,18 @@ final class NodeHealth {
         Health report;
         long reportNanos;
         long caughtUpNanos;
+        /// When the node had last caught up, or was silent.
+        long behindSinceNanos;
+        /// Whether the node has joined under this leader, and has not caught up yet.
+        boolean isJoining;
+        boolean isReportedDown;
         PeerReport.@Nullable MissingEntries missingEntries;
         /// When each trouble was last seen.
         final EnumMap<Trouble, Long> troubles = new EnumMap<>(Trouble.class);
 
         HealthRecord(long nowNanos) {
             this.caughtUpNanos = nowNanos;
+            this.behindSinceNanos = nowNanos;
         }
 
         boolean reportsFullDisk() {
@@ -75,6 +87,7 @@ final class NodeHealth {
         this.self = parts.identity().node();
         this.storage = parts.storage();
         this.pauses = new PauseMeter(parts.config(), parts.loop());
+        this.tick = parts.config().tick();
         this.logWriter = logWriter;
         this.replicationLag = replicationLag;
         this.context = context;
@@ -142,6 +155,7 @@ final class NodeHealth {
     private Seen assess(Raft core, Member member, long nowNanos) {
         var id = member.id();
         var record = records.computeIfAbsent(id, _ -> new HealthRecord(nowNanos));
+        if (!member.voter() && healthOf(id) == null) record.isJoining = true;
         var now = EnumSet.noneOf(Trouble.class);
         var report = record.report;
         if (report != null && nowNanos - record.reportNanos <= REPORT_AGE_MAX_NANOS) {
@@ -151,16 +165,39 @@ final class NodeHealth {
         }
         updateMissingEntries(core, member, record);
         long applied = appliedBy(core, id);
-        if (applied >= commitIndexTwoHeartbeatsAgo) record.caughtUpNanos = nowNanos;
         boolean known = id.equals(self) || applied > 0;
+        boolean isSilent = updateSilence(core, member, record);
+        boolean hasCaughtUp = applied >= commitIndexTwoHeartbeatsAgo;
+        if (hasCaughtUp) record.caughtUpNanos = nowNanos;
+        if (hasCaughtUp && known) record.isJoining = false;
+        if (hasCaughtUp || isSilent) record.behindSinceNanos = nowNanos;
         boolean far = known && core.commitIndex() - applied > Limits.FAR_BEHIND_ENTRIES
-                || nowNanos - record.caughtUpNanos > Limits.FAR_BEHIND.toNanos();
-        if (far) now.add(Trouble.FAR_BEHIND);
+                || nowNanos - record.behindSinceNanos > Limits.FAR_BEHIND.toNanos();
+        // A silent node is down, and a new one is catching up: each is reported as that only.
+        if (isSilent) record.troubles.remove(Trouble.FAR_BEHIND);
+        if (far && !isSilent && !record.isJoining) now.add(Trouble.FAR_BEHIND);
         for (var trouble : Trouble.values())
             updateTrouble(core, member, record, trouble, now.contains(trouble), nowNanos);
         var all = EnumSet.noneOf(Trouble.class);
         all.addAll(record.troubles.keySet());
         return new Seen(id, known ? replicationLag.bytesBehind(applied) : -1, all);
+    }
+
+    /// Records in the events that a node is down, or up again.
+    ///
+    /// @return whether the node is silent
+    private boolean updateSilence(Raft core, Member member, HealthRecord record) {
+        var report = core.report(member.id());
+        if (report == null) return false;
+        var silence = tick.multipliedBy(report.silentTicks());
+        boolean isDown = silence.compareTo(record.isJoining ? JOIN_MAX : DOWN_AFTER) >= 0;
+        if (isDown != record.isReportedDown) {
+            record.isReportedDown = isDown;
+            events.add(isDown ? Kind.NODE_TROUBLED : Kind.NODE_WELL, member.id(), core.term(),
+                    member.name() + (isDown ? " is down" : " is up again"));
+        }
+        return !report.heardEver() || !report.connected()
+                || silence.toNanos() >= REPORT_AGE_MAX_NANOS;
     }
 
     private long appliedBy(Raft core, NodeId node) {

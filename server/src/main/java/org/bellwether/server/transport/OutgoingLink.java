@@ -12,6 +12,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.bellwether.api.Address;
 import org.bellwether.api.Member;
 import org.bellwether.server.tls.TlsContexts.LinkFit;
@@ -44,6 +45,12 @@ final class OutgoingLink {
     /// times: the peer may need long to learn the new settings.
     private static final int RENEWAL_DOUBLINGS_MAX = 6;
 
+    /// A node is a member before its process has opened the port.
+    private static final Duration JOIN_MAX = Duration.ofMinutes(1);
+    /// Netty puts the system call and the number of the error before the reason, and the address after it.
+    private static final Pattern NETTY_DETAILS = Pattern
+            .compile("^.*\\(\\.\\.\\) failed[^:]*: |: \\S*/\\S+$");
+
     private enum State {
         WAITING, DIALING, UP, CLOSING, CLOSED
     }
@@ -61,6 +68,8 @@ final class OutgoingLink {
     /// need a plain link to learn the security settings.
     private boolean hasTlsFailed;
     private int renewals;
+    private final long createdNanos = System.nanoTime();
+    private boolean wasEverUp;
     private long upSinceNanos;
     private boolean needsFlush;
     /// Published messages that were dropped since the buffer last had space.
@@ -133,7 +142,7 @@ final class OutgoingLink {
         channel = dialed;
         owner.track(dialed);
         connecting.addListener(done -> {
-            if (!done.isSuccess()) reportError(reasonOf(done.cause()));
+            if (!done.isSuccess()) reportUnreachable(reasonOf(done.cause()));
         });
         // Runs later, because the close may happen within a send, in the middle of a step of the
         // node.
@@ -173,7 +182,7 @@ final class OutgoingLink {
 
     private static String reasonOf(Throwable cause) {
         return cause instanceof IOException && cause.getMessage() != null
-                ? cause.getMessage()
+                ? NETTY_DETAILS.matcher(cause.getMessage()).replaceAll("")
                 : cause.toString();
     }
 
@@ -183,10 +192,17 @@ final class OutgoingLink {
         security = ofLink;
         if (ofLink.fit() == LinkFit.CURRENT) renewals = 0;
         state = State.UP;
+        wasEverUp = true;
         upSinceNanos = System.nanoTime();
         lastError = "";
         sendBuffer = new SendBuffer(dialed);
         log.debug("Link to {} at {} is up", peer.name(), peer.peer());
+    }
+
+    private void reportUnreachable(String reason) {
+        boolean mayBeJoining = !peer.voter() && !wasEverUp
+                && System.nanoTime() - createdNanos < JOIN_MAX.toNanos();
+        if (!mayBeJoining) reportError(reason);
     }
 
     /// Logs why there is no link, once per reason.
@@ -276,7 +292,7 @@ final class OutgoingLink {
     }
 
     private void onDialFailed(String reason) {
-        reportError(reason);
+        reportUnreachable(reason);
         waitAndDial();
     }
 
