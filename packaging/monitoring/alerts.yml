@@ -11,6 +11,21 @@ groups:
           summary: "{{ $labels.job }} has no leader: writes and linearizable reads fail"
           runbook_url: docs/monitoring.md#bellwethernoleader
 
+      - alert: BellwetherTwoLeaders
+        expr: sum by (job) (bellwether_leader) > 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} has {{ $value }} leaders: its nodes form separate clusters, and each takes writes"
+          runbook_url: docs/monitoring.md#bellwethertwoleaders
+
+      - alert: BellwetherOldNodeReturned
+        expr: bellwether_returned_nodes > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "nodes from before a recovery have dialed the node at {{ $labels.instance }}"
+          runbook_url: docs/monitoring.md#bellwetheroldnodereturned
+
       - alert: BellwetherNodeDown
         expr: up{job="bellwether"} == 0
         for: 1m
@@ -36,7 +51,7 @@ groups:
           runbook_url: docs/monitoring.md#bellwethernofailuretolerated
 
       - alert: BellwetherNodeLags
-        expr: max by (job, peer) (bellwether_peer_lag_seconds) > 10
+        expr: max by (job, peer) (bellwether_peer_lag_seconds and bellwether_peer_up == 1) > 10
         for: 1m
         labels: {severity: warning}
         annotations:

@@ -1,10 +1,29 @@
 package org.bellwether.api;
 
-/// This node was removed from the cluster, and must stop.
+import org.jspecify.annotations.Nullable;
+
+/// This node was removed from the cluster, or its whole cluster was replaced. It must stop.
 public final class RemovedException extends Exception {
+    private final transient @Nullable ClusterId successor;
+
     /// Creates the exception for this node.
     public RemovedException(NodeId node) {
         super("node " + node + " was removed from the cluster. To reuse this machine, join with an"
                 + " empty data folder");
+        this.successor = null;
+    }
+
+    /// Creates the exception for a node whose cluster was given up.
+    ///
+    /// @param successor the cluster that `bell recover` has made from it
+    public RemovedException(NodeId node, ClusterId successor) {
+        super("node " + node + " belongs to a cluster that `bell recover` has replaced by cluster "
+                + successor + ". To reuse this machine, join with an empty data folder");
+        this.successor = successor;
+    }
+
+    /// Returns the cluster that has replaced this node's cluster; null if only the node was removed.
+    public @Nullable ClusterId successor() {
+        return successor;
     }
 }

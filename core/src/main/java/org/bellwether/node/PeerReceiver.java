@@ -1,7 +1,9 @@
 package org.bellwether.node;
 
+import org.bellwether.api.ClusterId;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.RemovedException;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.parts.NodeContext;
 import org.bellwether.node.state.ClusterTime;
@@ -60,6 +62,11 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
     @Override
     public void removedFromCluster(NodeId by) {
         cluster.removedFromCluster();
+    }
+
+    @Override
+    public void clusterReplaced(ClusterId successor) {
+        context.fail(new RemovedException(self, successor));
     }
 
     @Override

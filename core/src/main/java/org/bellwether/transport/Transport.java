@@ -1,6 +1,7 @@
 package org.bellwether.transport;
 
 import java.util.Collection;
+import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 
@@ -52,6 +53,9 @@ public interface Transport extends AutoCloseable {
 
         /// This peer reports that this node was removed from the cluster.
         void removedFromCluster(NodeId by);
+
+        /// A node of the cluster that has replaced this node's cluster has answered. This node must stop.
+        void clusterReplaced(ClusterId successor);
 
         /// Another process runs as this node, and this one must stop.
         ///

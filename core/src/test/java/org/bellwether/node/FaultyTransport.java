@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.transport.PeerMessage;
@@ -44,6 +45,11 @@ public final class FaultyTransport implements Transport {
             @Override
             public void removedFromCluster(NodeId by) {
                 receiver.removedFromCluster(by);
+            }
+
+            @Override
+            public void clusterReplaced(ClusterId successor) {
+                receiver.clusterReplaced(successor);
             }
 
             @Override

@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
+import org.bellwether.api.ClusterId;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
@@ -292,6 +293,11 @@ class MemoryNetworkTest {
         @Override
         public void removedFromCluster(NodeId by) {
             seen.add("expelled by " + by.uuid().getLeastSignificantBits());
+        }
+
+        @Override
+        public void clusterReplaced(ClusterId successor) {
+            throw new AssertionError("the network in memory has one cluster");
         }
 
         @Override

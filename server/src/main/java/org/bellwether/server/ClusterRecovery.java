@@ -11,6 +11,7 @@ import org.bellwether.log.Identity;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.raft.Membership;
 import org.bellwether.server.Bootstrap.Founder;
+import org.bellwether.server.transport.Lineage;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
@@ -113,8 +114,7 @@ public final class ClusterRecovery {
 
     private static Membership convertTables(Path dir, TablesCopy copy, StoppedNode node)
             throws StartException, IOException {
-        var founding = Bootstrap.initialMembership(List.of(founder(dir, node)),
-                Membership.VOTERS_TARGET)
+        var founding = successorOf(dir, node)
                 .withSecurity(OfflineSecurity.inherit(security(dir, node)))
                 .withScripts(node.lastMembership().scripts());
         // Also applies the uncommitted end of the log, because some of it may have been
@@ -124,6 +124,19 @@ public final class ClusterRecovery {
         requireSpace(copy, node.bytesToSave());
         FoundedTables.adopt(founding, node.storage());
         return founding;
+    }
+
+    /// The node keeps its ID, because old nodes with an earlier program believe only the certificate of the node that they
+    /// dial. A removed node gets a new one, so that the note of its removal does not count.
+    private static Membership successorOf(Path dir, StoppedNode node) throws IOException {
+        var old = node.identity;
+        boolean wasRemoved = node.lastMembership().wasRemoved(old.node())
+                || DataFolder.wasRemoved(dir, old.node());
+        var self = founder(dir, node);
+        return new Membership(Lineage.successorOf(old.cluster(), Bootstrap.newId().uuid()),
+                List.of(new Member(wasRemoved ? Bootstrap.newId() : old.node(), self.name(), true,
+                        self.peer(), self.http(), self.resp())))
+                .withVotersTarget(Membership.VOTERS_TARGET);
     }
 
     /// The log of a node that has just joined may have older settings than those with which it joined.

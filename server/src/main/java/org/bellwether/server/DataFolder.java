@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.regex.Pattern;
 import org.bellwether.api.Address;
+import org.bellwether.api.ClusterId;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.RemovedException;
@@ -26,8 +27,8 @@ final class DataFolder {
     private static final Logger log = LoggerFactory.getLogger(DataFolder.class);
     static final String LOG = "log";
     private static final String PID = "node.pid";
-    private static final String REMOVED = "removed";
-    private static final Pattern NODE_ID = Pattern
+    static final String REMOVED = "removed";
+    private static final Pattern ID = Pattern
             .compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
     private static final String RESTORING = "restoring";
     private static final String DUPLICATE = "duplicate";
@@ -111,15 +112,24 @@ final class DataFolder {
         Files.writeString(dir.resolve(REMOVED), why.getMessage() + "\n");
     }
 
-    /// Whether the folder has a note that this node was removed. A note about another node does not
-    /// count: the folder was reused. A note without a node ID counts for the node in the folder.
-    static boolean wasRemoved(Path dir, NodeId node) throws IOException {
+    /// Returns the removal that the folder has a note about; null if there is none. A note about another node does not
+    /// count: the folder was reused. A note without a node ID counts for the node in the folder. A second ID is that of the
+    /// cluster's successor.
+    static @Nullable RemovedException readRemoved(Path dir, NodeId node) throws IOException {
         try {
-            var named = NODE_ID.matcher(Files.readString(dir.resolve(REMOVED), ISO_8859_1));
-            return !named.find() || named.group().equals(node.toString());
+            var named = ID.matcher(Files.readString(dir.resolve(REMOVED), ISO_8859_1));
+            if (!named.find()) return new RemovedException(node);
+            if (!named.group().equals(node.toString())) return null;
+            return named.find()
+                    ? new RemovedException(node, ClusterId.parse(named.group()))
+                    : new RemovedException(node);
         } catch (NoSuchFileException missing) {
-            return false;
+            return null;
         }
+    }
+
+    static boolean wasRemoved(Path dir, NodeId node) throws IOException {
+        return readRemoved(dir, node) != null;
     }
 
     /// Deletes the note about an earlier node. Called when the folder has a new node.

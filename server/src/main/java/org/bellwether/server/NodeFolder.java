@@ -2,6 +2,7 @@ package org.bellwether.server;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -87,9 +88,12 @@ final class NodeFolder implements AutoCloseable {
                     + ", but its log to cluster " + latest.cluster());
         }
         boolean settled = recovered.memberships().getLast().index() <= recovered.commitIndex();
-        if (wasRemoved(dir, identity) || settled && latest.wasRemoved(identity.node())) {
-            var removed = new RemovedException(identity.node());
-            throw new StartException(removed.getMessage() + RecoveryAdvice.afterRemoval(dir),
+        var removed = settled && latest.wasRemoved(identity.node())
+                ? new RemovedException(identity.node())
+                : notedRemoval(dir, identity);
+        if (removed != null) {
+            throw new StartException(
+                    removed.getMessage() + RecoveryAdvice.afterRemoval(removed, dir),
                     removed);
         }
         var kept = storedJoinRecord(dir, identity);
@@ -113,9 +117,10 @@ final class NodeFolder implements AutoCloseable {
         return newest;
     }
 
-    private static boolean wasRemoved(Path dir, Identity identity) throws StartException {
+    private static @Nullable RemovedException notedRemoval(Path dir, Identity identity)
+            throws StartException {
         try {
-            return DataFolder.wasRemoved(dir, identity.node());
+            return DataFolder.readRemoved(dir, identity.node());
         } catch (IOException broken) {
             throw new StartException("cannot start from " + dir + ": " + broken.getMessage(),
                     broken);
@@ -241,6 +246,14 @@ final class NodeFolder implements AutoCloseable {
         return latest.authority().equals(known.authority())
                 ? known.withAuthorities(latest.authorities())
                 : known;
+    }
+
+    FolderCluster cluster() {
+        boolean hasJoined = Files.exists(dir.resolve(JoinFiles.MEMBERSHIP));
+        boolean isRecovered = Files.exists(dir.resolve(ClusterRecovery.OLD_LOG));
+        return new FolderCluster(identity.cluster(),
+                joinRecord.contacts().size() == 1 && !hasJoined && !isRecovered,
+                latestSecurity.version() > 0);
     }
 
     Path dir() {

@@ -1,8 +1,10 @@
 package org.bellwether.server;
 
+import java.nio.file.Path;
 import org.bellwether.api.Address;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.LostEntriesException;
+import org.bellwether.api.RemovedException;
 import org.bellwether.log.DamagedLogException;
 import org.bellwether.storage.StorageCongestedException;
 import org.bellwether.storage.StorageDamagedException;
@@ -67,7 +69,12 @@ final class RecoveryAdvice {
     }
 
     /// This folder may be the only copy that is left, if the other nodes are lost.
-    static String afterRemoval(Object dir) {
+    static String afterRemoval(RemovedException removed, Path dir) {
+        if (removed.successor() != null) {
+            return ". " + dir + " still has the data, which `bell backup --dir` saves. If the"
+                    + " recovery was a mistake, stop all nodes of the new cluster, and delete "
+                    + dir.resolve(DataFolder.REMOVED);
+        }
         return ". " + dir + " still has the data as of its removal. If that cluster is lost, `bell"
                 + " recover` creates a new one from this data; otherwise the folder can be deleted";
     }

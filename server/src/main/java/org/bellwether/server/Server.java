@@ -14,6 +14,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.bellwether.api.Address;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.ClusterEvent;
@@ -118,6 +119,10 @@ public final class Server implements AutoCloseable {
                                 : null,
                         config.memory().shares()));
         http.serveMetrics(metrics::render, config.security().openMetrics());
+        Supplier<List<String>> returned = () -> transport.returnedNodes()
+                .warnings(System.nanoTime());
+        http.reportWarnings(returned);
+        metrics.countReturnedNodes(() -> returned.get().size());
         http.allowBrowsers(config.endpoints().browsers());
         http.reportMemory(config.memory().shares());
     }
@@ -139,9 +144,17 @@ public final class Server implements AutoCloseable {
     /// @throws StartException if the node cannot start; nothing is left running
     public static Server start(ServerConfig config, Consumer<? super Throwable> onHalt)
             throws StartException {
+        return start(config, onHalt, _ -> null);
+    }
+
+    /// Like [#start(ServerConfig, Consumer)], if the check accepts the cluster in the folder.
+    public static Server start(ServerConfig config, Consumer<? super Throwable> onHalt,
+            FolderCluster.Check check) throws StartException {
         var folder = NodeFolder.open(config);
         Server server = null;
         try {
+            var refusal = check.refusalOf(folder.cluster());
+            if (refusal != null) throw new StartException(refusal);
             if (!isSecure(folder)) {
                 config.requireAllowed(folder.http());
                 config.requireAllowed(folder.peer());
@@ -235,6 +248,8 @@ public final class Server implements AutoCloseable {
             started.get();
         } catch (ExecutionException failed) {
             var why = failed.getCause() == null ? failed : failed.getCause();
+            if (why instanceof RemovedException)
+                throw new StartException(String.valueOf(why.getMessage()), why);
             throw new StartException("cannot start from " + config.dir() + ": " + why.getMessage()
                     + (why instanceof MismatchedTablesException
                             ? RecoveryAdvice

@@ -12,7 +12,7 @@ public final class Exit {
     public static final int UNKNOWN = 3;
     /// Nothing happened: no node is reachable, there is no leader, or the disk is full.
     public static final int UNAVAILABLE = 4;
-    /// The node was removed from its cluster.
+    /// The node was removed from its cluster, or `bell recover` has replaced the cluster.
     public static final int REMOVED = 5;
     /// The node halted: its disk or an internal check failed.
     public static final int HALTED = 70;

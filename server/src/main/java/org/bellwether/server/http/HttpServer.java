@@ -21,10 +21,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.bellwether.api.Address;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
@@ -171,6 +173,11 @@ public final class HttpServer implements AutoCloseable {
     /// @param limits in bytes, by name
     public void reportMemory(Map<String, Long> limits) {
         clusterRoutes.reportMemory(limits);
+    }
+
+    /// @param warnings of this node, beside those of the cluster; called on the loop
+    public void reportWarnings(Supplier<List<String>> warnings) {
+        clusterRoutes.reportWarnings(warnings);
     }
 
     /// Sets what web pages may do. Called before [#bind].

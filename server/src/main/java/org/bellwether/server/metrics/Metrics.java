@@ -102,6 +102,11 @@ public final class Metrics implements AutoCloseable {
         this.storage = new StorageSampler(storage);
     }
 
+    /// @param count of the nodes of a replaced cluster that have dialed this one lately; called on the loop
+    public void countReturnedNodes(LongSupplier count) {
+        node.countReturnedNodes(count);
+    }
+
     /// Called on the loop, before the node starts.
     ///
     /// @param longestTurnNanos returns the longest recent turn of the loop

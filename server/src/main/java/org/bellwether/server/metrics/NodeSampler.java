@@ -31,6 +31,7 @@ final class NodeSampler {
     private final Map<String, ClientPort<?>> ports;
     private final LoopDelay loopDelay;
     private LongSupplier longestTurnNanos = () -> 0;
+    private LongSupplier returnedNodes = () -> 0;
     private final DurationHistogram logSyncs = new DurationHistogram();
     private final Map<ClusterEvent.Kind, Long> events = new EnumMap<>(ClusterEvent.Kind.class);
 
@@ -41,6 +42,10 @@ final class NodeSampler {
         this.version = version;
         this.ports = ports;
         this.loopDelay = new LoopDelay(loop);
+    }
+
+    void countReturnedNodes(LongSupplier count) {
+        returnedNodes = count;
     }
 
     /// See [Metrics#start].
@@ -61,6 +66,9 @@ final class NodeSampler {
         sampleNode(samples);
         samples.gauge("bellwether_members", "Number of nodes in the membership.",
                 node.cluster().members().size());
+        samples.gauge("bellwether_returned_nodes",
+                "Nodes from before a recovery that have dialed this node in the last 15 minutes.",
+                returnedNodes.getAsLong());
         // The others only know what the leader has told them.
         if (node.node().leads()) sampleCluster(samples, node.cluster());
         sampleQueues(samples);

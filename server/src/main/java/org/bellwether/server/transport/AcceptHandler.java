@@ -72,10 +72,8 @@ final class AcceptHandler extends ByteToMessageDecoder {
         var refusal = links.refusalOf(hello);
         if (refusal == null) {
             welcome(context, hello, security);
-        } else if (links.wasRemoved(hello)) {
-            refuse(context, HandshakeReply.removed());
         } else {
-            refuse(context, refusal);
+            close(context, links.refuse(hello, context.channel(), refusal));
         }
     }
 
@@ -92,12 +90,12 @@ final class AcceptHandler extends ByteToMessageDecoder {
     }
 
     private void refuse(ChannelHandlerContext context, String reason) {
-        refuse(context, HandshakeReply.refused(reason));
+        links.logRefusal(context.channel(), reason);
+        close(context, HandshakeReply.refused(reason));
     }
 
-    private void refuse(ChannelHandlerContext context, HandshakeReply reply) {
+    private void close(ChannelHandlerContext context, HandshakeReply reply) {
         finish();
-        links.logRefusal(context.channel(), String.valueOf(reply.refusal()));
         context.writeAndFlush(Unpooled.wrappedBuffer(reply.encode()))
                 .addListener(ChannelFutureListener.CLOSE);
     }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
+import org.bellwether.api.ClusterId;
 import org.bellwether.transport.BadFrameException;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,11 @@ final class DialHandler extends ByteToMessageDecoder {
         var security = new LinkSecurity(owner.settings().tls(), context.channel());
         // Only the expected node may tell this one that it was removed, or runs twice.
         var distrust = security.refusalOf(link.peer().id());
-        if (distrust != null) {
+        var successor = reply.successor();
+        if (successor != null) {
+            onSuccessor(successor, security);
+            context.close();
+        } else if (distrust != null) {
             link.reportError(distrust);
             context.close();
         } else if (refusal == null) {
@@ -78,6 +83,18 @@ final class DialHandler extends ByteToMessageDecoder {
             if (reply.isRemoval()) owner.expelled(link.peer().id());
             owner.duplicates().refused(link.peer().id(), refusal);
             context.close();
+        }
+    }
+
+    /// Any node of the successor may have taken the address of the expected one.
+    private void onSuccessor(ClusterId successor, LinkSecurity security) {
+        if (security.isTrusted()
+                && Lineage.succeeds(successor, owner.settings().self().cluster())) {
+            owner.warn("A node of cluster " + successor + " has the address " + link.peer().peer()
+                    + " of node " + link.peer().name());
+            owner.replacedBy(successor);
+        } else {
+            link.reportError("it cannot prove that it has replaced this cluster");
         }
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.bellwether.api.ClusterId;
 import org.bellwether.transport.BadFrameException;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ record HandshakeReply(int protocol, @Nullable String refusal, boolean isRemoval)
     private static final int WELCOME = 0;
     private static final int REFUSED = 1;
     private static final int REMOVED = 2;
+    private static final String REPLACED = "`bell recover` has replaced the cluster of the caller by cluster ";
 
     static HandshakeReply welcome() {
         return new HandshakeReply(Hello.PROTOCOL, null, false);
@@ -30,6 +32,22 @@ record HandshakeReply(int protocol, @Nullable String refusal, boolean isRemoval)
 
     static HandshakeReply removed() {
         return new HandshakeReply(Hello.PROTOCOL, "the caller was removed from the cluster", true);
+    }
+
+    /// Counts as a removal, which also stops the programs that know nothing of successors.
+    static HandshakeReply replacedBy(ClusterId successor) {
+        return new HandshakeReply(Hello.PROTOCOL, REPLACED + successor, true);
+    }
+
+    /// Returns the cluster that claims to have replaced that of the dialing node; null if the reply is another one.
+    @Nullable
+    ClusterId successor() {
+        if (!isRemoval || refusal == null || !refusal.startsWith(REPLACED)) return null;
+        try {
+            return ClusterId.parse(refusal.substring(REPLACED.length()));
+        } catch (IllegalArgumentException garbled) {
+            return null;
+        }
     }
 
     byte[] encode() {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +31,7 @@ final class IncomingLinks {
     private final Map<NodeId, Reader> links = new LinkedHashMap<>();
     private Set<NodeId> members = Set.of();
     private Set<NodeId> removed = Set.of();
+    private final Set<NodeId> reportedFormerMembers = new HashSet<>();
     private int handshakes;
 
     IncomingLinks(NettyTransport owner) {
@@ -40,6 +42,7 @@ final class IncomingLinks {
         var before = this.members;
         this.members = members;
         this.removed = removed;
+        reportedFormerMembers.retainAll(members);
         for (var link : new ArrayList<>(links.entrySet())) {
             boolean hasLeft = !members.contains(link.getKey()) && before.contains(link.getKey());
             if (hasLeft || removed.contains(link.getKey())) link.getValue().channel.close();
@@ -104,10 +107,32 @@ final class IncomingLinks {
                         : null;
     }
 
-    /// Whether the dialing node was a member and was removed.
-    boolean wasRemoved(Hello hello) {
-        return hello.cluster().equals(owner.settings().self().cluster())
-                && removed.contains(hello.from());
+    /// Logs a refusal, and returns the reply to it.
+    ///
+    /// @param reason from [#refusalOf]
+    HandshakeReply refuse(Hello hello, Channel channel, String reason) {
+        var self = owner.settings().self();
+        if (Lineage.succeeds(self.cluster(), hello.cluster())) {
+            var warning = owner.returnedNodes().add(hello, System.nanoTime());
+            owner.warn(warning, warning);
+            return HandshakeReply.replacedBy(self.cluster());
+        }
+        boolean isOurs = hello.cluster().equals(self.cluster());
+        if (isOurs && removed.contains(hello.from())) {
+            var reply = HandshakeReply.removed();
+            logRefusal(channel, String.valueOf(reply.refusal()));
+            return reply;
+        }
+        var former = isOurs ? owner.memberAtOwnAddress(hello.expectedNode()) : null;
+        if (former == null) {
+            logRefusal(channel, reason);
+            return HandshakeReply.refused(reason);
+        }
+        var advice = "%s had the address %s, which a new node has taken; run `bell remove %1$s`"
+                .formatted(former.name(), former.peer());
+        // All other nodes dial it twice a second.
+        if (reportedFormerMembers.add(former.id())) owner.warn(advice);
+        return HandshakeReply.refused(advice);
     }
 
     void logRefusal(Channel channel, String reason) {

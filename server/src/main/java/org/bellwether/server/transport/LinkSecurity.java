@@ -32,6 +32,11 @@ final class LinkSecurity {
         return fit;
     }
 
+    /// Whether the other side has a certificate of the cluster's authority, or the cluster has no authority.
+    boolean isTrusted() {
+        return tls.current() == null || session != null && fit() != LinkFit.REFUSED;
+    }
+
     /// Returns why the other side is not accepted as this node; null if it is.
     @Nullable
     String refusalOf(NodeId claimed) {

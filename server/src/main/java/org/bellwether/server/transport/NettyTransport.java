@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.bellwether.api.Address;
+import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.server.loop.EventLoops;
@@ -78,6 +79,7 @@ public final class NettyTransport implements Transport {
     private final Map<NodeId, Address> newAddresses = new HashMap<>();
     private final IncomingLinks incoming = new IncomingLinks(this);
     private final DuplicateWatch duplicates;
+    private final ReturnedNodes returnedNodes;
     private final List<OutgoingLink> unflushed = new ArrayList<>();
 
     /// @param loop the node's event loop, one of `loops`
@@ -95,6 +97,7 @@ public final class NettyTransport implements Transport {
         this.handshakeMax = handshakeMax;
         this.warnings = new ConnectionWarnings(warn);
         this.duplicates = new DuplicateWatch(this);
+        this.returnedNodes = new ReturnedNodes(settings.limits().membersMax());
         this.channels = new DefaultChannelGroup(loop, true);
     }
 
@@ -144,6 +147,17 @@ public final class NettyTransport implements Transport {
     /// there, whose address it took over.
     boolean isOwnAddress(Address address) {
         return address.equals(address());
+    }
+
+    /// Returns this member if the membership lists it at the address that this node has taken over; else null.
+    @Nullable
+    Member memberAtOwnAddress(NodeId node) {
+        var link = outgoing.get(node);
+        return link != null && isOwnAddress(link.peer().peer()) ? link.peer() : null;
+    }
+
+    public ReturnedNodes returnedNodes() {
+        return returnedNodes;
     }
 
     /// Completed when every socket is closed, after [#close].
@@ -349,6 +363,10 @@ public final class NettyTransport implements Transport {
 
     void expelled(NodeId by) {
         if (!closed && receiver != null) receiver.removedFromCluster(by);
+    }
+
+    void replacedBy(ClusterId successor) {
+        if (!closed && receiver != null) receiver.clusterReplaced(successor);
     }
 
     void duplicateFound(String where) {

@@ -274,6 +274,24 @@ class NettyTransportTest {
     }
 
     @Test
+    void aNodeAtTheAddressOfADeadOneNamesIt_once() throws IOException {
+        try (var a = new TestNode(loops, 1); var b = new TestNode(loops, 2)) {
+            var dead = TestNode.member(TestNode.id(3), a.address());
+            var advice = "n3 had the address " + a.address()
+                    + ", which a new node has taken; run `bell remove n3`";
+            a.connect(a.member(), b.member(), dead);
+            for (int attempt = 0; attempt < 2; attempt++) {
+                b.connect(a, b);
+                b.forget();
+                b.connect(a.member(), b.member(), dead);
+                b.awaitWarning("it refuses us: " + advice);
+            }
+            assertEquals(List.of("warning: " + advice),
+                    a.seen().stream().filter(event -> event.startsWith("warning: ")).toList());
+        }
+    }
+
+    @Test
     void nodesOfDifferentClustersRefuseEachOther_andBothLogIt() throws IOException {
         var other = new ClusterId(new UUID(8, 8));
         try (var a = new TestNode(loops, 1);

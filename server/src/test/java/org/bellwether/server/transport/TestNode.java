@@ -196,6 +196,11 @@ final class TestNode implements Transport.Receiver, AutoCloseable {
     }
 
     @Override
+    public void clusterReplaced(ClusterId successor) {
+        note("replaced by " + successor);
+    }
+
+    @Override
     public void duplicateFound(String where) {
         note("duplicate at " + where);
     }

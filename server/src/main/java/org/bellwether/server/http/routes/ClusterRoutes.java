@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.bellwether.api.AsciiNumbers;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.CatchUp;
@@ -36,6 +37,7 @@ public final class ClusterRoutes {
     private final String version;
     private final NodeSecurity security;
     private Map<String, Long> memoryLimits = Map.of();
+    private Supplier<List<String>> nodeWarnings = List::of;
     private boolean isStopping;
 
     public ClusterRoutes(KeyValueStore store, String version, NodeSecurity security) {
@@ -61,6 +63,10 @@ public final class ClusterRoutes {
     /// @param limits in bytes, by name
     public void reportMemory(Map<String, Long> limits) {
         memoryLimits = limits;
+    }
+
+    public void reportWarnings(Supplier<List<String>> warnings) {
+        nodeWarnings = warnings;
     }
 
     /// From now on the node reports that it is not ready, although it still serves.
@@ -113,6 +119,7 @@ public final class ClusterRoutes {
 
     private List<String> warnings(ClusterView view) {
         var warnings = new ArrayList<>(view.warnings());
+        warnings.addAll(nodeWarnings.get());
         var ofCertificate = security.tls().warning();
         if (ofCertificate != null) warnings.add(ofCertificate);
         var settings = security.cluster().settings();
