@@ -26,10 +26,7 @@ class PackageIT {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void nodeRunsFromThePackage(@TempDir Path dir) throws Exception {
-        var file = run(dir, "packaging/build", "tar");
-        run(dir, "tar", "-C", dir.toString(), "-xzf", file);
-        var name = Path.of(file).getFileName().toString().replaceAll("-linux-.*", "");
-        var bell = dir.resolve(name).resolve("bin/bell").toString();
+        var bell = unpack(dir);
         var http = "127.0.0.1:" + port;
         try (var node = BellProcess.startAs(List.of(bell), "serve", "--new", "--dir",
                 dir.resolve("data").toString(), "--http", http, "--peer",
@@ -42,6 +39,14 @@ class PackageIT {
             assertTrue(node.lines().stream().noneMatch(line -> line.contains("[warning]")
                     || line.startsWith("WARNING")), node::text);
         }
+    }
+
+    /// Builds the package, unpacks it in this folder, and returns the path of its `bell`.
+    static String unpack(Path dir) throws Exception {
+        var file = run(dir, "packaging/build", "tar");
+        run(dir, "tar", "-C", dir.toString(), "-xzf", file);
+        var name = Path.of(file).getFileName().toString().replaceAll("-linux-.*", "");
+        return dir.resolve(name).resolve("bin/bell").toString();
     }
 
     /// @return the last line of the output

@@ -14,6 +14,7 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.cli.terminal.ProgressBar;
 import org.bellwether.server.BackupFile;
+import org.bellwether.server.FolderOwner;
 import org.bellwether.server.StartException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -56,7 +57,9 @@ public final class BackupCommand implements Runnable {
             if (dir == null) {
                 receiveBackup();
             } else {
-                System.out.println(describe(BackupFile.fromFolder(dir, file)));
+                try (var _ = FolderOwner.keep(dir)) {
+                    System.out.println(describe(BackupFile.fromFolder(dir, file)));
+                }
             }
         } catch (StartException refused) {
             throw new Failure(Exit.USAGE, FailureReason.of(refused));

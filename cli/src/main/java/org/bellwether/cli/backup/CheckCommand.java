@@ -5,6 +5,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.FolderCheck;
+import org.bellwether.server.FolderOwner;
 import org.bellwether.server.StartException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -19,7 +20,7 @@ public final class CheckCommand implements Runnable {
 
     @Override
     public void run() {
-        try {
+        try (var _ = FolderOwner.keep(dir)) {
             var report = FolderCheck.run(dir);
             System.out.println(report.summary());
             report.findings().forEach(System.out::println);

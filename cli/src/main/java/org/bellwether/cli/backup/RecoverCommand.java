@@ -6,6 +6,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.ClusterRecovery;
+import org.bellwether.server.FolderOwner;
 import org.bellwether.server.StartException;
 import org.bellwether.server.StorageKind;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(name = "recover", description = {
         "Creates a new one-node cluster from this node's data. Use it only if a majority of voters is lost for good.",
         "Acknowledged writes that this node does not have are lost. Writes that were never acknowledged may be"
-                + " applied. Never start the other nodes of the old cluster again."})
+                + " applied. Disable the services of the other old nodes, or empty their folders."})
 public final class RecoverCommand implements Runnable {
     @Option(names = "--dir", required = true, paramLabel = "DIR",
             description = "The data folder of the surviving node, which must be stopped. The old log is kept there under another name.")
@@ -35,7 +36,7 @@ public final class RecoverCommand implements Runnable {
                     + " and all data that only its other nodes have. Use --force if a majority"
                     + " of voters is lost for good. Nothing was changed");
         }
-        try {
+        try (var owner = FolderOwner.keep(dir)) {
             var done = ClusterRecovery.recover(dir, storage);
             System.out.println("%s is now node %s of a new cluster, %s, of one node (before: %s)"
                     .formatted(dir, done.self().name(), done.created(), done.lost()));
@@ -46,7 +47,13 @@ public final class RecoverCommand implements Runnable {
                     + " acknowledged");
             System.out.println("lost: all later entries that only the other nodes had, after entry "
                     + done.last());
-            System.out.println("start it with: bell serve --dir " + dir);
+            System.out.println(
+                    """
+                            on the machines of all other old nodes, disable the service before they return: \
+                            systemctl disable --now bellwether
+                              an old node stops by itself only once it reaches this node at %s"""
+                            .formatted(done.self().peer()));
+            System.out.println(NextStep.start(dir, owner, ""));
         } catch (StartException refused) {
             throw new Failure(Exit.USAGE, FailureReason.of(refused));
         }

@@ -15,6 +15,7 @@ import org.bellwether.cli.terminal.ProgressBar;
 import org.bellwether.server.BackupFile;
 import org.bellwether.server.BackupFile.NewCluster;
 import org.bellwether.server.Bootstrap;
+import org.bellwether.server.FolderOwner;
 import org.bellwether.server.ServerConfig;
 import org.bellwether.server.StartException;
 import org.bellwether.server.StorageKind;
@@ -70,7 +71,7 @@ public final class RestoreCommand implements Runnable {
     public void run() {
         new Listeners().add("--http", http).add("--peer", peer);
         BackupCommand.requireFile(file);
-        try {
+        try (var owner = FolderOwner.keep(dir)) {
             var progress = new ProgressBar("restore", BackupFile.countRows(file), "rows");
             var config = advertise.of(new ServerConfig(dir, http, peer, insecure)).withStorage(
                     storage == null ? StorageKind.ROCKSDB : storage);
@@ -82,9 +83,9 @@ public final class RestoreCommand implements Runnable {
                     .formatted(dir, summary.revision(), summary.keys()));
             if (!withoutUsers && BackupFile.securityOf(file).version() > 0)
                 System.out.println("it has the users and the certificate authority of the backup");
-            System.out.println("start it with: bell serve --dir " + dir
-                    + (storage == StorageKind.MEMORY ? " --storage memory" : "")
-                    + (insecure ? " --insecure --http " + http + " --peer " + peer : ""));
+            System.out.println(NextStep.start(dir, owner,
+                    (storage == StorageKind.MEMORY ? " --storage memory" : "")
+                            + (insecure ? " --insecure --http " + http + " --peer " + peer : "")));
         } catch (IOException unreadable) {
             throw new Failure(Exit.USAGE,
                     "cannot restore " + file + ": " + FailureReason.of(unreadable));

@@ -31,6 +31,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.Bootstrap;
+import org.bellwether.server.FolderOwner;
 import org.bellwether.server.MemoryBudget;
 import org.bellwether.server.Server;
 import org.bellwether.server.ServerConfig;
@@ -219,6 +220,16 @@ public final class ServeCommand implements Runnable {
                     + " `bell voters N` changes the target of an existing cluster");
         }
         dir = folder();
+        try (var owner = FolderOwner.keep(dir)) {
+            if (owner.user() != null) {
+                log.warn("{} belongs to user {}; run the node as that user. Files that root creates"
+                        + " go to that user only when the node stops", dir, owner.user());
+            }
+            serve(log, output, owner);
+        }
+    }
+
+    private void serve(Logger log, LogOutput output, FolderOwner owner) throws StartException {
         boolean isNew = (fresh || !join.isEmpty()) && !Bootstrap.isNode(dir);
         var contacts = isNew && !fresh ? security.contacts(join) : null;
         var host = chooseAddresses(isNew, contacts != null && contacts.isInvited());
@@ -238,7 +249,13 @@ public final class ServeCommand implements Runnable {
             createCluster(config);
         }
         Thread.ofPlatform().daemon().name("compiler-priority").start(CompilerPriority::lower);
-        var server = Server.start(config, why -> halt(log, output, why));
+        var server = Server.start(config, why -> {
+            owner.close();
+            halt(log, output, why);
+        }, isNew || join.isEmpty()
+                ? _ -> null
+                : new JoinCheck(dir, NodeUrl.addresses(join), hasToken(), log));
+        owner.ignoreSignals();
         if (host != null) ListenHost.remember(dir, host);
         var signals = StopSignals.install();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -246,6 +263,7 @@ public final class ServeCommand implements Runnable {
             server.reportStopping();
             signals.awaitSecond(drain);
             server.close();
+            owner.close();
             log.info("stopped");
             output.awaitWritten();
         }, "stop"));
@@ -267,6 +285,15 @@ public final class ServeCommand implements Runnable {
                     .start(new JoinProgress(self.name(), server.http(), login));
         }
         awaitSignal();
+    }
+
+    /// A node that has joined needs no token, so its file may be gone.
+    private boolean hasToken() {
+        try {
+            return security.contacts(join).isInvited();
+        } catch (Failure unreadable) {
+            return false;
+        }
     }
 
     private Path folder() {
@@ -360,7 +387,9 @@ public final class ServeCommand implements Runnable {
     /// calls this method.
     private static void halt(Logger log, LogOutput output, Throwable why) {
         boolean removed = why instanceof RemovedException;
-        if (removed) {
+        if (why instanceof RemovedException replaced && replaced.successor() != null) {
+            log.error("{}", why.getMessage());
+        } else if (removed) {
             log.info("{}", why.getMessage());
         } else {
             log.error("the node halted: {}",
