@@ -233,6 +233,9 @@ run_bell() { # JDK JAR ARGUMENT …
     backup) if typed_option dir "$@" >/dev/null; then flags="$large"; else flags="$small"; fi ;;
     *) flags="$small" ;;
   esac
+  # The JVM reads this variable after its command line.
+  # shellcheck disable=SC2086 # flags are words
+  if [ -n "${_JAVA_OPTIONS:-}" ]; then _JAVA_OPTIONS+=" $(initial_heap_flag $flags $_JAVA_OPTIONS)"; fi
   # shellcheck disable=SC2046,SC2086 # flags are words
   exec "$jdk/bin/java" $flags $(initial_heap_flag $flags) ${cache:+"-XX:AOTCache=$cache"} -jar "$jar" "$@"
 }

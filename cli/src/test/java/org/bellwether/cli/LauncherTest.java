@@ -147,7 +147,7 @@ class LauncherTest {
     @CsvSource({"JAVA_TOOL_OPTIONS, -Xms600m, get", "JDK_JAVA_OPTIONS, -Xms1G, serve",
             "JAVA_TOOL_OPTIONS, -XX:InitialHeapSize=600m, dev",
             "JDK_JAVA_OPTIONS, \"-Xms1g\", backup",
-            "BELLWETHER_NODE_FLAGS, -Xms1g, serve"})
+            "BELLWETHER_NODE_FLAGS, -Xms1g, serve", "_JAVA_OPTIONS, -Xms1g, status"})
     void initialHeapIsReducedToTheMaximum(String variable, String flag, String command,
             @TempDir Path dir) throws Exception {
         fakeJdk(dir, """
