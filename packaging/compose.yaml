@@ -7,7 +7,8 @@
 #   redis-cli --tls --cacert ca.pem --user admin --askpass -p 6401 set greeting hello
 x-node: &node
   image: localhost/bellwether:latest
-  restart: on-failure
+  # A node that has halted or was removed must stay stopped, and Compose cannot tell that from a crash.
+  restart: "no"
   stop_grace_period: 30s
   read_only: true
   # Netty and RocksDB unpack native code there.
@@ -25,7 +26,6 @@ services:
   setup:
     <<: *node
     profiles: [setup]
-    restart: "no"
     command: [ca, create, /data]
     volumes: ["secrets:/data"]
   n1:

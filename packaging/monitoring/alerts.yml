@@ -1,5 +1,5 @@
 # Alerts for a Bellwether cluster whose nodes are scraped as the job "bellwether".
-# Each runbook is a paragraph of docs/monitoring.md that says what to do.
+# Each runbook is a paragraph of docs/monitoring.md that says what to do. The links lead to the manual of the installed package.
 groups:
   - name: bellwether
     rules:
@@ -9,7 +9,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }} has no leader: writes and linearizable reads fail"
-          runbook_url: docs/monitoring.md#bellwethernoleader
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwethernoleader
 
       - alert: BellwetherTwoLeaders
         expr: sum by (job) (bellwether_leader) > 1
@@ -17,14 +17,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }} has {{ $value }} leaders: its nodes form separate clusters, and each takes writes"
-          runbook_url: docs/monitoring.md#bellwethertwoleaders
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwethertwoleaders
 
       - alert: BellwetherOldNodeReturned
         expr: bellwether_returned_nodes > 0
         labels: {severity: warning}
         annotations:
           summary: "nodes from before a recovery have dialed the node at {{ $labels.instance }}"
-          runbook_url: docs/monitoring.md#bellwetheroldnodereturned
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetheroldnodereturned
 
       - alert: BellwetherNodeDown
         expr: up{job="bellwether"} == 0
@@ -32,7 +32,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the node at {{ $labels.instance }} does not answer"
-          runbook_url: docs/monitoring.md#bellwethernodedown
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwethernodedown
 
       - alert: BellwetherNodeNotReady
         expr: bellwether_ready == 0
@@ -40,7 +40,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the node at {{ $labels.instance }} runs, but cannot serve requests"
-          runbook_url: docs/monitoring.md#bellwethernodenotready
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwethernodenotready
 
       - alert: BellwetherNoFailureTolerated
         expr: max by (job) (bellwether_failures_tolerated) == 0 and max by (job) (bellwether_voters) > 1
@@ -48,7 +48,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }} would stop at the next failure of a node"
-          runbook_url: docs/monitoring.md#bellwethernofailuretolerated
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwethernofailuretolerated
 
       - alert: BellwetherNodeLags
         expr: max by (job, peer) (bellwether_peer_lag_seconds and bellwether_peer_up == 1) > 10
@@ -56,7 +56,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.peer }} is {{ $value | humanizeDuration }} behind the leader"
-          runbook_url: docs/monitoring.md#bellwethernodelags
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwethernodelags
 
       - alert: BellwetherDiskFills
         expr: >
@@ -66,7 +66,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the disk of the {{ $labels.folder }} at {{ $labels.instance }} is nearly full, or will be within a day"
-          runbook_url: docs/monitoring.md#bellwetherdiskfills
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherdiskfills
 
       - alert: BellwetherDiskFull
         expr: bellwether_disk_free_bytes / bellwether_disk_size_bytes < 0.03
@@ -74,7 +74,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the disk of the {{ $labels.folder }} at {{ $labels.instance }} is full"
-          runbook_url: docs/monitoring.md#bellwetherdiskfull
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherdiskfull
 
       - alert: BellwetherSlowSyncs
         expr: >
@@ -83,7 +83,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "1 % of the syncs at {{ $labels.instance }} take longer than {{ $value | humanizeDuration }}"
-          runbook_url: docs/monitoring.md#bellwetherslowsyncs
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherslowsyncs
 
       - alert: BellwetherLoopBlocked
         expr: bellwether_loop_delay_max_seconds > 0.5
@@ -91,14 +91,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the node at {{ $labels.instance }} pauses for up to {{ $value | humanizeDuration }}"
-          runbook_url: docs/monitoring.md#bellwetherloopblocked
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherloopblocked
 
       - alert: BellwetherLeaderChanges
         expr: max by (job) (increase(bellwether_events_total{kind="leader_elected"}[15m])) > 3
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} changes its leader again and again"
-          runbook_url: docs/monitoring.md#bellwetherleaderchanges
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherleaderchanges
 
       - alert: BellwetherDataProblem
         expr: >
@@ -107,4 +107,4 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }} reported {{ $labels.kind }}"
-          runbook_url: docs/monitoring.md#bellwetherdataproblem
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherdataproblem

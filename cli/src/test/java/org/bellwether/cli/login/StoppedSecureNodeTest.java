@@ -18,7 +18,8 @@ class StoppedSecureNodeTest {
     @Timeout(300)
     void openNodesCanBeAsked(@TempDir Path dir) throws Exception {
         try (var machines = new Machines(dir, 2)) {
-            var other = machines.start(2, "bell serve --new --insecure --listen " + Machines.address(2));
+            var other = machines.start(2,
+                    "bell serve --new --insecure --listen " + Machines.address(2));
             var secure = machines.start(1, "bell serve --new --listen " + Machines.address(1));
             secure.awaitLine("serving n1 on https://");
             machines.start(1, "bell serve --new --dir " + dir.resolve("open")).awaitLine("serving");
@@ -33,7 +34,8 @@ class StoppedSecureNodeTest {
             // On the network, another program could have taken the place of a secure node.
             other.awaitLine("serving");
             var node = Machines.address(2) + ":7401";
-            assertContains("--node http://", machines.run(Exit.USAGE, 1, STATUS + " --node " + node));
+            assertContains("--node http://",
+                    machines.run(Exit.USAGE, 1, STATUS + " --node " + node));
             assertContains(OPEN, machines.run(Exit.OK, 1, STATUS + " --node http://" + node));
         }
     }
