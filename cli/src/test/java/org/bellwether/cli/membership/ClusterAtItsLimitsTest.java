@@ -34,11 +34,13 @@ import org.bellwether.server.security.SecuritySettings;
 import org.bellwether.server.security.User;
 import org.bellwether.server.tls.InitialSecurity;
 import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
 
 /// A cluster with as many users, scripts and nodes as it may have, and with the longest names and keys.
+@Tag("long")
 class ClusterAtItsLimitsTest {
     private static final Duration TIMEOUT = Duration.ofMillis(Await.TIMEOUT_MILLIS);
     private static final String PASSWORD = "password-of-admin";
