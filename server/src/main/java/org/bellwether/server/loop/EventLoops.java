@@ -21,10 +21,12 @@ import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +34,10 @@ import org.slf4j.LoggerFactory;
 
 /// Threads that each run an event loop, and the kind of socket that they support.
 public final class EventLoops implements AutoCloseable {
+    /// Scripts and their replies recurse up to their limits on a loop. The size of a frame depends on the JIT compiler, and the
+    /// usual 1 MiB is not always enough. Only the used part of a stack takes memory.
+    private static final long STACK_BYTES = 16 << 20;
+
     /// System property that selects `io_uring`, `epoll` or `nio` instead of the fastest available
     /// kind.
     public static final String KIND_PROPERTY = "bellwether.loops";
@@ -81,8 +87,17 @@ public final class EventLoops implements AutoCloseable {
         this.kind = kind;
         // The threads are not daemons: the process lives until the node is closed, even if the main
         // thread has ended.
-        group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, false),
+        group = new MultiThreadIoEventLoopGroup(threads, threadFactory(name),
                 measured(kind.ioHandlers()));
+    }
+
+    private static ThreadFactory threadFactory(String poolName) {
+        return new DefaultThreadFactory(poolName, false) {
+            @Override
+            protected Thread newThread(Runnable task, String name) {
+                return new FastThreadLocalThread(null, task, name, STACK_BYTES);
+            }
+        };
     }
 
     private IoHandlerFactory measured(IoHandlerFactory handlers) {
