@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -111,6 +112,21 @@ class LargeCollectionsTest {
         node.loop.execute(() -> answered.forEach(each -> node.node
                 .write(call(RedisCommand.LREM, "list", "0", "absent"), TIMEOUT, each::complete)));
         answered.forEach(each -> assertEquals(":0\r\n", reply(each)));
+        assertTrue(node.lastIndex() - before >= answered.size());
+    }
+
+    @Test
+    void transactionsWithLongRepliesFromASmallSetGetAnEntryEach() {
+        node.store.write(call(RedisCommand.SADD, "set", "a"), TIMEOUT).join().orThrow();
+        var draw = new Command.Transaction(List.of(), List
+                .of(new Read.Query(RedisCall.of(RedisCommand.SRANDMEMBER, "set", "-9999"), 0, 0)));
+        long before = node.lastIndex();
+        var answered = Stream.generate(CompletableFuture<Outcome>::new).limit(30).toList();
+
+        node.loop.execute(
+                () -> answered.forEach(each -> node.node.write(draw, TIMEOUT, each::complete)));
+
+        answered.forEach(each -> each.join().orThrow());
         assertTrue(node.lastIndex() - before >= answered.size());
     }
 

@@ -80,8 +80,9 @@ import org.bellwether.api.Upload;
 /// A command of Redis in a write, as far as the time and the memory matter that it takes.
 ///
 /// @param isBounded whether it uses no more elements than it has arguments. Otherwise it may go through whole collections
+/// @param multiplies whether its reply can be far larger than its keys, because it repeats elements or looks up other keys
 public record CallUse(int database, List<Bytes> keys, int arguments, int longestArgument,
-        boolean isBounded, Growth growth) {
+        boolean isBounded, boolean multiplies, Growth growth) {
     private static final Set<RedisCommand> BOUNDED = EnumSet.of(HDEL, HEXISTS, HEXPIRE, HEXPIREAT,
             HGET, HGETDEL, HGETEX, HINCRBY, HINCRBYFLOAT, HLEN, HMGET, HMSET, HPERSIST, HPEXPIRE,
             HPEXPIREAT, HSET, HSETEX, HSETNX, BLMOVE, BLPOP, BRPOP, BRPOPLPUSH, LINDEX, LLEN, LMOVE,
@@ -103,7 +104,7 @@ public record CallUse(int database, List<Bytes> keys, int arguments, int longest
         switch (request) {
             case Command.Call(var call) -> uses.add(of(database, call));
             case Read.Query query -> uses.add(of(database, query.call()));
-            case Command.Copy copy -> uses.add(new CallUse(database, copy.keys(), 0, 0, false,
+            case Command.Copy copy -> uses.add(new CallUse(database, copy.keys(), 0, 0, false, false,
                     new Growth.Stores(List.of(copy.from()), copy.to())));
             case Command.Rename rename ->
                 uses.add(withoutWork(database, new Growth.Renames(rename.from(), rename.to())));
@@ -119,7 +120,7 @@ public record CallUse(int database, List<Bytes> keys, int arguments, int longest
     }
 
     private static CallUse withoutWork(int database, Growth growth) {
-        return new CallUse(database, List.of(), 0, 0, true, growth);
+        return new CallUse(database, List.of(), 0, 0, true, false, growth);
     }
 
     private static CallUse of(int database, RedisCall call) {
@@ -134,6 +135,17 @@ public record CallUse(int database, List<Bytes> keys, int arguments, int longest
         return new CallUse(database, keys, arguments, longest,
                 BOUNDED.contains(call.command())
                         || arguments == 1 && BOUNDED_WITHOUT_COUNT.contains(call.command()),
-                Growth.of(call, keys, bytes));
+                multiplies(call), Growth.of(call, keys, bytes));
+    }
+
+    private static boolean multiplies(RedisCall call) {
+        var arguments = call.arguments();
+        return switch (call.command()) {
+            case SORT, SORT_RO -> arguments.stream()
+                    .anyMatch(each -> each.length() == 3 && each.toUtf8().equalsIgnoreCase("get"));
+            case HRANDFIELD, SRANDMEMBER, ZRANDMEMBER ->
+                arguments.size() > 1 && arguments.get(1).toUtf8().startsWith("-");
+            default -> false;
+        };
     }
 }

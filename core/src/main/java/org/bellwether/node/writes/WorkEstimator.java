@@ -95,6 +95,8 @@ final class WorkEstimator {
         long work = 0;
         for (var call : write.calls) {
             long ofCall = call.isBounded() ? 0 : SCAN_WORK_MIN;
+            // An entry keeps all its replies in memory.
+            if (call.multiplies()) ofCall = Limits.ANSWER_BYTES_MAX;
             for (var key : call.keys()) {
                 ofCall += work(call, new Location(call.database(), key));
                 if (ofCall >= Limits.ENTRY_WORK_BYTES) break;
