@@ -130,7 +130,7 @@ public final class MemoryStorage implements Storage {
         long added = 0;
         for (var change : changes) {
             added += rowBytes(change.key(), change.value());
-            if (freesOldRows) added -= rowBytes(change.key(), change.before());
+            if (freesOldRows) added -= rowBytes(change.key(), change.before()) + change.omittedBytes();
         }
         return added > 0;
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -16,8 +17,10 @@ import org.bellwether.api.RedisCall;
 import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.api.Step;
 import org.bellwether.machine.hash.CallingMachine;
 import org.bellwether.storage.Stamp;
+import org.bellwether.storage.TableChecksum;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -98,6 +101,45 @@ class HeldMemoryTest {
             "SORT_RO list BY nosort LIMIT 100 3"})
     void aReadThatKeepsLittleNeedsLittle(String line) {
         assertEquals(readLong(large.machine, line).orThrow(), readLong(small, line));
+    }
+
+    /// The steps decide which later commands of a transaction are performed, so they are a part of the rules.
+    @Test
+    void dumpOfAHashCountsTheStepsOfVersion4() {
+        var machine = new CallingMachine();
+        for (int from = 0; from < 5_000; from += 1_000)
+            machine.say("HSET big " + numbered("f# " + LONG, from, from + 1_000));
+
+        var outcome = machine.apply(
+                new Command.Transaction(List.of(), Collections.nCopies(60, query("DUMP big"))));
+
+        var steps = ((Result.Steps) outcome.orThrow().result()).outcomes();
+        assertEquals(new Outcome.Refused(
+                new Refusal.OverLimit("reply", 4_194_382, Limits.ANSWER_BYTES_MAX, "bytes")),
+                steps.getFirst());
+        assertEquals(new Outcome.Refused(
+                new Refusal.OverLimit("transaction", 10_437_840, 10_029_400, "steps")),
+                steps.getLast());
+    }
+
+    @Test
+    void theChecksumIsRightAfterAnEntryHasForgottenAReplacedValue() {
+        var machine = new CallingMachine();
+        var key = Bytes.utf8("page");
+        var page = new Command.Put(key, Bytes.utf8(LONG.repeat(100)));
+        var note = new Command.Put(key, Bytes.utf8("note"));
+        for (var steps : List.<List<Step>>of(List.of(note), List.of(new Command.Delete(key)),
+                List.of(note, page, note), List.of(note, new Command.Clear(), page))) {
+            machine.apply(page);
+
+            machine.apply(new Command.Transaction(List.of(), steps));
+
+            var sum = new TableChecksum.Sum();
+            try (var view = machine.storage.view()) {
+                view.scan(Bytes.EMPTY, sum);
+            }
+            assertEquals(sum.checksum(), machine.storage.metadata().checksum());
+        }
     }
 
     @Test

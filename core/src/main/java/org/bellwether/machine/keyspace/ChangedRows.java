@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class ChangedRows {
     /// The [Versioned#version] of the rows that are no keys.
     static final long OWN_ROW = 0;
+    /// The entry forgets a replaced value above this size. A short command such as `DEL` can replace more than the heap holds.
+    private static final int KEPT_BYTES_MAX = 4 * 1024;
 
     private final RowReader storage;
     /// In the order of their first change.
@@ -29,6 +31,8 @@ final class ChangedRows {
     private @Nullable Row lastRow;
     /// Whether all rows in the storage were deleted by this entry.
     private boolean cleared;
+    /// The checksum of the tables without the forgotten values.
+    private TableChecksum.Sum sum;
     private long touchedBytes;
     private long addedBlocks;
     private long changedBlockBytes;
@@ -40,7 +44,10 @@ final class ChangedRows {
     /// A key with its value before this entry and its current value.
     private static final class Row {
         final Bytes key;
-        final @Nullable Versioned before;
+        @Nullable
+        Versioned before;
+        /// The length of the value before, once it is forgotten; otherwise 0.
+        int omittedBytes;
         @Nullable
         Versioned now;
         /// The number of resets when this row was added to the changed blocks.
@@ -59,6 +66,7 @@ final class ChangedRows {
         this.catalog = catalog;
         this.rows = LinkedHashMap.newLinkedHashMap(expected);
         this.count = storage.metadata().keys();
+        this.sum = new TableChecksum.Sum(storage.metadata().checksum());
     }
 
     static Versioned ownRow(Bytes value, long deadline) {
@@ -94,6 +102,12 @@ final class ChangedRows {
         if (after != null) touchedBytes += after.value().length();
         row.now = after;
         rows.put(row.key, row);
+        var before = row.before;
+        if (before == null || before.value().length() <= KEPT_BYTES_MAX) return;
+        sum.remove(row.key, before);
+        row.omittedBytes = before.value().length();
+        row.before = new Versioned(Bytes.EMPTY, before.created(), before.modified(),
+                before.version(), before.expires());
     }
 
     /// @param bytes null to delete the block
@@ -151,6 +165,7 @@ final class ChangedRows {
 
     void clear() {
         cleared = true;
+        sum = new TableChecksum.Sum();
         rows.clear();
         lastRow = null;
         count = 0;
@@ -165,13 +180,11 @@ final class ChangedRows {
             put(RowKeys.CATALOG, ownRow(Bytes.EMPTY, Versioned.NEVER));
             put(RowKeys.CATALOG, ownRow(catalog.encode(), Versioned.NEVER));
         }
-        var sum = new TableChecksum.Sum(
-                cleared ? TableChecksum.NONE : storage.metadata().checksum());
         var all = new ArrayList<Change>(rows.size());
         for (var row : rows.values()) {
-            all.add(new Change(row.key, row.before, row.now));
+            all.add(new Change(row.key, row.before, row.now, row.omittedBytes));
             // Only now, because an entry may change a long value many times.
-            if (row.before != null) sum.remove(row.key, row.before);
+            if (row.before != null && row.omittedBytes == 0) sum.remove(row.key, row.before);
             if (row.now != null) sum.add(row.key, row.now);
         }
         return new RowChanges(all, metadata.withChecksum(sum.checksum()), cleared);
