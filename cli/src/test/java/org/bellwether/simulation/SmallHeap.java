@@ -34,7 +34,8 @@ final class SmallHeap extends ForwardingStorage {
     public void commit(List<Change> changes, CommitMetadata mark) {
         super.commit(changes, mark);
         for (var change : changes) {
-            if (change.before() != null) bytes -= change.before().value().length() + change.omittedBytes();
+            if (change.before() != null)
+                bytes -= change.before().value().length() + change.omittedBytes();
             if (change.value() != null) bytes += change.value().value().length();
         }
         if (bytes > HEAP_BYTES) world.violated("a node has run out of memory");

@@ -130,7 +130,8 @@ public final class MemoryStorage implements Storage {
         long added = 0;
         for (var change : changes) {
             added += rowBytes(change.key(), change.value());
-            if (freesOldRows) added -= rowBytes(change.key(), change.before()) + change.omittedBytes();
+            if (freesOldRows)
+                added -= rowBytes(change.key(), change.before()) + change.omittedBytes();
         }
         return added > 0;
     }

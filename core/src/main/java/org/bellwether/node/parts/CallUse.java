@@ -104,8 +104,9 @@ public record CallUse(int database, List<Bytes> keys, int arguments, int longest
         switch (request) {
             case Command.Call(var call) -> uses.add(of(database, call));
             case Read.Query query -> uses.add(of(database, query.call()));
-            case Command.Copy copy -> uses.add(new CallUse(database, copy.keys(), 0, 0, false, false,
-                    new Growth.Stores(List.of(copy.from()), copy.to())));
+            case Command.Copy copy ->
+                uses.add(new CallUse(database, copy.keys(), 0, 0, false, false,
+                        new Growth.Stores(List.of(copy.from()), copy.to())));
             case Command.Rename rename ->
                 uses.add(withoutWork(database, new Growth.Renames(rename.from(), rename.to())));
             case Upload.Finish _ ->

@@ -55,7 +55,8 @@ final class SpaceReclaimer {
         long shrunk = replaces ? pace.fileBytes() : 0;
         mayHaveOldRows |= replaces;
         for (var change : changes) {
-            shrunk += bytes(change, change.before()) + change.omittedBytes() - bytes(change, change.value());
+            shrunk += bytes(change, change.before()) + change.omittedBytes()
+                    - bytes(change, change.value());
             mayHaveOldRows |= change.before() != null;
         }
         shrunkSincePass = Math.max(0, shrunkSincePass + shrunk);
