@@ -24,7 +24,7 @@ public final class GetCommand implements Runnable {
     private @Nullable Level consistency;
 
     @Option(names = "--after", paramLabel = "WRITE",
-            description = "Read from the node itself, once it has applied this write: a revision, or a token from"
+            description = "Read from the node itself, once it has applied this write: a revision, or a write token from"
                     + " `put --ack leader`.")
     private @Nullable String after;
 

@@ -22,7 +22,7 @@ public final class PutCommand implements Runnable {
 
     @Option(names = "--ack", paramLabel = "WHO",
             description = "Voters that must have the write on disk: one of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})."
-                    + " 'leader' prints a token; 'get --after TOKEN' then shows whether the write was kept.")
+                    + " 'leader' prints a write token; 'get --after TOKEN' then shows whether the write was kept.")
     private AckLevel ack = AckLevel.quorum;
 
     @Mixin

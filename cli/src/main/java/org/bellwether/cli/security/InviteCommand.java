@@ -18,22 +18,23 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "invite",
-        description = "Prints the command with which a new node joins a secure cluster. Its token is secret: a node gets all data.")
+        description = "Prints the command with which a new node joins a secure cluster. Its join token is secret: a node gets all data.")
 public final class InviteCommand implements Runnable {
     private static final String PATH = "/v1/invitations";
 
     @Option(names = "--expires", paramLabel = "TIME",
-            description = "How long the token is valid, as in 30m or 7d, or never (default: 24h).")
+            description = "How long the join token is valid, as in 30m or 7d, or never (default: 24h).")
     private String expires = "24h";
 
     @Option(names = "--once", description = "Only one node can join with the token.")
     private boolean once;
 
-    @Option(names = "--list", description = "List the valid tokens instead, without their secrets.")
+    @Option(names = "--list",
+            description = "List the valid join tokens instead, without their secrets.")
     private boolean list;
 
     @Option(names = "--revoke", paramLabel = "ID",
-            description = "Make a token invalid instead. Nodes that have joined stay.")
+            description = "Make a join token invalid instead. Nodes that have joined stay.")
     private @Nullable String revoked;
 
     @Mixin
