@@ -47,13 +47,13 @@
     <tests.excluded>long</tests.excluded>
     <!-- Most tests end before code of the slower compiler, C2, would pay off. -->
     <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <junit.version>6.1.3</junit.version>
-    <archunit.version>1.5.0</archunit.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <archunit.version>1.5.1</archunit.version>
+    <errorprone.version>2.53.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <picocli.version>4.7.7</picocli.version>
     <avaje.jsonb.version>3.11</avaje.jsonb.version>
     <rocksdb.version>10.10.1.1</rocksdb.version>
@@ -63,7 +63,7 @@
     <micrometer.version>1.18.0</micrometer.version>
     <!-- The version that Micrometer uses. -->
     <prometheus.version>1.10.0</prometheus.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <uuid.generator.version>5.2.0</uuid.generator.version>
   </properties>
 
