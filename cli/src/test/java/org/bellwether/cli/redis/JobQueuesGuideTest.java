@@ -69,14 +69,13 @@ class JobQueuesGuideTest {
                 cluster.save("settings.rb", settings));
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void celerySurvivesTheLossOfEachNode(Way way) throws Exception {
+    @Test
+    void celerySurvivesTheLossOfEachNode() throws Exception {
         assumeTrue(succeeds(PYTHON, "-c", "import celery, redis"),
                 "python3-celery or python3-redis is not installed");
-        var settings = cluster.block(PAGE, "python", "localhost") + reach(way, "python");
+        cluster.startHaProxy();
         expectJobsDone("celery", program(PYTHON, "celery_jobs.py"),
-                cluster.save("celeryconfig.py", settings));
+                cluster.save("celeryconfig.py", cluster.block(PAGE, "python", "")));
     }
 
     @ParameterizedTest
