@@ -113,13 +113,13 @@ class LargeRequestsTest {
                 "DEL " + String.join(" ", keys))) {
             for (var key : keys) {
                 Await.until(key + " to be stored",
-                        () -> Conversation.ask(node.resp(), "SET", key, page).equals("+OK"));
+                        () -> DiscardingClient.ask(node.resp(), "SET", key, page).equals("+OK"));
             }
 
             send(node, List.of(List.of(line.split(" ", -1))));
 
             assertEquals(line.startsWith("DEL") ? ":0" : ":1",
-                    Conversation.ask(node.resp(), "STRLEN", keys.getLast()));
+                    DiscardingClient.ask(node.resp(), "STRLEN", keys.getLast()));
         }
     }
 
@@ -178,7 +178,7 @@ class LargeRequestsTest {
     /// Returns the lines of the replies, once all nodes have answered afterwards.
     private List<String> send(SmallNode node, List<List<String>> requests) {
         try {
-            var lines = Conversation.hold(node.resp(), requests);
+            var lines = DiscardingClient.exchange(node.resp(), requests);
             for (var line : lines)
                 assertFalse(line.contains("because of a bug"), line);
             nodes.forEach(this::expectAnswers);
@@ -193,15 +193,17 @@ class LargeRequestsTest {
     private void deleteTargets() {
         var delete = Stream.concat(Stream.of("DEL"),
                 IntStream.range(0, RequestGenerator.TARGETS).mapToObj(i -> "target:" + i)).toList();
-        Conversation.hold(nodes.getFirst().resp(), List.of(delete, List.of("SELECT", "1"), delete));
+        DiscardingClient.exchange(nodes.getFirst().resp(),
+                List.of(delete, List.of("SELECT", "1"), delete));
     }
 
     /// A delete is a write that also a node with full tables accepts. The read behind it waits until this node has applied it.
     private void expectAnswers(SmallNode node) {
         Await.until(node.name() + " to answer", () -> {
             nodes.forEach(each -> assertTrue(each.process().isAlive(), each.name() + " has ended"));
-            return Conversation
-                    .hold(node.resp(), List.of(List.of("DEL", "none"), List.of("EXISTS", "none")))
+            return DiscardingClient
+                    .exchange(node.resp(),
+                            List.of(List.of("DEL", "none"), List.of("EXISTS", "none")))
                     .equals(List.of(":0", ":0", "+OK"));
         });
         assertFalse(node.process().text().contains("a frame of"), "a link was closed");

@@ -115,7 +115,7 @@ final class StoredData {
         var replies = new ArrayList<String>();
         Await.until(() -> "replies other than " + replies, () -> {
             replies.clear();
-            replies.addAll(Conversation.hold(node, requests));
+            replies.addAll(DiscardingClient.exchange(node, requests));
             return !replies.isEmpty() && replies.stream()
                     .noneMatch(line -> line.matches("-(TRYAGAIN|OOM|CLUSTERDOWN|UNKNOWN) .*"));
         });

@@ -16,15 +16,15 @@ import org.bellwether.api.Address;
 import org.bellwether.cli.Await;
 
 /// Sends a pipeline on a connection of its own, and reads replies of any size without keeping them.
-final class Conversation {
+final class DiscardingClient {
     private static final int LINE_CHARS_MAX = 300;
     private static final int FIRST_LINES = 100;
 
-    private Conversation() {}
+    private DiscardingClient() {}
 
     /// Returns the first lines of the replies and all errors, but no contents of strings. A node may close the connection of a
     /// client that holds too much memory; the lines end there.
-    static List<String> hold(Address node, List<List<String>> requests) {
+    static List<String> exchange(Address node, List<List<String>> requests) {
         try (var socket = new Socket(node.host(), node.port())) {
             socket.setSoTimeout(Await.TIMEOUT_MILLIS);
             Thread.startVirtualThread(() -> send(socket, requests));
@@ -36,7 +36,7 @@ final class Conversation {
 
     /// Returns the first line of the reply.
     static String ask(Address node, String... words) {
-        return hold(node, List.of(List.of(words))).stream().findFirst().orElse("no reply");
+        return exchange(node, List.of(List.of(words))).stream().findFirst().orElse("no reply");
     }
 
     private static void send(Socket socket, List<List<String>> requests) {
