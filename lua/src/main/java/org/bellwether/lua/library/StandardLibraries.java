@@ -6,6 +6,7 @@ import java.util.List;
 import org.bellwether.lua.codec.JsonLibrary;
 import org.bellwether.lua.codec.MessagePackLibrary;
 import org.bellwether.lua.codec.StructLibrary;
+import org.bellwether.lua.value.Deviation;
 import org.bellwether.lua.value.LuaArguments;
 import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaString;
@@ -83,7 +84,8 @@ public final class StandardLibraries {
         LuaTable library = state.newTable();
         for (String name : List.of("create", "resume", "running", "status", "wrap", "yield")) {
             state.define(library, name, _ -> {
-                throw state.error("coroutine." + name + " is not supported");
+                throw state.deviationError(Deviation.Kind.UNSUPPORTED,
+                        "coroutine." + name + " is not supported");
             });
         }
         return library;

@@ -1,5 +1,6 @@
 package org.bellwether.lua.library;
 
+import org.bellwether.lua.value.Deviation;
 import org.bellwether.lua.value.LuaArguments;
 import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaString;
@@ -16,7 +17,7 @@ final class StringLibrary {
         state.define(library, "char", StringLibrary::fromBytes);
         state.define(library, "dump", arguments -> {
             arguments.function(1);
-            throw state.error("unable to dump given function");
+            throw state.deviationError(Deviation.Kind.UNSUPPORTED, "unable to dump given function");
         });
         state.define(library, "find", arguments -> PatternFunctions.search(arguments, true));
         state.define(library, "format", StringFormatter::format);

@@ -8,27 +8,12 @@ public final class LuaError extends RuntimeException {
     private final transient @Nullable Object value;
     private final String chunkName;
     private final int line;
-    private final boolean isStackOverflow;
 
     public LuaError(@Nullable Object value, String chunkName, int line) {
-        this(value, chunkName, line, false);
-    }
-
-    private LuaError(@Nullable Object value, String chunkName, int line, boolean isStackOverflow) {
         super(null, null, false, false);
         this.value = value;
         this.chunkName = chunkName;
         this.line = line;
-        this.isStackOverflow = isStackOverflow;
-    }
-
-    LuaError asStackOverflow() {
-        return new LuaError(value, chunkName, line, true);
-    }
-
-    /// Whether the interpreter has raised this error because the calls are nested too deeply.
-    public boolean isStackOverflow() {
-        return isStackOverflow;
     }
 
     /// Returns the Lua value that was raised. A message includes its position:

@@ -25,6 +25,7 @@ public final class LuaState {
     private long stepsLeft = limits.stepsMax();
     private long memoryBytesLeft = limits.memoryBytesMax();
     private int stackBytes;
+    private @Nullable Deviation deviation;
     private int serialNumber;
     private @Nullable CallFrame frame;
     private final LuaTable stringMetatable = newTable();
@@ -145,7 +146,7 @@ public final class LuaState {
     public void useStack(int bytes) {
         stackBytes += bytes;
         if (stackBytes > STACK_BYTES_MAX) {
-            throw error("stack overflow").asStackOverflow();
+            throw deviationError(Deviation.Kind.STACK_OVERFLOW, "stack overflow");
         }
     }
 
@@ -165,6 +166,23 @@ public final class LuaState {
         String text = position(1) + message;
         chargeMemory((long) STRING_BYTES + text.length());
         return new LuaError(LuaString.of(text), currentChunkName(), currentLine());
+    }
+
+    /// Like [#error], for an error that the original Lua does not have.
+    public LuaError deviationError(Deviation.Kind kind, String message) {
+        var error = error(message);
+        deviation = new Deviation(kind, error.getMessage());
+        return error;
+    }
+
+    /// Notes an error of the host.
+    public void setDeviation(Deviation latest) {
+        deviation = latest;
+    }
+
+    /// Returns the latest one of this run, or null.
+    public @Nullable Deviation deviation() {
+        return deviation;
     }
 
     public LuaError errorWithoutPosition(String message) {
@@ -260,6 +278,7 @@ public final class LuaState {
     // The methods below are for the engine and the interpreter.
 
     public void reset(LuaLimits newLimits) {
+        deviation = null;
         limits = newLimits;
         stepsLeft = newLimits.stepsMax();
         memoryBytesLeft = newLimits.memoryBytesMax();

@@ -68,6 +68,7 @@ class ScriptsTest extends FakeNodeFixture {
                     local s = string.rep('x', 2^23) while true do redis.pcall(s) end  | 2000000 steps
                     local s = 'x' while true do s = s .. s end                        | 16777216 bytes of memory
                     local function f() return 1 + f() end f()                         | nested calls
+                    local function f() return 1 + f() end error(select(2, pcall(f)))  | nested calls
                     local t = {} t[1] = t return t                                    | 1000 nested tables
                     local s = string.rep('x', 2^20) return {s, s, s, s, s}            | 4194304 bytes of replies
                     local t = {} for i = 1, 60 do t = {t, t} end return t             | 2000000 steps
@@ -121,6 +122,7 @@ class ScriptsTest extends FakeNodeFixture {
             'keys', '*'                                      | ERR This Redis command is not allowed
             'info'                                           | ERR This Redis command is not allowed
             'set', '', 1                                     | ERR the key is empty
+            'spublish', 'news', 1                            | ERR Unknown Redis command
             'hscan', 'h', 0, 'match', string.rep('?', 2000)  | ERR the pattern is too long
             """)
     void errorThatRedisLacksDropsTheWrites_unlessTheScriptHandlesIt(String command, String error)
@@ -131,7 +133,14 @@ class ScriptsTest extends FakeNodeFixture {
         assertTrue(reply.endsWith("; nothing was changed"), reply);
         assertEquals(0L, client.say("DBSIZE"));
 
-        assertStartsWith("-" + error, client.eval(write + "return redis.pcall(" + command + ")"));
+        for (var passedOn : List.of("return redis.pcall(%s)",
+                "error(select(2, pcall(redis.call, %s)))")) {
+            reply = client.eval(write + passedOn.formatted(command)).toString();
+            assertTrue(reply.contains(error) && reply.endsWith("; nothing was changed"), reply);
+        }
+        assertEquals(0L, client.say("DBSIZE"));
+
+        assertEquals(1L, client.eval(write + "redis.pcall(" + command + ") return 1"));
         assertStartsWith("-ERR own",
                 client.eval(write + "pcall(redis.call, " + command + ") error('own', 0)"));
         assertEquals("2", client.say("HGET h f"));
@@ -150,6 +159,13 @@ class ScriptsTest extends FakeNodeFixture {
             throws Exception {
         assertStartsWith("-" + error, client.eval("redis.call('set', 'k', 1) " + script));
         assertEquals("1", client.say("GET k"));
+    }
+
+    @Test
+    void missingPartOfLuaDropsTheWrites() throws Exception {
+        assertStartsWith("-ERR user_script:1: coroutine.wrap is not supported; nothing was changed",
+                client.eval("redis.call('set', 'k', 1) coroutine.wrap(type)"));
+        assertEquals(0L, client.say("DBSIZE"));
     }
 
     @Test
@@ -233,7 +249,9 @@ class ScriptsTest extends FakeNodeFixture {
         assertEquals("+OK", inScript(client, "flushall"));
         try (var guarded = new FakeNode(RespConfig.DEFAULT, FakeNode.BOUNDS);
                 var other = guarded.connect()) {
-            assertStartsWith("-NOPERM FLUSHALL", inScript(other, "flushall"));
+            assertStartsWith("-NOPERM FLUSHALL",
+                    other.eval("redis.call('set', 'k', 1) redis.call('flushall')"));
+            assertEquals(0L, other.say("DBSIZE"));
         }
     }
 

@@ -40,8 +40,9 @@ public interface CommandContext {
     /// @throws CommandError unless the operator allows it
     default void requireFlushAllowed() {
         if (!allowsFlush()) {
-            throw new CommandError("NOPERM FLUSHALL and FLUSHDB remove every key of the cluster;"
-                    + " nodes started with --resp-flush allow it");
+            throw CommandError
+                    .unsupported("NOPERM FLUSHALL and FLUSHDB remove every key of the cluster;"
+                            + " nodes started with --resp-flush allow it");
         }
     }
 }

@@ -10,16 +10,27 @@ public final class CommandError extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final transient Refusal.@Nullable OverLimit limit;
+    private final boolean existsInRedis;
 
     /// @param reply begins with an error code, for example `ERR`
     public CommandError(String reply) {
-        this(reply, null);
+        this(reply, null, true);
     }
 
-    /// @param limit of Bellwether that the command exceeds; null if it has another fault
-    public CommandError(String reply, Refusal.@Nullable OverLimit limit) {
+    /// @param limit of Bellwether that the command exceeds
+    public CommandError(String reply, Refusal.OverLimit limit) {
+        this(reply, limit, false);
+    }
+
+    private CommandError(String reply, Refusal.@Nullable OverLimit limit, boolean existsInRedis) {
         super(reply, null, false, false);
         this.limit = limit;
+        this.existsInRedis = existsInRedis;
+    }
+
+    /// Refuses a command that Redis would perform.
+    public static CommandError unsupported(String reply) {
+        return new CommandError(reply, null, false);
     }
 
     public static CommandError syntax() {
@@ -38,6 +49,11 @@ public final class CommandError extends RuntimeException {
         return String.valueOf(getMessage());
     }
 
+    public boolean existsInRedis() {
+        return existsInRedis;
+    }
+
+    /// Returns null if the command has another fault than its size.
     public Refusal.@Nullable OverLimit limit() {
         return limit;
     }

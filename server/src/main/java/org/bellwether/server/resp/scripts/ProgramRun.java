@@ -33,6 +33,9 @@ final class ProgramRun implements CommandContext {
             + " scripts.";
     private static final String NOT_ALLOWED = "ERR This Redis command is not allowed from script";
     private static final Refusal PATTERN_TOO_LONG = new Refusal.Rejected(Glob.TOO_LONG);
+    /// Commands that scripts can call in Redis, and that the command table lacks.
+    private static final List<String> MISSING = List.of("lastsave", "lolwut", "migrate", "spublish",
+            "substr");
     private static final String DENIED = "ERR The user executing the script can't ";
     /// Finding a command, planning it, and converting its reply.
     private static final int COMMAND_STEPS = 20;
@@ -144,14 +147,14 @@ final class ProgramRun implements CommandContext {
         var command = host.commands().find(arguments);
         if (command == null) {
             out.error("ERR Unknown Redis command called from script");
-            return true;
+            return MISSING.stream().noneMatch(name -> arguments.is(0, name));
         }
         try {
             return call(command, arguments, out);
         } catch (CommandError refused) {
             stopAtLimit(refused.limit(), command);
             out.error(refused.reply());
-            return true;
+            return refused.existsInRedis();
         }
     }
 
@@ -169,8 +172,8 @@ final class ProgramRun implements CommandContext {
         var planner = plannerOf(action);
         if (planner == null) {
             boolean listsKeys = command.is(CommandFlag.READONLY) && command.keys().isEmpty();
-            out.error(NOT_ALLOWED + (listsKeys ? ": scripts cannot list keys" : ""));
-            return false;
+            throw CommandError
+                    .unsupported(NOT_ALLOWED + (listsKeys ? ": scripts cannot list keys" : ""));
         }
         if (isReadOnly && command.is(CommandFlag.WRITE)) throw new CommandError(NO_WRITES);
         isResp3 = out.isResp3();

@@ -1,6 +1,7 @@
 package org.bellwether.server.resp.scripts;
 
 import java.util.Objects;
+import org.bellwether.lua.value.Deviation;
 import org.bellwether.lua.value.LuaArguments;
 import org.bellwether.lua.value.LuaError;
 import org.bellwether.lua.value.LuaNumbers;
@@ -37,8 +38,6 @@ final class RedisApi {
     private @Nullable ProgramRun run;
     /// The steps of the Lua state that `run` has counted.
     private long countedSteps;
-    /// The last error that was raised for a command that Redis would have performed.
-    private @Nullable LuaError unsupported;
 
     RedisApi(LuaState state) {
         this.state = state;
@@ -61,14 +60,7 @@ final class RedisApi {
     void end() {
         countSteps();
         run = null;
-        unsupported = null;
         if (replies.pendingBytes() > 0) replies.takeBytes();
-    }
-
-    /// Whether this error is the refusal of a command that Redis would have performed.
-    @SuppressWarnings("ReferenceEquality")
-    boolean isUnsupported(LuaError error) {
-        return error == unsupported;
     }
 
     /// Whether the script has called `redis.setresp(3)`.
@@ -140,10 +132,10 @@ final class RedisApi {
         chargeState(before - program.stepsLeft());
         var reply = replies.takeBytes();
         var value = new RespToLua(state, reply).read();
-        if (!raises || reply[0] != '-') return value;
-        var error = state.raise(value);
-        if (!isSupported) unsupported = error;
-        throw error;
+        var error = isSupported ? null : RespToLua.errorIn(value);
+        if (error != null) state.setDeviation(new Deviation(Deviation.Kind.UNSUPPORTED, error));
+        if (raises && reply[0] == '-') throw state.raise(value);
+        return value;
     }
 
     /// Takes steps that the program has counted from the script's budget too.

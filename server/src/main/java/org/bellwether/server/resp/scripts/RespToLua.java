@@ -27,6 +27,12 @@ final class RespToLua {
         this.reply = reply;
     }
 
+    static @Nullable String errorIn(@Nullable Object value) {
+        return value instanceof LuaTable table && table.get(ERR) instanceof LuaString text
+                ? text.textBeforeZero()
+                : null;
+    }
+
     static LuaTable tableWith(LuaState state, LuaString key, @Nullable Object value) {
         var table = state.newTable(0, 1);
         table.set(key, value);

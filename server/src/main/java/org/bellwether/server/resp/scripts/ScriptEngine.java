@@ -9,6 +9,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.lua.LuaChunk;
 import org.bellwether.lua.LuaEngine;
 import org.bellwether.lua.LuaGlobals;
+import org.bellwether.lua.value.Deviation;
 import org.bellwether.lua.value.LuaError;
 import org.bellwether.lua.value.LuaLimitException;
 import org.bellwether.lua.value.LuaLimits;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class ScriptEngine {
     private static final LuaString KEYS = LuaString.of("KEYS");
     private static final LuaString ARGV = LuaString.of("ARGV");
+    /// A script can make an error of any length from one that it has caught.
+    private static final int STOP_CHARS_MAX = 1_000;
     /// Estimates for compiling.
     private static final int STEPS_PER_TOKEN = 8;
     private static final int COMPILED_BYTES_PER_TOKEN = 48;
@@ -199,13 +202,15 @@ final class ScriptEngine {
         api.begin(run);
         try {
             var result = body.get();
+            var deviation = state.deviation();
+            if (deviation != null) stopAtDeviation(deviation, RespToLua.errorIn(result));
             new LuaToResp(state, api.isResp3(), out).write(result);
         } catch (LuaError failed) {
             api.countSteps();
-            if (failed.isStackOverflow())
-                throw ScriptStoppedException.limit("nested calls (stack overflow)");
-            if (api.isUnsupported(failed)) throw new ScriptStoppedException(messageOf(failed));
-            out.error(messageOf(failed) + " script: " + call.name().toUtf8() + ", on "
+            var deviation = state.deviation();
+            var message = messageOf(failed);
+            if (deviation != null) stopAtDeviation(deviation, message);
+            out.error(message + " script: " + call.name().toUtf8() + ", on "
                     + failed.chunkName() + ":" + failed.line() + ".");
         } catch (LuaLimitException exceeded) {
             throw limitOf(exceeded);
@@ -216,6 +221,18 @@ final class ScriptEngine {
             state.reset(LuaLimits.NONE);
             lua.switchGlobals(globals);
         }
+    }
+
+    /// Stops a script that ends with an error that Redis would not have raised. A script that has handled it goes on.
+    ///
+    /// @param error with which the script has ended; null if there is none
+    private static void stopAtDeviation(Deviation deviation, @Nullable String error) {
+        if (error == null || !deviation.isPartOf(error)) return;
+        throw switch (deviation.kind()) {
+            case STACK_OVERFLOW -> ScriptStoppedException.limit("nested calls (stack overflow)");
+            case UNSUPPORTED -> new ScriptStoppedException(
+                    error.substring(0, Math.min(error.length(), STOP_CHARS_MAX)));
+        };
     }
 
     /// Charges nothing, because the run may have used up its budget.

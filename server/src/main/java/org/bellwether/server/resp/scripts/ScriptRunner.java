@@ -44,7 +44,7 @@ public final class ScriptRunner implements ProgramRunner {
         } catch (ScriptStoppedException stopped) {
             draft.discard();
             // Some libraries repeat a script for ever, and show its error nowhere.
-            log.warn("stopped a script: {}", stopped.reply());
+            log.warn("stopped a script: {}", stopped.reply().replaceAll("[^ -~]", "?"));
             return new ProgramOutput.Stopped(stopped.reply()).encode();
         } finally {
             out.takeBytes();
