@@ -3,6 +3,7 @@ package org.bellwether.server;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -37,6 +38,9 @@ public final class FolderOwner implements AutoCloseable {
     private final Path dir;
     /// Null if there is nothing to hand back.
     private final @Nullable PosixFileAttributes owner;
+    /// The data folder and the targets of its links, each with its identity before the command began. The owner can replace
+    /// any of them by a link meanwhile.
+    private final Map<Path, Object> folders = new HashMap<>();
     private final Thread atExit = new Thread(this::handBack, "folder-owner");
 
     private FolderOwner(Path dir, @Nullable PosixFileAttributes owner) {
@@ -49,8 +53,46 @@ public final class FolderOwner implements AutoCloseable {
     public static FolderOwner keep(Path dir) {
         var kept = new FolderOwner(dir,
                 ROOT.equals(System.getProperty("user.name")) ? findOwner(dir) : null);
-        if (kept.owner != null) Runtime.getRuntime().addShutdownHook(kept.atExit);
+        if (kept.owner != null) {
+            kept.noteFolders(kept.owner);
+            Runtime.getRuntime().addShutdownHook(kept.atExit);
+        }
         return kept;
+    }
+
+    private void noteFolders(PosixFileAttributes user) {
+        try {
+            var top = Files.readAttributes(dir, PosixFileAttributes.class);
+            if (!top.fileKey().equals(user.fileKey())
+                    && !Files.readAttributes(dir.resolve(DataFolder.LOG), PosixFileAttributes.class)
+                            .fileKey().equals(user.fileKey()))
+                throw new IOException("it was replaced");
+            folders.put(dir, top.fileKey());
+            for (var name : MOVABLE) {
+                var link = dir.resolve(name);
+                if (!Files.isSymbolicLink(link) || !Files.exists(link)) continue;
+                var target = Files.readAttributes(link, PosixFileAttributes.class);
+                if (target.owner().equals(user.owner()) && !holdsFilesOfRoot(link))
+                    folders.put(link, target.fileKey());
+                else
+                    warn(link + " leads to files of another user");
+            }
+        } catch (IOException | UncheckedIOException failed) {
+            warn(failed);
+        }
+    }
+
+    /// A link may lead to any folder of the owner, so only what this command creates there may change hands.
+    private static boolean holdsFilesOfRoot(Path link) throws IOException {
+        var target = link.toRealPath();
+        try (var all = Files.walk(target)) {
+            for (var path : (Iterable<Path>) all::iterator) {
+                if (!path.startsWith(target.resolve(OF_FILE_SYSTEM)) && isOfRoot(
+                        Files.readAttributes(path, PosixFileAttributes.class, NOFOLLOW_LINKS)))
+                    return true;
+            }
+        }
+        return false;
     }
 
     /// The top of a mounted volume often belongs to root, and only its content to the service.
@@ -96,17 +138,20 @@ public final class FolderOwner implements AutoCloseable {
         if (owner == null) return;
         try {
             var walk = new Walk(owner);
-            walk.handBackContent(dir, true);
-            for (var name : MOVABLE) {
-                var link = dir.resolve(name);
-                if (Files.isSymbolicLink(link)) walk.handBackContent(link, false);
-            }
+            for (var folder : folders.entrySet())
+                walk.handBackContent(folder.getKey(), folder.getValue(),
+                        folder.getKey().equals(dir));
         } catch (NoSuchFileException gone) {
             // There is no such folder.
         } catch (IOException | DirectoryIteratorException failed) {
-            log.warn("cannot give the files in {} to its owner ({}); run: chown -R {} {}", dir,
-                    failed, user(), dir);
+            warn(failed);
         }
+    }
+
+    private void warn(Object why) {
+        log.warn("cannot give all files in {} to its owner, {} ({}); check them, and use chown",
+                dir,
+                user(), why);
     }
 
     private static final class Walk {
@@ -118,15 +163,16 @@ public final class FolderOwner implements AutoCloseable {
             this.owner = owner;
         }
 
-        /// @param isTop whether this is the data folder. Otherwise it is a link, whose target counts only if it belongs to
-        ///              the owner already
-        void handBackContent(Path folder, boolean isTop) throws IOException {
+        /// @param fileKey that the folder must still have
+        /// @param isTop   whether this is the data folder, and not the target of a link
+        void handBackContent(Path folder, Object fileKey, boolean isTop) throws IOException {
             try (var opened = Files.newDirectoryStream(folder)) {
                 if (!(opened instanceof SecureDirectoryStream<Path> secure))
                     throw new IOException("this system cannot do that safely");
-                if (isTop || secure.getFileAttributeView(PosixFileAttributeView.class).getOwner()
-                        .equals(owner.owner()))
-                    handBackContent(secure, isTop);
+                if (!secure.getFileAttributeView(PosixFileAttributeView.class).readAttributes()
+                        .fileKey().equals(fileKey))
+                    throw new IOException(folder + " was replaced");
+                handBackContent(secure, isTop);
             }
         }
 

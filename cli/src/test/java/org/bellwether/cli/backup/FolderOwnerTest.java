@@ -15,6 +15,7 @@ import org.bellwether.cli.LocalServers;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.server.Bootstrap;
+import org.bellwether.server.FolderOwner;
 import org.bellwether.server.tls.InitialSecurity;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +117,26 @@ class FolderOwnerTest {
         Typed.run(Exit.OK, "check", "--dir", folder.toString());
         assertEquals(List.of("", "secret", "unlinked"), others(outside));
         assertTrue(others(folder).contains("notes.txt"));
+    }
+
+    @Test
+    void aLinkToAFolderOfTheOwnerGivesAwayNothingThatRootKeepsThere() throws IOException {
+        var home = giveToService(Files.createDirectory(dir.resolve("home")));
+        Files.writeString(Files.createDirectory(home.resolve("private")).resolve("key"), "of root");
+        Files.createSymbolicLink(folder.resolve("audit"), home);
+        FolderOwner.keep(folder).close();
+        assertEquals(List.of("private", "private/key"), others(home));
+    }
+
+    @Test
+    void aFolderThatIsReplacedMeanwhileGivesAwayNothing() throws IOException {
+        var system = Files.createDirectory(dir.resolve("system"));
+        Files.writeString(Files.createDirectory(system.resolve("log")).resolve("key"), "of root");
+        try (var _ = FolderOwner.keep(folder)) {
+            Files.move(folder, dir.resolve("moved"));
+            Files.createSymbolicLink(folder, system);
+        }
+        assertEquals(List.of("", "log", "log/key"), others(system));
     }
 
     @Test
