@@ -234,7 +234,9 @@ public final class HttpServer implements AutoCloseable {
         headers.set(HttpHeaderNames.DATE, date());
         // A cache must ask this node before it answers from a stored response.
         headers.set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_CACHE);
-        if (response.status().equals(HttpResponseStatus.UNAUTHORIZED)) return;
+        if (response.status().equals(HttpResponseStatus.UNAUTHORIZED)
+                && !mayBeReleasedBell(request))
+            return;
         var node = store.node();
         headers.set(KV_NODE, node.self().name());
         if (!request.isOfUser && security.cluster().requiresLogin()) return;
@@ -245,6 +247,12 @@ public final class HttpServer implements AutoCloseable {
         if (leader != null) headers.set(KV_LEADER, uri(leader));
         var staleness = node.staleness();
         if (staleness != null) headers.set(KV_STALENESS, Long.toString(millisRoundedUp(staleness)));
+    }
+
+    /// `bell` 0.1.0 takes a 401 without the node's name for the answer of another server, and would exit with another code.
+    private static boolean mayBeReleasedBell(HttpCall request) {
+        return request.head.headers().get(HttpHeaderNames.USER_AGENT, "")
+                .startsWith("Java-http-client/");
     }
 
     private String date() {

@@ -103,6 +103,9 @@ class LoginHttpTest {
             assertEquals(List.of(), ownHeaders(client.get("/v1/kv/app:1").read()));
             assertEquals(List.of(),
                     ownHeaders(client.get("/version", "Authorization: Bearer app.old").read()));
+            assertEquals(List.of("kv-node"),
+                    ownHeaders(
+                            client.get("/version", "User-Agent: Java-http-client/25.0.3").read()));
             for (var path : List.of("/readyz", "/v1/ca.pem", "/unknown", "no-path"))
                 assertEquals(List.of("kv-node"), ownHeaders(client.get(path).read()), path);
         }
