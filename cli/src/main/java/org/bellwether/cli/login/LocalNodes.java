@@ -1,9 +1,6 @@
 package org.bellwether.cli.login;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
@@ -25,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class LocalNodes {
     /// Every running node has this file open, in its data folder.
     private static final Path LOCK = Path.of("log", "lock");
-    private static final int CONNECT_MILLIS = 2000;
 
     private LocalNodes() {}
 
@@ -38,51 +34,21 @@ public final class LocalNodes {
     }
 
     /// Returns the node in the folder that the environment names; else a running node of this user with the port of a wanted
-    /// one; else the node in the default folder. If no node is wanted, and the one of the folder is stopped, a node that
-    /// runs at the default address takes its place, such as one of `bell dev`.
+    /// one; else the node in the default folder.
     ///
     /// @param wanted the nodes that the user has named; may be empty
     /// @return null if there is none, or this user may not read its folder
     static @Nullable LocalNode find(List<Address> wanted, Map<String, String> variables) {
         var dir = DataFolders.ofNode(variables);
         var usual = dir == null ? null : in(dir);
-        if (usual != null && wanted.isEmpty() && isStoppedBesideAnother(usual)) {
-            System.err
-                    .println("bell: the node in " + usual.dir() + " is stopped; asking the one at "
-                            + Addresses.DEFAULT_HTTP);
-            return running(List.of(Addresses.DEFAULT_HTTP));
-        }
         if (variables.containsKey(DataFolders.VARIABLE)
                 || usual != null && (wanted.isEmpty() || usual.hasPortOf(wanted)))
             return usual;
-        var running = running(wanted.isEmpty() ? List.of(Addresses.DEFAULT_HTTP) : wanted);
-        return running == null ? usual : running;
-    }
-
-    private static @Nullable LocalNode running(List<Address> asked) {
+        var asked = wanted.isEmpty() ? List.of(Addresses.DEFAULT_HTTP) : wanted;
         var running = foldersOfRunningNodes().map(LocalNodes::inFolderOfProcess)
                 .filter(node -> node != null && node.hasPortOf(asked)).toList();
         return running.stream().filter(node -> asked.contains(node.files().reachable())).findFirst()
-                .orElse(running.isEmpty() ? null : running.getFirst());
-    }
-
-    /// The node may run in a container, where this process sees only its port.
-    private static boolean isStoppedBesideAnother(LocalNode node) {
-        var own = node.files().reachable();
-        return own != null && !own.equals(Addresses.DEFAULT_HTTP) && listens(Addresses.DEFAULT_HTTP)
-                && !listens(own);
-    }
-
-    /// Returns false only if the address certainly has no listener.
-    private static boolean listens(Address address) {
-        try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
-            return true;
-        } catch (SocketTimeoutException busy) {
-            return true;
-        } catch (IOException refused) {
-            return false;
-        }
+                .orElse(running.isEmpty() ? usual : running.getFirst());
     }
 
     /// Returns null if the folder has no node of a secure cluster, or this user may not read it.

@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.PortState;
 import org.bellwether.cli.dev.DevCommand;
 import org.bellwether.cli.dev.DevFolder;
 import org.bellwether.cli.login.LoginOptions.ClientLogin;
+import org.bellwether.cli.options.Addresses;
 import org.bellwether.cli.options.NodeUrl;
 import org.bellwether.cli.options.WaitLimit;
 import org.bellwether.cli.terminal.Exit;
@@ -62,6 +64,21 @@ public final class NodeOptions {
         return nodes.isEmpty()
                 ? new NodeClient(List.of(login().node()), timeout, credentials, NodeOptions::hint)
                 : new NodeClient(NodeUrl.addresses(nodes), timeout, credentials);
+    }
+
+    /// Like [#client], for a command that changes nothing. If the user names no node and the one of this machine is stopped, it
+    /// asks a node that runs at the default address, such as one of `bell dev`.
+    public NodeClient clientOfAnyLocalNode() {
+        var usual = login().node();
+        if (nodes.isEmpty() && !usual.equals(Addresses.DEFAULT_HTTP)
+                && PortState.of(usual) == PortState.CLOSED
+                && PortState.of(Addresses.DEFAULT_HTTP) == PortState.OPEN) {
+            System.err.println("bell: the node at " + usual + " is stopped; asking the one at "
+                    + Addresses.DEFAULT_HTTP);
+            nodes = List.of(new NodeUrl(NodeUrl.Scheme.NONE, Addresses.DEFAULT_HTTP));
+            login = null;
+        }
+        return client();
     }
 
     public ClientLogin login() {

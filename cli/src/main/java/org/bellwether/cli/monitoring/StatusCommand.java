@@ -22,7 +22,7 @@ public final class StatusCommand implements Runnable {
 
     @Override
     public void run() {
-        var answer = nodes.client().ask(Call.get("/v1/cluster"));
+        var answer = nodes.clientOfAnyLocalNode().ask(Call.get("/v1/cluster"));
         var status = ClusterStatus.of(answer);
         if (json) {
             System.out.println(Printable.json(answer.text()));

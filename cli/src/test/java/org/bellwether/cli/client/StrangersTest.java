@@ -82,7 +82,7 @@ class StrangersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"https://127.0.0.1:7401", "http://h:1/:2", "a b:7401", "[:1]:7401"})
+    @ValueSource(strings = {"ftp://127.0.0.1:7401", "http://h:1/:2", "a b:7401", "[:1]:7401"})
     void invalidAddressIsAUsageError(String address) {
         for (var command : new String[]{"get k", "put k v", "backup file"}) {
             var said = ask(Exit.USAGE, address, command);

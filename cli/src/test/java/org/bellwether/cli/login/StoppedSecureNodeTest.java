@@ -29,6 +29,8 @@ class StoppedSecureNodeTest {
             var said = machines.run(Exit.OK, 1, STATUS);
             assertContains("is stopped; asking the one at 127.0.0.1:7401", said);
             assertContains(OPEN, said);
+            // A write must not go to another cluster.
+            assertContains("cannot be reached", machines.run(Exit.UNAVAILABLE, 1, "bell put k v"));
             assertContains(OPEN, machines.run(Exit.OK, 1, STATUS + " --node 127.0.0.1:7401"));
 
             // On the network, another program could have taken the place of a secure node.
