@@ -33,8 +33,9 @@ public final class ClusterRecovery {
     /// @param committed index up to which entries were known to be committed
     /// @param last      index of the last entry; all entries up to it are kept, because clients may
     ///                  know of them
+    /// @param voters    of the lost cluster
     public record Summary(ClusterId lost, ClusterId created, Member self, long revision, long keys,
-            long committed, long last) {}
+            long committed, long last, List<Member> voters) {}
 
     /// @param defaultKind storage for a node that has saved no tables yet; null for the kind that
     ///                    it probably had
@@ -162,7 +163,8 @@ public final class ClusterRecovery {
         long keys = Catalog.read(mark.version(), node.storage()::get).allKeys(mark.keys());
         return new Summary(node.identity.cluster(), founding.cluster(),
                 founding.members().getFirst(), mark.revision().number(), keys,
-                node.recovered.commitIndex(), node.recovered.last().index());
+                node.recovered.commitIndex(), node.recovered.last().index(),
+                node.lastMembership().members().stream().filter(Member::voter).toList());
     }
 
     private static Founder founder(Path dir, StoppedNode node) throws IOException {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The cluster that a data folder holds.
 ///
-/// @param isAlone  whether the node has created this cluster, by `--new` or a restore, and is its only member
+/// @param isAlone  whether the node has created this cluster by `--new`, and is its only member
 /// @param isSecure whether the cluster has a certificate authority
 public record FolderCluster(ClusterId id, boolean isAlone, boolean isSecure) {
     /// Decides whether a node may start, before it opens any port.

@@ -250,9 +250,10 @@ final class NodeFolder implements AutoCloseable {
 
     FolderCluster cluster() {
         boolean hasJoined = Files.exists(dir.resolve(JoinFiles.MEMBERSHIP));
-        boolean isRecovered = Files.exists(dir.resolve(ClusterRecovery.OLD_LOG));
+        // Tables have an origin after a restore, a recovery or a snapshot.
+        boolean hasInherited = !tables.storage().origin().isEmpty();
         return new FolderCluster(identity.cluster(),
-                joinRecord.contacts().size() == 1 && !hasJoined && !isRecovered,
+                joinRecord.contacts().size() == 1 && !hasJoined && !hasInherited,
                 latestSecurity.version() > 0);
     }
 

@@ -71,12 +71,17 @@ final class RecoveryAdvice {
     /// This folder may be the only copy that is left, if the other nodes are lost.
     static String afterRemoval(RemovedException removed, Path dir) {
         if (removed.successor() != null) {
-            return ". " + dir + " still has the data, which `bell backup --dir` saves. If the"
-                    + " recovery was a mistake, stop all nodes of the new cluster, and delete "
-                    + dir.resolve(DataFolder.REMOVED);
+            return ". " + afterReplacement(dir);
         }
         return ". " + dir + " still has the data as of its removal. If that cluster is lost, `bell"
                 + " recover` creates a new one from this data; otherwise the folder can be deleted";
+    }
+
+    /// Advice for a node whose cluster `bell recover` has replaced.
+    static String afterReplacement(Path dir) {
+        return dir + " may have writes that the new cluster lacks; `bell backup --dir` saves them."
+                + " If the recovery was a mistake, stop all nodes of the new cluster, and delete "
+                + dir.resolve(DataFolder.REMOVED);
     }
 
     /// Advice for tables that do not belong to the log beside them.

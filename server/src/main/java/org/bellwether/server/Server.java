@@ -197,7 +197,9 @@ public final class Server implements AutoCloseable {
             recordReason(folder, why);
         boolean wasStarting = started.completeExceptionally(why);
         if (wasStarting && why instanceof MismatchedTablesException) return;
-        var advice = RecoveryAdvice.afterHalt(why);
+        var advice = why instanceof RemovedException removed && removed.successor() != null
+                ? RecoveryAdvice.afterReplacement(folder.dir())
+                : RecoveryAdvice.afterHalt(why);
         if (advice != null) log.error("{}", advice);
         if (why instanceof RemovedException) {
             drain();

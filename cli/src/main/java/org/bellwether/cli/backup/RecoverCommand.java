@@ -1,6 +1,7 @@
 package org.bellwether.cli.backup;
 
 import java.nio.file.Path;
+import org.bellwether.cli.client.PortState;
 import org.bellwether.cli.options.StorageKinds;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
@@ -33,7 +34,8 @@ public final class RecoverCommand implements Runnable {
     public void run() {
         if (!force) {
             throw new Failure(Exit.USAGE, "this gives up the cluster that " + dir + " belongs to,"
-                    + " and all data that only its other nodes have. Use --force if a majority"
+                    + " and all data that only its other nodes have. They stop when they reach this node."
+                    + " Use --force if a majority"
                     + " of voters is lost for good. Nothing was changed");
         }
         try (var owner = FolderOwner.keep(dir)) {
@@ -54,8 +56,22 @@ public final class RecoverCommand implements Runnable {
                               an old node stops by itself only once it reaches this node at %s"""
                             .formatted(done.self().peer()));
             System.out.println(NextStep.start(dir, owner, ""));
+            warnIfMajorityRuns(done);
         } catch (StartException refused) {
             throw new Failure(Exit.USAGE, FailureReason.of(refused));
         }
+    }
+
+    /// The recovery harms no other node until this one starts.
+    private static void warnIfMajorityRuns(ClusterRecovery.Summary done) {
+        var running = done.voters().stream()
+                .filter(voter -> !voter.id().equals(done.self().id())
+                        && PortState.of(voter.peer()) == PortState.OPEN)
+                .map(voter -> voter.peer().toString()).toList();
+        if (running.size() <= done.voters().size() / 2) return;
+        System.err.println("bell: warning: a majority of the old cluster still runs, at "
+                + String.join(", ", running) + ". Starting this node STOPS that cluster, which may"
+                + " have later writes. To keep it, do not start this node: `bell remove "
+                + done.self().name() + "` there, and join with an empty folder");
     }
 }

@@ -50,6 +50,7 @@ class OldNodesTest {
                 var said = Typed.run(Exit.OK, "recover", "--force", "--storage", "memory", "--dir",
                         survivor.dir().toString());
                 assertTrue(said.contains("systemctl disable"), said);
+                assertFalse(said.contains("still runs"), said);
             }
             var cluster = Bootstrap.cluster(survivor.dir());
             var successor = nodes.start(survivor);
@@ -77,6 +78,18 @@ class OldNodesTest {
             Files.delete(note);
             nodes.start(nodes.node(3));
             write(nodes.start(old));
+        }
+    }
+
+    @Test
+    void recoveryWarns_ifAMajorityStillRuns() throws Exception {
+        try (var nodes = new LocalServers(dir)) {
+            Bootstrap.createCluster(List.of(nodes.node(1), nodes.node(2), nodes.node(3)));
+            nodes.start(nodes.node(2));
+            nodes.start(nodes.node(3));
+            var said = Typed.run(Exit.OK, "recover", "--force", "--storage", "memory", "--dir",
+                    nodes.node(1).dir().toString());
+            assertTrue(said.contains("a majority of the old cluster still runs"), said);
         }
     }
 

@@ -14,6 +14,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.cli.Await;
 import org.bellwether.cli.LocalServers;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.terminal.Exit;
 import org.bellwether.server.Bootstrap;
 import org.bellwether.server.Bootstrap.Founder;
 import org.bellwether.server.ClusterRecovery;
@@ -126,6 +128,18 @@ class JoinCheckTest {
         Await.until("the check to end", () -> Thread.getAllStackTraces().keySet().stream()
                 .noneMatch(thread -> thread.getName().equals("join-check")));
         assertEquals(List.of(), List.copyOf(logged));
+    }
+
+    @Test
+    void aRestoredNodeOnlyWarns_ifAnOldNodeStillAnswers() throws StartException {
+        create(false, contact);
+        var backup = contact.dir().resolveSibling("backup").toString();
+        Typed.run(Exit.OK, "backup", backup, "--dir", contact.dir().toString());
+        Typed.run(Exit.OK, "restore", backup, "--storage", "memory", "--dir", self.dir().toString(),
+                "--http", self.http().toString(), "--peer", self.peer().toString());
+        nodes.start(contact);
+        start(false);
+        assertTrue(awaitWarning().contains(contact.http() + " is of another cluster"));
     }
 
     @Test
