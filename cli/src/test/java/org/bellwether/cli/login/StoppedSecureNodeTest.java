@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import org.bellwether.cli.security.Machines;
 import org.bellwether.cli.terminal.Exit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ class StoppedSecureNodeTest {
     private static final String OPEN = "1 of 1 voter is up";
 
     @Test
+    @Tag("long")
     @Timeout(300)
     void openNodesCanBeAsked(@TempDir Path dir) throws Exception {
         try (var machines = new Machines(dir, 2)) {

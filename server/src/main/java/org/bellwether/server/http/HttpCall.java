@@ -35,8 +35,6 @@ final class HttpCall {
     Reservation reservation;
     /// The connection closes after the reply to an earlier request.
     boolean dropped;
-    /// Whether the request has a login that was checked, or needs none in this cluster.
-    boolean isOfUser;
 
     HttpCall(HttpRequest head, Bytes body, @Nullable Reply refusal) {
         this.head = head;

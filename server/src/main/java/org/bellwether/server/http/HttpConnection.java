@@ -335,7 +335,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
                 logIn(request);
                 return;
             }
-            request.isOfUser = !store.login().isStranger();
             var refusal = route.access().refusal(store);
             if (refusal != null) {
                 onReply(request, refusal);

@@ -226,20 +226,18 @@ public final class HttpServer implements AutoCloseable {
     /// Adds the headers that every response has: when and by which node it was made, how fresh its
     /// data is, and which web pages may read it.
     ///
-    /// The state of the cluster is for its users. Other clients get the node's name, by which `bell`
-    /// and joining nodes recognise a node; in a 401, the challenge serves for that.
+    /// A 401 tells nothing about the cluster; `bell` recognises a node by its challenge. Health checks
+    /// need no login, and load balancers read their headers.
     void addCommonHeaders(HttpResponse response, HttpCall request) {
         var headers = response.headers();
         browsers.addHeaders(headers, request.head);
         headers.set(HttpHeaderNames.DATE, date());
         // A cache must ask this node before it answers from a stored response.
         headers.set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_CACHE);
-        if (response.status().equals(HttpResponseStatus.UNAUTHORIZED)
-                && !mayBeReleasedBell(request))
-            return;
         var node = store.node();
-        headers.set(KV_NODE, node.self().name());
-        if (!request.isOfUser && security.cluster().requiresLogin()) return;
+        boolean lacksLogin = response.status().equals(HttpResponseStatus.UNAUTHORIZED);
+        if (!lacksLogin || mayBeReleasedBell(request)) headers.set(KV_NODE, node.self().name());
+        if (lacksLogin) return;
         headers.set(KV_REVISION, node.revision().toString());
         headers.set(KV_APPLIED, Long.toString(node.appliedIndex()));
         headers.set(KV_ROLE, node.leads() ? LEADER_ROLE : REPLICA_ROLE);

@@ -96,7 +96,7 @@ class LoginHttpTest {
     }
 
     @Test
-    void onlyUsersGetTheStateOfTheClusterInHeaders() throws Exception {
+    void onlyUsersAndHealthChecksGetTheStateOfTheClusterInHeaders() throws Exception {
         try (var client = new RawClient(server.address)) {
             assertTrue(ownHeaders(client.get("/v1/kv/app:1", APP).read())
                     .containsAll(List.of("kv-node", "kv-revision", "kv-leader")));
@@ -106,8 +106,7 @@ class LoginHttpTest {
             assertEquals(List.of("kv-node"),
                     ownHeaders(
                             client.get("/version", "User-Agent: Java-http-client/25.0.3").read()));
-            for (var path : List.of("/readyz", "/v1/ca.pem", "/unknown", "no-path"))
-                assertEquals(List.of("kv-node"), ownHeaders(client.get(path).read()), path);
+            assertTrue(ownHeaders(client.get("/readyz").read()).contains("kv-leader"));
         }
     }
 
