@@ -3,6 +3,7 @@ package org.bellwether.machine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Command;
@@ -223,7 +224,7 @@ public final class Machine implements ChangeFeed {
     private DryRun dryRunAt(Stamp now) {
         var keyspace = new ChangedKeyspace(storage, applied.catalog(), 0, now,
                 new ChangeNotifier(false, now));
-        return new DryRun(keyspace, limits, version(), heldBytesMax);
+        return new DryRun(keyspace, limits, version(), heldBytesLeft());
     }
 
     @Override
@@ -268,18 +269,25 @@ public final class Machine implements ChangeFeed {
         }
     }
 
-    /// Reads from a view, with more work and a longer reply than the event loop can afford. It may block, and can be called on
-    /// any thread.
+    /// Prepares a read from a view, with more work and a longer reply than the event loop can afford. The result may block, and
+    /// can run on any thread.
     ///
     /// @param stepsMax see [Limits#CALL_STEPS_MAX]
-    public Outcome read(View view, Read.Plain read, long stepsMax, int replyBytesMax) {
+    public Supplier<Outcome> prepareRead(View view, Read.Plain read, long stepsMax,
+            int replyBytesMax) {
         var calls = new CallRunner(limits, stepsMax, replyBytesMax, TurnBudget.unlimited());
-        calls.setHeldBytesMax(heldBytesMax);
-        return new KeyReader(new ViewKeyspace(view), calls, true).answer(0, read);
+        calls.setHeldBytesMax(heldBytesLeft());
+        return () -> new KeyReader(new ViewKeyspace(view), calls, true).answer(0, read);
+    }
+
+    /// Tables in memory share the heap with commands and with the replies that clients have not read, so a command gets less
+    /// as the tables grow.
+    private long heldBytesLeft() {
+        return Math.clamp(storage.roomBytes() / 3 * 2, heldBytesMax / 4, heldBytesMax);
     }
 
     /// Returns the size of the values in a response if it was refused only because one of them is a long string; otherwise 0. A
-    /// read [from a view][#read(View, Read.Plain, long, int)] returns such values.
+    /// read [from a view][#prepareRead] returns such values.
     public static long longValueBytes(Outcome outcome) {
         return outcome instanceof Outcome.Refused(Refusal.OverLimit over)
                 && over.what().equals(LongStrings.RETURNED) ? over.actual() : 0;

@@ -21,6 +21,7 @@ import org.bellwether.api.Step;
 import org.bellwether.machine.hash.CallingMachine;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
+import org.bellwether.storage.ForwardingStorage;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -63,9 +64,23 @@ class HeldMemoryTest {
 
     private Outcome readLong(Machine machine, String line) {
         try (var view = large.storage.view()) {
-            return machine.read(view, query(line), Limits.LONG_READ_STEPS_MAX,
-                    Limits.LONG_READ_BYTES_MAX);
+            return machine.prepareRead(view, query(line), Limits.LONG_READ_STEPS_MAX,
+                    Limits.LONG_READ_BYTES_MAX).get();
         }
+    }
+
+    @Test
+    void aCommandGetsLessMemoryAsTablesInMemoryGrow() {
+        long[] roomBytes = {3_000_000};
+        var machine = new Machine(new ForwardingStorage(large.storage) {
+            @Override
+            public long roomBytes() {
+                return roomBytes[0];
+            }
+        }, Machine.VERSION, Limits.DEFAULT, 4 * HELD_BYTES_MAX);
+        assertInstanceOf(Outcome.Applied.class, readLong(machine, "SORT_RO list ALPHA LIMIT 0 1"));
+        roomBytes[0] = 0;
+        assertOverLimit(readLong(machine, "SORT_RO list ALPHA LIMIT 0 1"));
     }
 
     private static void assertOverLimit(Outcome outcome) {

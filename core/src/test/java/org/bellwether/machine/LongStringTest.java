@@ -58,7 +58,8 @@ class LongStringTest {
 
     private Bytes get(Bytes key) {
         try (var view = storage.view()) {
-            var result = machine.read(view, new Read.Get(key), 0, 0).orThrow().result();
+            var result = machine.prepareRead(view, new Read.Get(key), 0, 0).get().orThrow()
+                    .result();
             return ((Result.Found) result).value().value();
         }
     }

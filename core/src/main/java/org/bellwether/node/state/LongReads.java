@@ -86,7 +86,7 @@ final class LongReads {
         if (refusal != null) next.caller.answer(refusal);
         if (next.caller.isAnswered()) return;
         running = next;
-        background.read(() -> machine.read(view, next.read, stepsMax, replyBytesMax),
+        background.read(machine.prepareRead(view, next.read, stepsMax, replyBytesMax)::get,
                 outcome -> end(next, outcome),
                 why -> end(next, new Outcome.Overloaded(Busy.NOT_READY, why)));
     }
