@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,13 +52,35 @@ public final class FolderOwner implements AutoCloseable {
     /// Notes the owner before a command works on the folder. The files are handed back by [#close], or when a signal
     /// ends the process.
     public static FolderOwner keep(Path dir) {
+        // The top of a mounted volume often belongs to root, and only its content to the service.
         var kept = new FolderOwner(dir,
-                ROOT.equals(System.getProperty("user.name")) ? findOwner(dir) : null);
+                isRoot() ? findOwner(List.of(dir, dir.resolve(DataFolder.LOG))) : null);
         if (kept.owner != null) {
             kept.noteFolders(kept.owner);
             Runtime.getRuntime().addShutdownHook(kept.atExit);
         }
         return kept;
+    }
+
+    /// Like [#keep]. If root names a new folder inside one of another user, creates it for that user.
+    public static FolderOwner keepOrCreate(Path dir) throws IOException {
+        var parent = dir.toAbsolutePath().getParent();
+        var user = isRoot() && parent != null && Files.notExists(dir, NOFOLLOW_LINKS)
+                ? findOwner(List.of(parent))
+                : null;
+        if (user != null) {
+            Files.createDirectory(dir, PosixFilePermissions
+                    .asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            var view = Files.getFileAttributeView(dir, PosixFileAttributeView.class,
+                    NOFOLLOW_LINKS);
+            view.setGroup(user.group());
+            view.setOwner(user.owner());
+        }
+        return keep(dir);
+    }
+
+    private static boolean isRoot() {
+        return ROOT.equals(System.getProperty("user.name"));
     }
 
     private void noteFolders(PosixFileAttributes user) {
@@ -95,10 +118,10 @@ public final class FolderOwner implements AutoCloseable {
         return false;
     }
 
-    /// The top of a mounted volume often belongs to root, and only its content to the service.
-    private static @Nullable PosixFileAttributes findOwner(Path dir) {
+    /// Returns the attributes of the first folder that is not root's.
+    private static @Nullable PosixFileAttributes findOwner(List<Path> folders) {
         try {
-            for (var folder : List.of(dir, dir.resolve(DataFolder.LOG))) {
+            for (var folder : folders) {
                 var found = Files.readAttributes(folder, PosixFileAttributes.class);
                 if (!isOfRoot(found)) return found;
             }

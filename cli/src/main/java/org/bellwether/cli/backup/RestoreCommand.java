@@ -71,7 +71,7 @@ public final class RestoreCommand implements Runnable {
     public void run() {
         new Listeners().add("--http", http).add("--peer", peer);
         BackupCommand.requireFile(file);
-        try (var owner = FolderOwner.keep(dir)) {
+        try (var owner = FolderOwner.keepOrCreate(dir)) {
             var progress = new ProgressBar("restore", BackupFile.countRows(file), "rows");
             var config = advertise.of(new ServerConfig(dir, http, peer, insecure)).withStorage(
                     storage == null ? StorageKind.ROCKSDB : storage);

@@ -81,6 +81,8 @@ class FolderOwnerTest {
         run(Exit.OK, folder, "check");
         run(Exit.OK, giveToService(Files.createDirectory(dir.resolve("restored"))), "restore",
                 backup);
+        run(Exit.OK, giveToService(Files.createDirectory(dir.resolve("home"))).resolve("new"),
+                "restore", backup);
     }
 
     @Test
