@@ -25,6 +25,7 @@
     <module>embedded</module>
     <module>simulation</module>
     <module>cli</module>
+    <module>tests</module>
     <module>bench</module>
   </modules>
 

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>bellwether-cli</artifactId>
   <name>Bellwether · cli</name>
-  <description>The `bell` program. It depends on all modules, so the architecture tests are here.</description>
+  <description>The `bell` program.</description>
   <dependencies>
     <dependency>
       <groupId>org.bellwether</groupId>
@@ -42,37 +42,6 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
-    </dependency>
-    <!-- For the tests of all packages. -->
-    <dependency>
-      <groupId>org.bellwether</groupId>
-      <artifactId>bellwether-embedded</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <version>${archunit.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- The most common Redis clients in Java. They must work unchanged. -->
-    <dependency>
-      <groupId>redis.clients</groupId>
-      <artifactId>jedis</artifactId>
-      <version>8.0.2</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.lettuce</groupId>
-      <artifactId>lettuce-core</artifactId>
-      <version>7.7.0.RELEASE</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.bucket4j</groupId>
-      <artifactId>bucket4j_jdk17-lettuce</artifactId>
-      <version>8.15.0</version>
-      <scope>test</scope>
     </dependency>
   </dependencies>
   <build>
@@ -164,25 +133,20 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Tests named *IT run the packaged jar. -->
+      <!-- The system tests type commands in their own process too. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
-        <configuration>
-          <systemPropertyVariables>
-            <bell.jar>${project.build.directory}/bell.jar</bell.jar>
-            <maven.repo.local>${settings.localRepository}</maven.repo.local>
-          </systemPropertyVariables>
-          <excludedGroups>${tests.excluded}</excludedGroups>
-          <trimStackTrace>false</trimStackTrace>
-        </configuration>
+        <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
             <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
+              <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <includes>
+                <include>org/bellwether/cli/Typed.class</include>
+              </includes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -7,7 +7,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 
 /// Runs short `bell` commands in this process, because the start of a JVM takes a hundred times as long as the command.
-/// [BellProcess] runs `bell` as a program.
 public final class Typed {
     private Typed() {}
 
@@ -24,6 +23,11 @@ public final class Typed {
         var said = new ByteArrayOutputStream();
         runInto(said, args);
         return said.toString(UTF_8).stripTrailing();
+    }
+
+    /// Runs a command that prints to the output of the test.
+    public static int exitCode(String... args) {
+        return Bell.execute(args);
     }
 
     /// Synchronized, because all threads print to the same standard output.

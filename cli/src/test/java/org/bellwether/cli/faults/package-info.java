@@ -1,5 +1,0 @@
-/// Clusters of processes under kills, full disks and damaged files.
-@NullMarked
-package org.bellwether.cli.faults;
-
-import org.jspecify.annotations.NullMarked;

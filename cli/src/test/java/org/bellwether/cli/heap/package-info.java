@@ -1,5 +1,0 @@
-/// Large and odd requests to nodes with the smallest heap.
-@NullMarked
-package org.bellwether.cli.heap;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Real Redis clients, tools and libraries against clusters of processes.
-@NullMarked
-package org.bellwether.cli.redis;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Checks that released interfaces and running clusters keep working with this version.
-@NullMarked
-package org.bellwether.cli.released;
-
-import org.jspecify.annotations.NullMarked;

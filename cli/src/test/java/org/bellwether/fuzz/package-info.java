@@ -1,5 +1,0 @@
-/// Seeded mutation fuzzers for the decoders of all modules. Each target is in the package of its decoder.
-@NullMarked
-package org.bellwether.fuzz;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,429 @@
+package org.bellwether.tests.architecture;
+
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaCall.Predicates;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.lang.ArchRule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.bellwether.storage.RowStorage;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/// Checks the dependencies between packages on the compiled classes.
+class ArchitectureTest {
+    private static final String ROOT = "org.bellwether";
+    private static final JavaClasses OURS = new ClassFileImporter()
+            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(location -> !location.contains("-tests.jar"))
+            .importPackages(ROOT);
+
+    private static final Pattern OUR_IMPORT = Pattern
+            .compile("(?m)^import (?:static )?(org\\.bellwether[a-z.]*)\\.[A-Z]");
+
+    private static final String JDK = "java..";
+    private static final String SLF4J = "org.slf4j..";
+    private static final String NETTY = "io.netty..";
+    /// Passwords, certificates and TLS of the JDK.
+    private static final String JDK_SECURITY = "javax..";
+
+    /// From the bottom to the top: a package, the packages that it may use, and those from other projects.
+    static final List<Module> MODULES = List.of(
+            module("api").outside(JDK),
+            module("lua.value").outside(JDK),
+            module("lua.tree").uses("lua.value").outside(JDK),
+            module("lua.syntax").uses("lua.tree", "lua.value").outside(JDK),
+            module("lua.codec").uses("lua.value").outside(JDK),
+            module("lua.library").uses("lua.codec", "lua.syntax", "lua.tree", "lua.value")
+                    .outside(JDK),
+            module("lua").uses("lua.library", "lua.syntax", "lua.tree", "lua.value").outside(JDK),
+            module("fields").uses("api").outside(JDK),
+            module("glob").uses("api").outside(JDK),
+            module("rdb").outside(JDK),
+            module("raft").uses("fields", "api").outside(JDK),
+            module("disk").outside(JDK, SLF4J),
+            module("log").uses("disk", "raft", "api").outside(JDK, SLF4J),
+            module("storage").uses("disk", "fields", "api").outside(JDK),
+            module("storage.rocksdb").uses("storage", "disk", "fields", "api")
+                    .outside(JDK, "org.rocksdb.."),
+            module("machine.tree").uses("api").outside(JDK),
+            module("machine.keyspace").uses("machine.tree", "fields", "storage", "api")
+                    .outside(JDK),
+            module("machine.call")
+                    .uses("machine.keyspace", "machine.tree", "glob", "storage", "api")
+                    .outside(JDK),
+            valueType("machine.string"),
+            valueType("machine.hash"),
+            valueType("machine.list"),
+            valueType("machine.set"),
+            valueType("machine.zset").uses("machine.set"),
+            valueType("machine.geo").uses("machine.zset"),
+            valueType("machine.stream"),
+            valueType("machine.bits").uses("machine.string"),
+            valueType("machine.hyperloglog").uses("machine.string"),
+            valueType("machine.sort").uses("machine.string", "machine.hash", "machine.list",
+                    "machine.set", "machine.zset"),
+            valueType("machine.dump").uses("machine.string", "machine.hash", "machine.list",
+                    "machine.set", "machine.zset", "machine.stream", "rdb"),
+            module("machine")
+                    .uses("machine.string", "machine.hash", "machine.list", "machine.set",
+                            "machine.zset", "machine.geo", "machine.stream", "machine.bits",
+                            "machine.hyperloglog", "machine.sort", "machine.dump", "machine.call",
+                            "machine.keyspace", "machine.tree", "fields", "storage", "api")
+                    .outside(JDK),
+            module("transport").uses("fields", "raft", "storage", "api").outside(JDK, SLF4J),
+            module("node.parts")
+                    .uses("transport", "machine", "machine.keyspace", "machine.tree", "storage",
+                            "log", "disk",
+                            "raft",
+                            "api")
+                    .outside(JDK, SLF4J),
+            module("node.state")
+                    .uses("node.parts", "transport", "machine", "machine.keyspace", "storage",
+                            "log", "raft",
+                            "api")
+                    .outside(JDK, SLF4J),
+            module("node.membership")
+                    .uses("node.parts", "node.state", "transport", "storage", "log",
+                            "raft", "api")
+                    .outside(JDK, SLF4J),
+            module("node.reads")
+                    .uses("node.parts", "machine", "machine.keyspace", "machine.tree", "storage",
+                            "raft", "api")
+                    .outside(JDK, SLF4J),
+            module("node.writes")
+                    .uses("node.parts", "node.membership", "transport", "machine",
+                            "machine.keyspace", "machine.tree", "storage",
+                            "log", "raft", "api")
+                    .outside(JDK, SLF4J),
+            module("node.waits").uses("node.parts", "transport", "machine", "machine.stream",
+                    "machine.call", "machine.keyspace", "machine.tree", "api").outside(JDK),
+            module("node").uses("node.parts", "node.state", "node.membership", "node.reads",
+                    "node.writes", "node.waits", "transport", "machine", "machine.keyspace",
+                    "machine.tree",
+                    "storage", "log", "raft", "api")
+                    .outside(JDK, SLF4J),
+            // A front end uses only the api.
+            module("server.connections").uses("api").outside(JDK, "com.sun.management", "jdk.net",
+                    SLF4J, NETTY),
+            module("server.security").uses("fields", "disk", "api").outside(JDK, JDK_SECURITY,
+                    SLF4J,
+                    "io.avaje.."),
+            module("server.json").outside(JDK, "io.avaje.."),
+            module("server.text").outside(JDK),
+            module("server.tls").uses("server.text", "server.security", "api")
+                    .outside(JDK, JDK_SECURITY, NETTY, SLF4J, "org.bouncycastle.."),
+            module("server.http.exchange").uses("server.connections", "server.security", "api")
+                    .outside(JDK, NETTY, "io.avaje.."),
+            module("server.http.routes")
+                    .uses("server.http.exchange", "server.connections", "server.security",
+                            "server.tls", "api")
+                    .outside(JDK, NETTY, "io.avaje.."),
+            module("server.http")
+                    .uses("server.http.routes", "server.http.exchange", "server.connections",
+                            "server.security", "server.tls", "api")
+                    .outside(JDK, NETTY),
+            module("server.resp.protocol").uses("api").outside(JDK, NETTY),
+            module("server.resp.pubsub")
+                    .uses("server.resp.protocol", "server.security", "glob", "api")
+                    .outside(JDK),
+            module("server.resp.connection")
+                    .uses("server.resp.pubsub", "server.resp.protocol", "server.connections",
+                            "server.security", "api")
+                    .outside(JDK, SLF4J, NETTY),
+            module("server.resp.cluster")
+                    .uses("server.resp.connection", "server.resp.pubsub", "server.resp.protocol",
+                            "api")
+                    .outside(JDK),
+            module("server.resp.scripts")
+                    .uses("server.resp.connection", "server.resp.pubsub", "server.resp.protocol",
+                            "server.connections", "server.security", "lua", "lua.value", "fields",
+                            "glob", "rdb", "api")
+                    .outside(JDK, SLF4J),
+            module("server.resp.commands")
+                    .uses("server.resp.scripts", "server.resp.cluster", "server.resp.connection",
+                            "server.resp.pubsub",
+                            "server.resp.protocol", "server.connections", "server.security",
+                            "glob", "api")
+                    .outside(JDK, NETTY),
+            module("server.resp")
+                    .uses("server.resp.commands", "server.resp.scripts", "server.resp.cluster",
+                            "server.resp.connection",
+                            "server.resp.pubsub", "server.resp.protocol", "server.connections",
+                            "server.security", "server.tls", "api")
+                    .outside(JDK, SLF4J, NETTY),
+            module("server.loop").uses("server.connections", "node.parts", "disk").outside(JDK,
+                    SLF4J,
+                    NETTY),
+            module("server.metrics")
+                    .uses("server.connections", "storage.rocksdb", "node", "api")
+                    .outside(JDK, SLF4J, "io.micrometer..", "io.prometheus.."),
+            module("server.transport").uses("server.tls", "server.loop", "transport", "log", "api")
+                    .outside(JDK, JDK_SECURITY, SLF4J, NETTY),
+            module("server")
+                    .uses("server.http", "server.http.routes", "server.resp",
+                            "server.resp.connection",
+                            "server.connections", "server.security", "server.tls",
+                            "server.metrics", "server.loop",
+                            "server.transport", "node",
+                            "node.parts", "node.state",
+                            "transport", "machine", "machine.keyspace",
+                            "storage", "storage.rocksdb", "log", "disk", "raft", "api")
+                    .outside(JDK, "com.sun.management..", SLF4J, NETTY,
+                            "com.fasterxml.uuid.."),
+            module("embedded").uses("server", "server.security", "server.tls", "server.json", "api")
+                    .outside(JDK, JDK_SECURITY),
+            module("simulation.history").outside(JDK),
+            module("simulation.collections").uses("simulation.history", "api").outside(JDK),
+            module("simulation").uses("simulation.history", "simulation.collections", "node",
+                    "node.parts", "node.state",
+                    "transport", "machine", "machine.keyspace", "machine.tree",
+                    "storage", "log", "disk", "raft", "api").outside(JDK, SLF4J),
+            module("cli.terminal").uses("server").outside(JDK),
+            cliPart("cli.options").uses("server", "server.security", "server.tls"),
+            cliPart("cli.client").uses("server", "server.json", "server.security", "server.tls")
+                    .outside(JDK_SECURITY, "io.avaje.."),
+            cliPart("cli.dev").uses("cli.client", "cli.options", "server", "disk"),
+            cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server",
+                    "server.tls"),
+            commands("cli.serve").uses("server", "server.security", "server.tls").outside(SLF4J),
+            commands("cli.keys").uses("server.json").outside("io.avaje.."),
+            commands("cli.monitoring"),
+            commands("cli.membership"),
+            commands("cli.security").uses("cli.serve", "server", "server.security", "server.tls",
+                    "disk"),
+            commands("cli.backup").uses("server"),
+            cliPart("cli").uses("cli.serve", "cli.dev", "cli.keys", "cli.monitoring",
+                    "cli.membership", "cli.security", "cli.backup", "cli.options", "server",
+                    "simulation"));
+
+    /// One package, without those below it, and the packages its classes may depend on.
+    record Module(String name, List<String> allowed) {
+        Module uses(String... modules) {
+            return with(Arrays.stream(modules).map(Module::packageOf));
+        }
+
+        Module outside(String... packages) {
+            return with(Arrays.stream(packages));
+        }
+
+        private Module with(Stream<String> more) {
+            return new Module(name, Stream.concat(allowed.stream(), more).toList());
+        }
+
+        static String packageOf(String name) {
+            return ROOT + "." + name;
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    private static Module valueType(String name) {
+        return module(name)
+                .uses("machine.call", "machine.keyspace", "machine.tree", "storage", "api")
+                .outside(JDK);
+    }
+
+    private static Module cliPart(String name) {
+        return module(name).uses("cli.terminal", "server.text", "api").outside(JDK, "picocli..");
+    }
+
+    /// A family of `bell` commands that contact nodes.
+    private static Module commands(String name) {
+        return cliPart(name).uses("cli.login", "cli.client", "cli.options");
+    }
+
+    private static Module module(String name) {
+        return new Module(name, List.of(Module.packageOf(name)));
+    }
+
+    private static final DescribedPredicate<JavaClass> ANNOTATIONS = resideInAnyPackage(
+            "org.jspecify..");
+
+    /// An importer that cannot read Java 25 finds no class, and every rule below would pass.
+    @Test
+    void classesAreImported() {
+        assertTrue(OURS.size() > 100, "only " + OURS.size() + " classes");
+        for (var module : MODULES) {
+            assertTrue(OURS.stream().anyMatch(in(module)), "no class in module " + module.name());
+        }
+    }
+
+    @Test
+    void everyPackageIsInTheTable() {
+        var modules = new TreeSet<String>();
+        for (var module : MODULES) {
+            modules.add(Module.packageOf(module.name()));
+        }
+        assertEquals(modules, packages());
+    }
+
+    @ParameterizedTest
+    @FieldSource("MODULES")
+    void packageUsesOnlyWhatTheTableAllows(Module module) {
+        ArchRule rule = classes().that(describe("are in " + module.name(), in(module)))
+                .should().onlyDependOnClassesThat(resideInAnyPackage(
+                        module.allowed().toArray(String[]::new))
+                        .or(ANNOTATIONS).or(describe("arrays of primitives", type -> type
+                                .getBaseComponentType().isPrimitive())));
+        rule.check(OURS);
+    }
+
+    @Test
+    void raftAndMachineAreIndependent() {
+        noClasses().that().resideInAPackage(ROOT + ".raft..").should().dependOnClassesThat()
+                .resideInAPackage(ROOT + ".machine..").check(OURS);
+        noClasses().that().resideInAPackage(ROOT + ".machine..").should().dependOnClassesThat()
+                .resideInAPackage(ROOT + ".raft..").check(OURS);
+    }
+
+    @Test
+    void packagesHaveNoCycles() {
+        slices().matching(ROOT + ".(**)").should().beFreeOfCycles().check(OURS);
+    }
+
+    /// `raft` and `machine` are pure functions of their inputs: the same events give the same run in any JVM.
+    @Test
+    void raftAndMachineUseNoClockThreadRandomnessOrFile() {
+        var pure = noClasses().that().resideInAnyPackage(ROOT + ".raft..", ROOT + ".machine..");
+        pure.should().dependOnClassesThat(resideInAnyPackage("java.util.concurrent..",
+                "java.util.random..", "java.security..", "java.nio.file..", "java.nio.channels..",
+                "java.net..", "java.util.logging..", "org.slf4j..")).check(OURS);
+        pure.should().dependOnClassesThat(resideInAnyPackage("java.time..")
+                .and(named(java.time.Duration.class).negate())).check(OURS);
+        pure.should().dependOnClassesThat(named(java.util.Random.class, java.util.Timer.class,
+                Thread.class, ThreadLocal.class, Runtime.class, ProcessHandle.class)).check(OURS);
+        pure.should().dependOnClassesThat(resideInAnyPackage("java.io..")
+                .and(named(java.io.Serializable.class).negate())).check(OURS);
+        pure.should().callMethodWhere(describe("reads a clock or an identity",
+                call -> call.getTargetOwner().isEquivalentTo(System.class)
+                        && !call.getName().equals("arraycopy")))
+                .check(OURS);
+        pure.should().callMethodWhere(describe("uses randomness of its own",
+                call -> call.getTargetOwner().isEquivalentTo(Math.class)
+                        && call.getName().equals("random")
+                        || call.getTargetOwner().isEquivalentTo(java.util.UUID.class)
+                                && call.getName().equals("randomUUID")))
+                .check(OURS);
+    }
+
+    /// The iteration order of immutable sets and maps differs between two runs of the same program.
+    @Test
+    void coreUsesNoSaltedIterationOrder() {
+        noClasses().that().resideInAnyPackage(ROOT + ".raft..", ROOT + ".machine..",
+                ROOT + ".node..", ROOT + ".log..", ROOT + ".storage")
+                .should().callMethodWhere(describe("creates a collection with a salted order",
+                        call -> (call.getTargetOwner().isEquivalentTo(Set.class)
+                                || call.getTargetOwner().isEquivalentTo(java.util.Map.class))
+                                && (call.getName().equals("of") || call.getName().equals("copyOf")
+                                        || call.getName().equals("ofEntries"))))
+                .orShould().dependOnClassesThat(named(java.util.IdentityHashMap.class))
+                .check(OURS);
+    }
+
+    /// The simulation wraps the storage to observe its changes.
+    @Test
+    void onlyTheMachineChangesState() {
+        noClasses()
+                .that(resideOutsideOfPackages(ROOT + ".machine", ROOT + ".machine.keyspace",
+                        ROOT + ".storage",
+                        ROOT + ".simulation"))
+                .should().callMethodWhere(Predicates.target(describe("RowStorage.commit",
+                        target -> target.getName().equals("commit")
+                                && target.getOwner().isAssignableTo(RowStorage.class))))
+                .check(OURS);
+    }
+
+    @Test
+    void everyPackageIsNullMarked() throws ClassNotFoundException {
+        for (var name : packages()) {
+            var info = Class.forName(name + ".package-info");
+            assertTrue(info.isAnnotationPresent(NullMarked.class), name + " is not null-marked");
+        }
+    }
+
+    /// A name in a stack trace, a search or a review must lead to one file. Tests count too.
+    @Test
+    void noTwoSourceFilesHaveTheSameName() throws IOException {
+        var byName = sourceFiles("src").stream().collect(Collectors.groupingBy(Path::getFileName));
+        assertEquals(List.of(), byName.values().stream().filter(same -> same.size() > 1).toList());
+    }
+
+    /// The compiler copies constants into the classes that use them, so only the sources show these dependencies.
+    @Test
+    void importsFollowTheTable() throws IOException {
+        var forbidden = new TreeSet<String>();
+        for (var file : sourceFiles("src/main")) {
+            // Benchmarks are no part of the product, and wire its parts by themselves.
+            if (file.startsWith(Path.of("..", "bench"))) continue;
+            var source = Files.readString(file);
+            for (var module : MODULES) {
+                if (!source.startsWith("package " + Module.packageOf(module.name()) + ";"))
+                    continue;
+                OUR_IMPORT.matcher(source).results().map(found -> found.group(1))
+                        .filter(used -> !module.allowed().contains(used))
+                        .forEach(used -> forbidden.add(file.getFileName() + " imports " + used));
+            }
+        }
+        assertEquals(Set.of(), forbidden);
+    }
+
+    /// @param folder of each Maven module
+    private static List<Path> sourceFiles(String folder) throws IOException {
+        var files = new ArrayList<Path>();
+        try (var modules = Files.newDirectoryStream(Path.of(".."),
+                module -> Files.isDirectory(module.resolve(folder)))) {
+            for (var module : modules) {
+                try (var all = Files.walk(module.resolve(folder))) {
+                    all.filter(file -> file.toString().endsWith(".java")
+                            && !file.endsWith("package-info.java")).forEach(files::add);
+                }
+            }
+        }
+        assertTrue(files.size() > 100, "only " + files.size() + " files");
+        return files;
+    }
+
+    private static Set<String> packages() {
+        var packages = new TreeSet<String>();
+        for (var each : OURS) {
+            packages.add(each.getPackageName());
+        }
+        return packages;
+    }
+
+    private static DescribedPredicate<JavaClass> in(Module module) {
+        return resideInAnyPackage(Module.packageOf(module.name()));
+    }
+
+    private static DescribedPredicate<JavaClass> named(Class<?>... types) {
+        var names = Arrays.stream(types).map(Class::getName).toList();
+        return describe("are one of " + names, type -> names.contains(type.getName()));
+    }
+}

@@ -1,0 +1,152 @@
+package org.bellwether.tests.backup;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.server.Bootstrap;
+import org.bellwether.server.FolderOwner;
+import org.bellwether.server.tls.InitialSecurity;
+import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.harness.LocalServers;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Root works on the folder of a node that runs as another user.
+class FolderOwnerTest {
+    private static final int SERVICE = 54_321;
+
+    @TempDir
+    Path dir;
+    private Path folder;
+
+    @BeforeEach
+    void createNodeOfService() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can change owners");
+        var node = new LocalServers(dir).node(1);
+        folder = node.dir();
+        Bootstrap.createCluster(List.of(node), 1, InitialSecurity
+                .create(null, "password-of-admin", true, System.currentTimeMillis()).settings());
+        giveToService(folder);
+    }
+
+    private static Path giveToService(Path top) throws IOException {
+        try (var all = Files.walk(top)) {
+            for (var path : all.toList()) {
+                Files.setAttribute(path, "unix:uid", SERVICE);
+                Files.setAttribute(path, "unix:gid", SERVICE);
+            }
+        }
+        return top;
+    }
+
+    /// Returns the files whose user or group is not that of the service, sorted.
+    private static List<String> others(Path top) throws IOException {
+        var found = new ArrayList<String>();
+        try (var all = Files.walk(top)) {
+            for (var path : all.sorted().toList()) {
+                if (!Files.readAttributes(path, "unix:uid,gid", NOFOLLOW_LINKS).values().stream()
+                        .allMatch(id -> id.equals(SERVICE)))
+                    found.add(top.relativize(path).toString());
+            }
+        }
+        return found;
+    }
+
+    private static String run(int exit, Path on, String... args) throws IOException {
+        var all = new ArrayList<>(List.of(args));
+        all.addAll(List.of("--dir", on.toString()));
+        var said = Typed.run(exit, all.toArray(String[]::new));
+        assertEquals(List.of(), others(on), args[0]);
+        return said;
+    }
+
+    @Test
+    void eachCommandLeavesAllFilesToTheOwner() throws IOException {
+        var backup = dir.resolve("backup").toString();
+        var said = run(Exit.OK, folder, "recover", "--force");
+        assertTrue(said.contains("systemctl start") && said.contains("sudo -u '#54321' bell serve"),
+                said);
+        run(Exit.OK, folder, "backup", backup);
+        Files.delete(folder.resolve("log/lock"));
+        run(Exit.OK, folder, "check");
+        run(Exit.OK, giveToService(Files.createDirectory(dir.resolve("restored"))), "restore",
+                backup);
+        run(Exit.OK, giveToService(Files.createDirectory(dir.resolve("home"))).resolve("new"),
+                "restore", backup);
+    }
+
+    @Test
+    void soDoesACommandThatFails() throws IOException {
+        Files.delete(folder.resolve("log/lock"));
+        Files.writeString(folder.resolve("log/ballot"), "damaged");
+        run(Exit.USAGE, folder, "recover", "--force");
+        assertTrue(Files.exists(folder.resolve("log/lock")));
+    }
+
+    @Test
+    void soDoesANodeThatRootRuns() throws IOException {
+        try (var node = BellProcess.start("serve", "--dir", folder.toString())) {
+            node.awaitLine("serving");
+            node.signal("TERM");
+            node.awaitExit();
+            assertTrue(node.text().contains("run the node as that user"), node::text);
+        }
+        assertEquals(List.of(), others(folder));
+    }
+
+    @Test
+    void theOwnerGetsNoOtherFileOfRoot() throws IOException {
+        var outside = Files.createDirectory(dir.resolve("outside"));
+        var secret = Files.writeString(outside.resolve("secret"), "of root");
+        Files.writeString(outside.resolve("unlinked"), "of root");
+        var evidence = giveToService(Files.createDirectory(folder.resolve("evidence")));
+        Files.createSymbolicLink(evidence.resolve("folder"), outside);
+        Files.createSymbolicLink(evidence.resolve("file"), outside.resolve("unlinked"));
+        Files.createLink(evidence.resolve("hard"), secret);
+        Files.createSymbolicLink(folder.resolve("audit"), outside);
+        Files.writeString(folder.resolve("notes.txt"), "of root");
+
+        Typed.run(Exit.OK, "check", "--dir", folder.toString());
+        assertEquals(List.of("", "secret", "unlinked"), others(outside));
+        assertTrue(others(folder).contains("notes.txt"));
+    }
+
+    @Test
+    void aLinkToAFolderOfTheOwnerGivesAwayNothingThatRootKeepsThere() throws IOException {
+        var home = giveToService(Files.createDirectory(dir.resolve("home")));
+        Files.writeString(Files.createDirectory(home.resolve("private")).resolve("key"), "of root");
+        Files.createSymbolicLink(folder.resolve("audit"), home);
+        FolderOwner.keep(folder).close();
+        assertEquals(List.of("private", "private/key"), others(home));
+    }
+
+    @Test
+    void aFolderThatIsReplacedMeanwhileGivesAwayNothing() throws IOException {
+        var system = Files.createDirectory(dir.resolve("system"));
+        Files.writeString(Files.createDirectory(system.resolve("log")).resolve("key"), "of root");
+        try (var _ = FolderOwner.keep(folder)) {
+            Files.move(folder, dir.resolve("moved"));
+            Files.createSymbolicLink(folder, system);
+        }
+        assertEquals(List.of("", "log", "log/key"), others(system));
+    }
+
+    @Test
+    void tablesOnAnotherDiskOfTheOwnerStayItsOwn() throws IOException {
+        var disk = giveToService(Files.createDirectory(dir.resolve("disk")));
+        Files.createSymbolicLink(folder.resolve("tables"), disk);
+        Typed.run(Exit.OK, "recover", "--force", "--storage", "memory", "--dir", folder.toString());
+        assertTrue(Files.exists(disk.resolve("tables")));
+        assertEquals(List.of(), others(disk));
+    }
+}

@@ -1,0 +1,5 @@
+/// Clusters of processes under kills, full disks and damaged files.
+@NullMarked
+package org.bellwether.tests.faults;
+
+import org.jspecify.annotations.NullMarked;

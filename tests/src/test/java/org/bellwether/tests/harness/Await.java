@@ -1,0 +1,33 @@
+package org.bellwether.tests.harness;
+
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/// Waits for a condition, and fails the test after a minute.
+public final class Await {
+    /// Also for replies to Jedis, whose own timeout of 2 s is too short on a busy machine.
+    public static final int TIMEOUT_MILLIS = 60_000;
+    private static final Duration TIMEOUT = Duration.ofMillis(TIMEOUT_MILLIS);
+    /// Doubled after each look, because most conditions are true within milliseconds.
+    private static final Duration FIRST_INTERVAL = Duration.ofMillis(1);
+    private static final Duration INTERVAL_MAX = Duration.ofMillis(32);
+
+    private Await() {}
+
+    public static void until(Supplier<String> what, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        long interval = FIRST_INTERVAL.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() > deadline)
+                throw new AssertionError("timed out waiting for " + what.get());
+            LockSupport.parkNanos(interval);
+            interval = Math.min(2 * interval, INTERVAL_MAX.toNanos());
+        }
+    }
+
+    public static void until(String what, BooleanSupplier condition) {
+        until(() -> what, condition);
+    }
+}

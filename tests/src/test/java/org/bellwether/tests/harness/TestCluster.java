@@ -1,0 +1,379 @@
+package org.bellwether.tests.harness;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.bellwether.api.Address;
+import org.bellwether.api.RespAddresses;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.client.ClusterStatus;
+import org.bellwether.cli.client.NodeClient.Answer;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.Bootstrap;
+import org.bellwether.server.Bootstrap.Founder;
+import org.bellwether.server.StartException;
+import org.bellwether.server.tls.ClientTls;
+import org.bellwether.server.tls.InitialSecurity;
+import org.bellwether.transport.Ports;
+
+/// A cluster of node processes on loopback, numbered from 1. By default there are three; more can join, and any can
+/// leave.
+public final class TestCluster implements AutoCloseable {
+    public static final String ADMIN_PASSWORD = "password-of-admin";
+    private static final Duration PATIENCE = Duration.ofMillis(2_500);
+
+    private final Path dir;
+    private final int room;
+    private final int firstPort;
+    private final List<String> options;
+    private final boolean debuggable;
+    /// Whether the nodes listen for Redis clients.
+    private final boolean redis;
+    /// The nodes that clients use.
+    private volatile List<Integer> nodes;
+    private final Map<Integer, BellProcess> running = new TreeMap<>();
+    /// Whether the cluster requires TLS and a login.
+    private final boolean secure;
+    private final HttpClient http;
+
+    /// The protocols that the nodes serve.
+    private enum Service {
+        HTTP, REDIS, SECURE_REDIS
+    }
+
+    public TestCluster(Path dir) throws StartException {
+        this(dir, 3, 3);
+    }
+
+    /// @param room    the maximum number of nodes
+    /// @param options additional options for every node
+    public TestCluster(Path dir, int founding, int room, String... options) throws StartException {
+        this(dir, founding, room, false, options);
+    }
+
+    /// @param debuggable whether the nodes accept a [Debugger]
+    public TestCluster(Path dir, int founding, int room, boolean debuggable, String... options)
+            throws StartException {
+        this(dir, founding, room, debuggable, Service.HTTP, List.of(options));
+    }
+
+    /// Starts three nodes that listen for Redis clients.
+    public static TestCluster withRedis(Path dir, String... options) throws StartException {
+        return new TestCluster(dir, 3, 3, false, Service.REDIS, List.of(options));
+    }
+
+    /// Like [#withRedis], with TLS and the user `admin`, whose password is [#ADMIN_PASSWORD].
+    public static TestCluster secureWithRedis(Path dir) throws StartException {
+        return new TestCluster(dir, 3, 3, false, Service.SECURE_REDIS, List.of());
+    }
+
+    private TestCluster(Path dir, int founding, int room, boolean debuggable, Service service,
+            List<String> options) throws StartException {
+        this.dir = dir;
+        this.debuggable = debuggable;
+        this.redis = service != Service.HTTP;
+        this.secure = service == Service.SECURE_REDIS;
+        this.room = room;
+        this.firstPort = Ports.row(4 * room);
+        this.options = options;
+        this.nodes = IntStream.rangeClosed(1, founding).boxed().toList();
+        var founders = new ArrayList<Founder>();
+        for (int node : nodes()) {
+            founders.add(new Founder(folder(node), "n" + node, http(node), peer(node),
+                    redis
+                            ? new RespAddresses(resp(node), respCluster(node))
+                            : RespAddresses.NONE));
+        }
+        var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(PATIENCE);
+        if (secure) {
+            var initial = InitialSecurity.create(null, ADMIN_PASSWORD, true,
+                    System.currentTimeMillis());
+            Bootstrap.createCluster(founders, founding, initial.settings());
+            ClientTls.recognising(initial.token().fingerprint()).configure(client);
+        } else {
+            Bootstrap.createCluster(founders);
+        }
+        this.http = client.build();
+        startAll();
+    }
+
+    public List<Integer> nodes() {
+        return nodes;
+    }
+
+    /// Returns the highest possible number of a node.
+    public int room() {
+        return room;
+    }
+
+    public List<Integer> others(int node) {
+        return nodes().stream().filter(each -> each != node).toList();
+    }
+
+    public Path folder(int node) {
+        return dir.resolve("n" + node);
+    }
+
+    public Address http(int node) {
+        return new Address("127.0.0.1", firstPort + node - 1);
+    }
+
+    public Address peer(int node) {
+        return new Address("127.0.0.1", firstPort + room + node - 1);
+    }
+
+    public Address resp(int node) {
+        return new Address("127.0.0.1", firstPort + 2 * room + node - 1);
+    }
+
+    /// Returns the address for Redis Cluster clients.
+    public Address respCluster(int node) {
+        return new Address("127.0.0.1", firstPort + 3 * room + node - 1);
+    }
+
+    public void start(int node) {
+        run(node, List.of()).awaitLine("serving");
+    }
+
+    /// Starts a node that is suspended from its first instruction until the debugger is armed.
+    public Debugger startArmed(int node, KillPoint point) {
+        var process = run(node, List.of(Debugger.agent(true)), List.of());
+        return Debugger.arm(process, point);
+    }
+
+    /// Arms a debugger that suspends this node at the point.
+    public Debugger arm(int node, KillPoint point) {
+        return Debugger.arm(process(node), point);
+    }
+
+    private BellProcess run(int node, List<String> more) {
+        return run(node, debuggable ? List.of(Debugger.agent(false)) : List.of(), more);
+    }
+
+    private BellProcess run(int node, List<String> jvm, List<String> more) {
+        var args = new ArrayList<>(List.of("serve", "--dir", folder(node).toString()));
+        args.addAll(options);
+        if (redis) {
+            args.addAll(List.of("--resp", resp(node).toString(), "--resp-cluster",
+                    respCluster(node).toString()));
+        }
+        args.addAll(more);
+        var process = BellProcess.startWith(jvm, args.toArray(String[]::new));
+        running.put(node, process);
+        return process;
+    }
+
+    /// Starts a new node that joins the others.
+    public BellProcess join(int node, String name) {
+        return run(node, joining(node, name));
+    }
+
+    /// Like [#startArmed], for a new node.
+    public Debugger joinArmed(int node, String name, KillPoint point) {
+        return Debugger.arm(run(node, List.of(Debugger.agent(true)), joining(node, name)), point);
+    }
+
+    private List<String> joining(int node, String name) {
+        var contacts = nodes.stream().filter(other -> other != node)
+                .map(other -> http(other).toString()).collect(Collectors.joining(","));
+        return List.of("--join", contacts, "--name", name, "--http", http(node).toString(),
+                "--peer", peer(node).toString());
+    }
+
+    /// Clients use this node, too. It must be ready.
+    public void admit(int node) {
+        awaitReady(node);
+        var all = new ArrayList<>(nodes);
+        all.add(node);
+        nodes = List.copyOf(all);
+    }
+
+    /// Clients stop using this node.
+    public void dismiss(int node) {
+        nodes = others(node);
+    }
+
+    public void awaitReady(int node) {
+        Await.until("n" + node + " to be ready", () -> {
+            try {
+                return call(node, "GET", "/readyz", new byte[0]).statusCode() == 200;
+            } catch (IOException notYet) {
+                return false;
+            }
+        });
+    }
+
+    /// Returns the exit code of a node that ends by itself.
+    public int awaitExit(int node) {
+        int code = process(node).awaitExit();
+        running.remove(node);
+        return code;
+    }
+
+    /// Starts the nodes that do not run.
+    public void startAll() {
+        for (int node : nodes()) {
+            if (!isRunning(node)) run(node, List.of());
+        }
+        running.values().forEach(process -> process.awaitLine("serving"));
+    }
+
+    /// `kill -9`. The process has ended when this returns.
+    public void kill(int node) {
+        process(node).close();
+        running.remove(node);
+    }
+
+    /// Stops a node cleanly, with SIGTERM.
+    public void stop(int node) {
+        process(node).signal("TERM");
+        awaitExit(node);
+    }
+
+    /// Kills all nodes at once, so that none notices the end of another.
+    public void killAll() {
+        for (var process : running.values()) {
+            process.signal("KILL");
+        }
+        running.values().forEach(BellProcess::awaitExit);
+        running.clear();
+    }
+
+    private BellProcess process(int node) {
+        return Objects.requireNonNull(running.get(node), "n" + node + " does not run");
+    }
+
+    public boolean isRunning(int node) {
+        return running.containsKey(node);
+    }
+
+    /// Returns the output of a node since its last start.
+    public String text(int node) {
+        return process(node).text();
+    }
+
+    public void signal(int node, String name) {
+        process(node).signal(name);
+    }
+
+    /// Waits until the given nodes agree on a leader among them, and returns it.
+    public int awaitLeader(List<Integer> among) {
+        var found = new int[1];
+        Await.until("a leader among " + among, () -> {
+            var names = among.stream().map(this::leaderAsSeenBy).distinct().toList();
+            if (names.size() != 1 || names.getFirst().isEmpty()) return false;
+            found[0] = Integer.parseInt(names.getFirst().substring(1));
+            return among.contains(found[0]);
+        });
+        return found[0];
+    }
+
+    private String leaderAsSeenBy(int node) {
+        try {
+            return status(node).leaderName();
+        } catch (IOException | Failure notNow) {
+            return "";
+        }
+    }
+
+    public ClusterStatus status(int node) throws IOException {
+        var response = call(node, "GET", "/v1/cluster", new byte[0]);
+        return ClusterStatus.of(
+                new Answer(http(node), response.statusCode(), response.headers(), response.body()));
+    }
+
+    /// Waits until every node has applied the newest entry.
+    public void awaitLevel() {
+        Await.until("all nodes to catch up", () -> {
+            try {
+                var applied = new ArrayList<Long>();
+                for (int node : nodes()) {
+                    for (var row : status(node).members()) {
+                        if (row.name().equals("n" + node)) applied.add(row.applied());
+                    }
+                }
+                return applied.size() == nodes.size() && applied.stream().distinct().count() == 1;
+            } catch (IOException | Failure notNow) {
+                return false;
+            }
+        });
+    }
+
+    /// Compares the tables with `bell verify`, also while clients write. All members must run.
+    public void expectEqualTables() {
+        Await.until("tables to be compared", () -> {
+            int code = Typed.exitCode("verify", "--node",
+                    http(nodes().getFirst()).toString());
+            if (code == Exit.UNAVAILABLE) return false;
+            assertEquals(Exit.OK, code, "tables differ");
+            return true;
+        });
+    }
+
+    public HttpResponse<byte[]> call(int node, String method, String target, byte[] body)
+            throws IOException {
+        try {
+            return http.send(request(node, method, target, body), BodyHandlers.ofByteArray());
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+            throw new IOException(ended);
+        }
+    }
+
+    /// Returns the body of the answer. Unlike [#call], this leaves the timeout to the node, which must run.
+    public String get(int node, String target) throws IOException, InterruptedException {
+        var request = HttpRequest.newBuilder(request(node, "GET", target, new byte[0]),
+                (_, _) -> true).timeout(Duration.ofMinutes(2));
+        return http.send(request.build(), BodyHandlers.ofString()).body();
+    }
+
+    public CompletableFuture<HttpResponse<byte[]>> ask(int node, String target) {
+        return http.sendAsync(request(node, "GET", target, new byte[0]),
+                BodyHandlers.ofByteArray());
+    }
+
+    /// Sends a request without waiting for the answer.
+    public void begin(int node, String method, String target) {
+        http.sendAsync(request(node, method, target, new byte[0]), BodyHandlers.discarding());
+    }
+
+    private HttpRequest request(int node, String method, String target, byte[] body) {
+        var request = HttpRequest
+                .newBuilder(URI.create((secure ? "https://" : "http://") + http(node) + target));
+        if (secure) {
+            request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(
+                    (InitialSecurity.ADMIN + ":" + ADMIN_PASSWORD).getBytes(UTF_8)));
+        }
+        return request.timeout(PATIENCE)
+                .method(method, method.equals("GET")
+                        ? BodyPublishers.noBody()
+                        : BodyPublishers.ofByteArray(body))
+                .build();
+    }
+
+    @Override
+    public void close() {
+        running.values().forEach(BellProcess::close);
+        http.shutdownNow();
+    }
+}

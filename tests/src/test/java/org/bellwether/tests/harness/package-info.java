@@ -1,0 +1,5 @@
+/// What the tests share: processes of `bell`, clusters of them, terminals, disks and machines.
+@NullMarked
+package org.bellwether.tests.harness;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,227 @@
+package org.bellwether.tests.heap;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bellwether.server.StorageKind;
+import org.bellwether.server.resp.commands.AllCommands;
+import org.bellwether.server.resp.connection.CommandFlag;
+import org.bellwether.server.resp.connection.CommandInfo;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.heap.Shape.Way;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// No request ends a node. Nodes with the smallest heap get large and odd requests of every family of commands, in every
+/// [Way]. After each connection they must run and answer. `-Dbellwether.fuzz.seed=S` sets the seed.
+class LargeRequestsTest {
+    private static final long SEED = Long.getLong("bellwether.fuzz.seed", 1);
+    /// These name other machines, move the leadership or lock clients out, which is their purpose.
+    private static final Set<String> NOT_SENT = Set.of("replicaof", "slaveof", "failover",
+            "sentinel|failover", "acl|setuser");
+
+    private final Random random = new Random(SEED);
+    private final List<SmallNode> nodes = new ArrayList<>();
+
+    @TempDir
+    private Path dir;
+
+    private record Planned(CommandInfo command, Way way) {
+        boolean writes() {
+            return command.is(CommandFlag.WRITE);
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(SmallNode::close);
+    }
+
+    private static Map<String, List<CommandInfo>> families() {
+        return AllCommands.table().list().stream().flatMap(CommandInfo::withSubcommands)
+                .filter(each -> each.action() != null && !NOT_SENT.contains(each.name()))
+                .sorted(Comparator.comparing(CommandInfo::name))
+                .collect(groupingBy(CommandInfo::group, TreeMap::new, toList()));
+    }
+
+    @Test
+    void everyCommandWithKeysHasAForm() {
+        assertEquals(List.of(), families().values().stream().flatMap(List::stream)
+                .filter(each -> !each.keys().isEmpty() && RequestForms.of(each.name()).isEmpty())
+                .map(CommandInfo::name).toList());
+    }
+
+    @Test
+    void nodesOnBothStoragesSurviveTheWorstReads_andSomeCommandsOfEveryFamily() {
+        start(StorageKind.ROCKSDB, StorageKind.MEMORY);
+        var data = new StoredData(4, 10_000);
+        data.restore(nodes.getFirst().resp(), Set.of("set:wide", "list:long")::contains);
+        for (var node : nodes) {
+            expect(List.of(node), List.of(repeated("SUNION", "set:wide", 100)),
+                    "bytes of memory is over");
+            expect(List.of(node), List.of(List.of("EVAL", RequestGenerator.DEEP_REPLY, "0")),
+                    "nested tables");
+        }
+        expect(nodes.reversed(), RequestGenerator
+                .transaction(List.of(
+                        repeated("SORT_RO list:long BY nosort LIMIT 0 1000", "GET none", 3_400))),
+                "the command was executed");
+
+        sendFamilies(data, 1, List.of(2, 3, 20));
+    }
+
+    @Test
+    @Tag("long")
+    void nodesOnBothStoragesSurviveEveryCommand() {
+        start(StorageKind.MEMORY, StorageKind.ROCKSDB);
+        sendFamilies(new StoredData(10, 60_000), Integer.MAX_VALUE,
+                List.of(2, 2, 3, 3, 20, 20, 100));
+    }
+
+    @Test
+    @Tag("long")
+    void aNodeSurvivesCommandsOnCollectionsThatExceedItsHeap() {
+        start(StorageKind.ROCKSDB);
+        sendFamilies(new StoredData(270, 400_000), 4, List.of(2, 3, 10));
+    }
+
+    @Test
+    @Tag("long")
+    void aNodeReplacesAndDeletesMoreValuesAtOnceThanItsHeapHolds() {
+        start(StorageKind.ROCKSDB);
+        var node = nodes.getFirst();
+        var keys = IntStream.range(0, 300).mapToObj(i -> "page:" + i).toList();
+        var page = "p".repeat(1_000_000);
+        for (var line : List.of("MSET " + String.join(" a ", keys) + " a",
+                "DEL " + String.join(" ", keys))) {
+            for (var key : keys) {
+                Await.until(key + " to be stored",
+                        () -> DiscardingClient.ask(node.resp(), "SET", key, page).equals("+OK"));
+            }
+
+            send(node, List.of(List.of(line.split(" ", -1))));
+
+            assertEquals(line.startsWith("DEL") ? ":0" : ":1",
+                    DiscardingClient.ask(node.resp(), "STRLEN", keys.getLast()));
+        }
+    }
+
+    private static List<String> repeated(String start, String words, int times) {
+        return List.of((start + (" " + words).repeat(times)).split(" ", -1));
+    }
+
+    /// Waits until one of these nodes answers with the error. On a busy machine, timeouts can come first and the leader can change.
+    private void expect(List<SmallNode> asked, List<List<String>> requests, String error) {
+        Await.until("the error '" + error + "'", () -> asked.stream().anyMatch(
+                node -> send(node, requests).stream().anyMatch(line -> line.contains(error))));
+    }
+
+    /// The first node leads.
+    private void start(StorageKind... storages) {
+        System.out.println("LargeRequestsTest: -Dbellwether.fuzz.seed=" + SEED);
+        for (var storage : storages) {
+            var name = "n" + (nodes.size() + 1);
+            nodes.add(nodes.isEmpty()
+                    ? SmallNode.start(dir, name, storage, "--new")
+                    : SmallNode.start(dir, name, storage, "--join",
+                            nodes.getFirst().http().toString()));
+            nodes.getLast().process().awaitLine("serving");
+        }
+    }
+
+    /// @param commandsMax of each family in each way
+    /// @param times       the choices for [Shape#times]
+    private void sendFamilies(StoredData data, int commandsMax, List<Integer> times) {
+        var generator = new RequestGenerator(random, data, times);
+        for (var commands : families().values()) {
+            var restored = new HashSet<String>();
+            for (var planned : plan(commands, commandsMax)) {
+                var requests = generator.conversation(planned.command, planned.way);
+                data.restore(nodes.getFirst().resp(),
+                        key -> requests.stream().anyMatch(words -> words.contains(key))
+                                && restored.add(key));
+                send(nodes.get(random.nextInt(nodes.size())), requests);
+                if (planned.writes()) deleteTargets();
+            }
+        }
+    }
+
+    /// Reads come first, while the keys are large.
+    private List<Planned> plan(List<CommandInfo> commands, int commandsMax) {
+        var plan = new ArrayList<Planned>();
+        for (var way : Way.values()) {
+            Collections.shuffle(commands, random);
+            commands.stream().limit(commandsMax).forEach(each -> plan.add(new Planned(each, way)));
+        }
+        Collections.shuffle(plan, random);
+        plan.sort(Comparator.comparing(Planned::writes));
+        return plan;
+    }
+
+    /// Returns the lines of the replies, once all nodes have answered afterwards.
+    private List<String> send(SmallNode node, List<List<String>> requests) {
+        try {
+            var lines = DiscardingClient.exchange(node.resp(), requests);
+            for (var line : lines)
+                assertFalse(line.contains("because of a bug"), line);
+            nodes.forEach(this::expectAnswers);
+            return lines;
+        } catch (RuntimeException | AssertionError failed) {
+            var outputs = nodes.stream().map(each -> each.name() + ": " + each.process().text());
+            throw new AssertionError("seed " + SEED + ", sent to " + node.name() + ":\n"
+                    + describe(requests) + "\n" + String.join("\n", outputs.toList()), failed);
+        }
+    }
+
+    private void deleteTargets() {
+        var delete = Stream.concat(Stream.of("DEL"),
+                IntStream.range(0, RequestGenerator.TARGETS).mapToObj(i -> "target:" + i)).toList();
+        DiscardingClient.exchange(nodes.getFirst().resp(),
+                List.of(delete, List.of("SELECT", "1"), delete));
+    }
+
+    /// A delete is a write that also a node with full tables accepts. The read behind it waits until this node has applied it.
+    private void expectAnswers(SmallNode node) {
+        Await.until(node.name() + " to answer", () -> {
+            nodes.forEach(each -> assertTrue(each.process().isAlive(), each.name() + " has ended"));
+            return DiscardingClient
+                    .exchange(node.resp(),
+                            List.of(List.of("DEL", "none"), List.of("EXISTS", "none")))
+                    .equals(List.of(":0", ":0", "+OK"));
+        });
+        assertFalse(node.process().text().contains("a frame of"), "a link was closed");
+    }
+
+    private static String describe(String word) {
+        return word.length() > 70
+                ? "<" + word.length() + " bytes>"
+                : word.replaceAll("\\p{Cntrl}", "?");
+    }
+
+    private static String describe(List<List<String>> requests) {
+        var text = new StringBuilder();
+        for (var request : requests.subList(0, Math.min(requests.size(), 5))) {
+            for (var word : request.subList(0, Math.min(request.size(), 14)))
+                text.append(describe(word)).append(' ');
+            text.append("(").append(request.size()).append(" words)\n");
+        }
+        return text + "(" + requests.size() + " requests)";
+    }
+}

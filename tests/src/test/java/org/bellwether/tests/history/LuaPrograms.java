@@ -1,0 +1,104 @@
+package org.bellwether.tests.history;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Draft;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.ProgramRunner;
+import org.bellwether.fields.FieldReader;
+import org.bellwether.fields.FieldWriter;
+import org.bellwether.server.resp.RespScripts;
+import org.bellwether.server.security.ClusterSecurity;
+import org.bellwether.simulation.ProgramLanguage;
+import org.bellwether.simulation.ProgramLanguage.KeyProgram;
+import org.bellwether.simulation.ProgramLanguage.ProgramEnd;
+import org.bellwether.simulation.history.Operation;
+import org.bellwether.simulation.history.Operation.Kind;
+
+/// Gives simulated nodes the script runner of the server, and their clients the [KeyScripts]. `docs/formats.md` has the encoding
+/// of code and output.
+final class LuaPrograms implements ProgramLanguage {
+    private static final int FORMAT = 1;
+    private static final int FINISHED = 1;
+    private static final int STOPPED = 3;
+    private static final Pattern NUMBER = Pattern.compile(":(\\d+)\r\n");
+
+    private final UnaryOperator<Draft> drafts;
+    private final Set<String> answeredScripts = ConcurrentHashMap.newKeySet();
+
+    /// @param drafts can plant a bug between the runner and the node
+    LuaPrograms(UnaryOperator<Draft> drafts) {
+        this.drafts = drafts;
+    }
+
+    /// Returns the texts of the scripts that have had a valid output.
+    Set<String> answeredScripts() {
+        return answeredScripts;
+    }
+
+    @Override
+    public ProgramRunner newRunner(KeyValueStore node) {
+        var scripts = new RespScripts(node, ClusterSecurity.alwaysOpen(Runnable::run));
+        return (code, draft) -> scripts.run(code, drafts.apply(draft));
+    }
+
+    private static String script(KeyProgram program) {
+        return KeyScripts.body(program.kind(), program.guard()) + switch (program.end()) {
+            case RETURNS -> KeyScripts.RETURN;
+            case FAILS -> KeyScripts.FAIL;
+            case IS_STOPPED -> KeyScripts.LOOP;
+        };
+    }
+
+    @Override
+    public Bytes encode(KeyProgram program) {
+        var script = script(program);
+        var arguments = new ArrayList<>(List.of(program.kind() == Kind.GET ? "EVAL_RO" : "EVAL",
+                script, "1", program.key()));
+        arguments.addAll(KeyScripts.arguments(program.guard(), program.value()));
+        // No options, no user, no watched keys, and one command in database 0.
+        var out = new FieldWriter(256).u8(FORMAT).u8(0).text("").i32(0).i32(1).u8(0)
+                .i32(arguments.size());
+        for (var argument : arguments)
+            out.text(argument);
+        return Bytes.wrap(out.text(sha1(script)).bool(false).toBytes());
+    }
+
+    private static String sha1(String script) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-1").digest(script.getBytes(UTF_8)));
+        } catch (NoSuchAlgorithmException missing) {
+            throw new IllegalStateException(missing);
+        }
+    }
+
+    @Override
+    public int valueRead(KeyProgram program, Bytes output) {
+        var in = new FieldReader(output.array());
+        boolean isStopped = program.end() == ProgramEnd.IS_STOPPED;
+        if (in.u8() != FORMAT || in.u8() != (isStopped ? STOPPED : FINISHED)
+                || (!isStopped && in.i32() != 1))
+            throw new IllegalArgumentException(output.toString());
+        var reply = in.text();
+        var expected = switch (program.end()) {
+            case RETURNS -> NUMBER;
+            case FAILS -> KeyScripts.FAILURE;
+            case IS_STOPPED -> KeyScripts.STEP_LIMIT;
+        };
+        var matcher = expected.matcher(reply.startsWith("-") ? reply.substring(1) : reply);
+        if (!matcher.lookingAt()) throw new IllegalArgumentException(reply);
+        answeredScripts.add(script(program));
+        return isStopped ? Operation.ABSENT : Integer.parseInt(matcher.group(1));
+    }
+}

@@ -1,0 +1,251 @@
+package org.bellwether.tests.packaging;
+
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.bellwether.cli.serve.OptionSources;
+import org.bellwether.cli.serve.ServeCommand;
+import org.bellwether.cli.terminal.Shell;
+import org.bellwether.server.MemoryBudget;
+import org.bellwether.server.StorageKind;
+import org.bellwether.tests.harness.BellProgram;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/// The script `bell` in a checkout: it finds a JDK, builds the program, and chooses the flags of the JVM.
+class LauncherTest {
+    /// Services often run without the variable `HOME`.
+    @Test
+    void jdkIsFoundWithoutHome() throws Exception {
+        var script = new ProcessBuilder("bash", "-euo", "pipefail", "-c",
+                ". build/jvm.sh; find_jdk").directory(Path.of("..").toFile())
+                .redirectErrorStream(true);
+        var jdk = System.getProperty("java.home");
+        script.environment().remove("HOME");
+        script.environment().put("JAVA_HOME", jdk);
+        var process = script.start();
+        var said = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(0, process.waitFor(), said);
+        assertEquals(jdk, said.strip());
+    }
+
+    /// The user's flags replace the defaults, except the one that ends a node without memory.
+    @ParameterizedTest
+    @ValueSource(strings = {"-Xmx300m", "-Xmx300m -XX:-ExitOnOutOfMemoryError"})
+    void nodesWithFlagsOfTheUserStillEndWithoutMemory(String set, @TempDir Path dir)
+            throws Exception {
+        var said = commandLineOf(dir, Map.of("BELLWETHER_NODE_FLAGS", set), "serve");
+        // First the flags of this node, then those that `bell dev` passes to its nodes.
+        assertEquals(2, said.lines().filter(line -> line.startsWith(
+                set + " -XX:+ExitOnOutOfMemoryError")).count(), said);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"recover", "restore", "check", "backup --dir", "backup f --dir=d"})
+    void commandsOnAStoppedNodeGetALargeHeap(String command, @TempDir Path dir)
+            throws Exception {
+        var said = commandLineOf(dir, Map.of(), command.split(" "));
+        assertTrue(said.contains("-XX:MaxRAMPercentage=75") && !said.contains("-Xmx"), said);
+    }
+
+    /// `java` itself would prefer its command line to these variables.
+    @ParameterizedTest
+    @ValueSource(strings = {"get", "recover", "backup", "simulate", "serve"})
+    void flagsOfTheUserWin(String command, @TempDir Path dir) throws Exception {
+        var set = Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseZGC", "JDK_JAVA_OPTIONS",
+                "-javaagent:once.jar -XX:OnError=\"kill %p\" -Xmx2g");
+        var flags = commandLineOf(dir, set, command).lines().findFirst().orElse("");
+        assertTrue(
+                flags.indexOf("-XX:-UseG1GC -XX:+UseZGC -Xmx2g") > flags.lastIndexOf("-XX:+UseG1GC")
+                        && flags.lastIndexOf("-Xmx") == flags.indexOf("-Xmx2g"),
+                flags);
+        assertFalse(flags.contains("agent") || flags.contains("kill"), flags);
+    }
+
+    /// The heap is fixed before the program can read its options.
+    @ParameterizedTest
+    @CsvSource({"--memory-limit 2g, 2, ROCKSDB", "--memory-limit 8192m, 8, ROCKSDB",
+            "--memory-limit=2g --storage memory, 2, MEMORY",
+            "--config=FILE --memory-limit 3g, 3, MEMORY", "--config FILE, 2, MEMORY"})
+    void heapFollowsTheMemoryLimit(String options, int gigabytes, StorageKind storage,
+            @TempDir Path dir)
+            throws Exception {
+        var file = Files.writeString(dir.resolve("conf"),
+                "# comment\nstorage = memory\n memory-limit=2g # comment\n");
+        var said = commandLineOf(dir, Map.of(),
+                ("serve " + options.replace("FILE", file.toString())).split(" "));
+        long heap = MemoryBudget.heapBytes((long) gigabytes << 30, storage);
+        assertTrue(said.startsWith("-Xmx" + (heap >> 20) + "m "), said);
+    }
+
+    @Test
+    void heapFollowsTheVariableOfTheMemoryLimit_unlessTheUserSetsTheHeap(@TempDir Path dir)
+            throws Exception {
+        var said = commandLineOf(dir, Map.of("BELLWETHER_MEMORY_LIMIT", "1g", "JDK_JAVA_OPTIONS",
+                "-Xmx300m"), "serve").lines().findFirst().orElse("");
+        assertTrue(said.startsWith("-Xmx512m ")
+                && said.lastIndexOf("-Xmx") == said.indexOf("-Xmx300m"), said);
+    }
+
+    /// The script and the program read the same file, variables and arguments, and must find the same heap.
+    @ParameterizedTest
+    @ValueSource(strings = {"2G", "3gb", "2 GiB", "4Gi", "1.5g", "2.25\u00a0GB", "\"2g\"", "' 3G '",
+            "“2g”", "\u00a02048M\u3000", "2097152kB", "4294967296", "0003g", "1T"})
+    void scriptReadsEverySpellingOfTheProgram(String size, @TempDir Path dir) throws Exception {
+        var text = "\uFEFFmemory-limit\u00a0= " + size + "\u00a0# 上 = 9g\r\n# storage = rocksdb\r"
+                + " storage=\"Memory\"\r\n";
+        for (var encoding : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
+            var file = Files.writeString(dir.resolve("my conf"), text, encoding);
+            expectHeapOfTheProgram(Map.of(), "--config", file.toString());
+        }
+        expectHeapOfTheProgram(Map.of("BELLWETHER_MEMORY_LIMIT", "''", "BELLWETHER_CONFIG",
+                " \"" + dir.resolve("my conf") + "\"\r"));
+        expectHeapOfTheProgram(Map.of("BELLWETHER_MEMORY_LIMIT", size + "\r"));
+        expectHeapOfTheProgram(Map.of("BELLWETHER_STORAGE", "'MEMORY'"), "--memory-limit", size);
+    }
+
+    private static void expectHeapOfTheProgram(Map<String, String> variables, String... typed)
+            throws Exception {
+        var serve = new CommandLine(new ServeCommand());
+        var options = serve.parseArgs(new OptionSources(serve.getCommandSpec(), variables)
+                .complete(List.of(typed)).toArray(String[]::new));
+        long heap = MemoryBudget.heapBytes(options.matchedOptionValue("--memory-limit", 0L),
+                options.matchedOptionValue("--storage", StorageKind.ROCKSDB));
+        // On standard input, because the locale of this process may have only ASCII for arguments.
+        var script = new StringBuilder(". ../build/jvm.sh\n");
+        variables.forEach((name, value) -> script.append(name + "=" + Shell.quote(value) + "\n"));
+        script.append("heap_flag");
+        List.of(typed).forEach(word -> script.append(' ').append(Shell.quote(word)));
+        var bash = new ProcessBuilder("bash", "-euo", "pipefail").redirectErrorStream(true).start();
+        try (var input = bash.outputWriter(UTF_8)) {
+            input.append(script);
+        }
+        var said = new String(bash.getInputStream().readAllBytes(), UTF_8);
+        assertEquals("-Xmx" + (heap >> 20) + "m\n", said, script::toString);
+    }
+
+    /// The real JVM checks the flags, those for the nodes of `bell dev` too.
+    @ParameterizedTest
+    @CsvSource({"JAVA_TOOL_OPTIONS, -Xms600m, get", "JDK_JAVA_OPTIONS, -Xms1G, serve",
+            "JAVA_TOOL_OPTIONS, -XX:InitialHeapSize=600m, dev",
+            "JDK_JAVA_OPTIONS, \"-Xms1g\", backup",
+            "BELLWETHER_NODE_FLAGS, -Xms1g, serve", "_JAVA_OPTIONS, -Xms1g, status"})
+    void initialHeapIsReducedToTheMaximum(String variable, String flag, String command,
+            @TempDir Path dir) throws Exception {
+        fakeJdk(dir, """
+                all="$*"
+                '%1$s' ${all%%%%-jar *} -version && '%1$s' -Xmx512m $NODES -version
+                """.formatted(BellProgram.JAVA).replace("$NODES",
+                command.equals("dev") ? "$BELLWETHER_NODE_FLAGS" : "-Xms64m"));
+        var said = run(Path.of(".."), dir, Map.of(variable, flag, "BELLWETHER_MEMORY_LIMIT", "1g",
+                "BELL_JAR", Files.createFile(dir.resolve("jar")).toString()), command);
+        assertTrue(said.contains("Runtime Environment"), said);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"get", "serve", "recover", "dev"})
+    void folderMayHaveSpacesInItsName(String command, @TempDir Path parent) throws Exception {
+        var dir = Files.createDirectory(parent.resolve("my *  apps"));
+        var jar = Files.createFile(dir.resolve("bell.jar"));
+        var cache = Files.createFile(dir.resolve("bell.aot"));
+        fakeJdk(dir,
+                "printf '%s\\n' \"$@\" \"nodes $BELL_AOT_CACHE\"; echo \"$BELLWETHER_NODE_FLAGS\"");
+        var lines = run(Path.of(".."), dir, Map.of("BELL_JAR", jar.toString()), command).lines()
+                .filter(line -> line.contains("apps")).toList();
+        assertEquals(List.of("-XX:AOTCache=" + cache, jar.toString(), "nodes " + cache), lines);
+    }
+
+    /// Runs `./bell` with a fake `java` that prints its arguments, and the flags for nodes.
+    private static String commandLineOf(Path dir, Map<String, String> environment, String... args)
+            throws Exception {
+        var all = new HashMap<>(environment);
+        all.put("BELL_JAR", Files.createFile(dir.resolve("jar")).toString());
+        fakeJdk(dir, "echo \"$*\"; echo \"$BELLWETHER_NODE_FLAGS\"");
+        return run(Path.of(".."), dir, all, args);
+    }
+
+    private static void fakeJdk(Path dir, String java) throws IOException {
+        Files.writeString(dir.resolve("release"), "JAVA_VERSION=\"25\"\n");
+        program(Files.createDirectory(dir.resolve("bin")).resolve("java"), java);
+    }
+
+    private static void program(Path file, String script) throws IOException {
+        Files.writeString(file, "#!/bin/sh\n" + script + "\n");
+        assertTrue(file.toFile().setExecutable(true));
+    }
+
+    /// @param jdk its programs come first on the path
+    private static String run(Path checkout, Path jdk, Map<String, String> environment,
+            String... args) throws Exception {
+        var command = new ArrayList<>(List.of("bash", checkout.resolve("bell").toString()));
+        command.addAll(List.of(args));
+        var script = new ProcessBuilder(command).redirectErrorStream(true);
+        script.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS",
+                "BELLWETHER_NODE_FLAGS", "BELL_JAR"));
+        script.environment().put("JAVA_HOME", jdk.toString());
+        script.environment().merge("PATH", jdk.resolve("bin").toString(),
+                (old, bin) -> bin + File.pathSeparator + old);
+        script.environment().putAll(environment);
+        var process = script.start();
+        var said = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(0, process.waitFor(), said);
+        return said;
+    }
+
+    /// The jar is as old as the start of its build, so a file that changes meanwhile is built too.
+    @Test
+    void changedSourceIsBuiltOnce(@TempDir Path dir) throws Exception {
+        var source = checkout(dir);
+        assertTrue(run(dir, dir, Map.of(), "version").contains("building"));
+        assertEquals("ran\n", run(dir, dir, Map.of(), "version"));
+        Files.setLastModifiedTime(source, FileTime.from(Instant.now()));
+        var said = run(dir, dir, Map.of(), "version");
+        assertTrue(said.contains("building") && said.endsWith("\nran\n"), said);
+        assertEquals("ran\n", run(dir, dir, Map.of(), "version"));
+    }
+
+    /// As for a user who does not own the checkout.
+    @Test
+    void jarThatExistsIsUsedWhereNothingCanBeBuilt(@TempDir Path dir) throws Exception {
+        var source = checkout(dir);
+        run(dir, dir, Map.of(), "version");
+        Files.setLastModifiedTime(source, FileTime.from(Instant.now()));
+        var target = dir.resolve("cli/target");
+        assumeTrue(target.toFile().setWritable(false) && !Files.isWritable(target),
+                "the superuser may write to every folder");
+        assertEquals("ran\n", run(dir, dir, Map.of(), "version"));
+    }
+
+    /// Makes a copy of the script, a source file, and a fake Maven that builds a jar.
+    ///
+    /// @return the source file
+    private static Path checkout(Path dir) throws IOException {
+        for (var folder : List.of("build", "api/src/main", "cli"))
+            Files.createDirectories(dir.resolve(folder));
+        for (var file : List.of("bell", "build/jvm.sh", "build/node.flags"))
+            Files.copy(Path.of("..", file), dir.resolve(file));
+        Files.createFile(dir.resolve("pom.xml"));
+        fakeJdk(dir, "case \"$*\" in *rehearse*) ;; *) echo ran ;; esac");
+        program(dir.resolve("bin/mvn"), "echo jar >cli/target/bell.jar");
+        return Files.createFile(dir.resolve("api/src/main/A.java"));
+    }
+}

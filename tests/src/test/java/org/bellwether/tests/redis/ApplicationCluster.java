@@ -1,0 +1,103 @@
+package org.bellwether.tests.redis;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.bellwether.server.StartException;
+import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.harness.Terminal;
+import org.bellwether.tests.harness.TestCluster;
+
+/// Three nodes, one plain address for each, and the programs that use them. The address of a node that has died leads to
+/// another node.
+final class ApplicationCluster implements AutoCloseable {
+    static final Path PROGRAMS = Path.of("src/test/resources/applications").toAbsolutePath();
+    static final String PYTHON = "/usr/bin/python3";
+
+    private final TestCluster cluster;
+    private final List<LoadBalancer> addresses = new ArrayList<>();
+    private final List<BellProcess> programs = new ArrayList<>();
+
+    ApplicationCluster(Path dir) throws StartException {
+        cluster = TestCluster.withRedis(dir);
+        cluster.nodes().forEach(cluster::awaitReady);
+        for (int node : cluster.nodes()) {
+            addresses.add(new LoadBalancer(Stream
+                    .concat(Stream.of(node), cluster.others(node).stream()).map(cluster::resp)
+                    .toList()));
+        }
+    }
+
+    /// Returns whether a command exists and succeeds.
+    static boolean succeeds(String... command) throws InterruptedException {
+        try {
+            return new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .redirectError(ProcessBuilder.Redirect.INHERIT).start().waitFor() == 0;
+        } catch (IOException missing) {
+            return false;
+        }
+    }
+
+    /// Installs the packages in the folder, and returns the command that runs the file.
+    static List<String> node(Path dir, String file, List<String> packages)
+            throws InterruptedException {
+        assumeTrue(Terminal.has("npm"), "npm is not on the PATH");
+        var install = Stream.of("npm", "install", "--prefix", dir.toString(), "--ignore-scripts",
+                "--silent");
+        assertTrue(succeeds(Stream.concat(install, packages.stream()).toArray(String[]::new)));
+        return List.of("env", "NODE_PATH=" + dir.resolve("node_modules"), "node",
+                PROGRAMS.resolve(file).toString());
+    }
+
+    List<String> ports() {
+        return addresses.stream().map(LoadBalancer::port).toList();
+    }
+
+    /// Starts a program, which runs until the cluster is closed.
+    BellProcess start(List<String> command, String... args) {
+        var program = BellProcess.startAs(command, args);
+        programs.add(program);
+        return program;
+    }
+
+    /// Returns when the other nodes have a new leader.
+    void killLeader() {
+        int leader = cluster.awaitLeader(cluster.nodes());
+        cluster.kill(leader);
+        cluster.awaitLeader(cluster.others(leader));
+    }
+
+    int unansweredPops() {
+        return addresses.stream().mapToInt(LoadBalancer::unansweredPops).sum();
+    }
+
+    /// Returns the errors that the programs have reported and that a failover does not explain.
+    List<String> refusals() {
+        return complaints().lines().filter(line -> line.matches(".*\\b(ERR|WRONGTYPE) .*"))
+                .toList();
+    }
+
+    /// Returns the output of all programs without their reports of success.
+    private String complaints() {
+        return programs.stream().flatMap(program -> program.lines().stream())
+                .filter(line -> !line.matches("ready|(added|done|held|saved) .*"))
+                .collect(Collectors.joining("\n"));
+    }
+
+    @Override
+    public void close() throws IOException {
+        System.out.println(complaints());
+        cluster.nodes().stream().filter(cluster::isRunning).map(cluster::text)
+                .forEach(System.out::println);
+        programs.forEach(BellProcess::close);
+        for (var address : addresses)
+            address.close();
+        cluster.close();
+    }
+}

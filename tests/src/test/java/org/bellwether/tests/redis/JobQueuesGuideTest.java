@@ -1,0 +1,185 @@
+package org.bellwether.tests.redis;
+
+import static org.bellwether.tests.redis.ApplicationCluster.PROGRAMS;
+import static org.bellwether.tests.redis.ApplicationCluster.PYTHON;
+import static org.bellwether.tests.redis.ApplicationCluster.succeeds;
+import static org.bellwether.tests.redis.GuideCluster.NODES;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.BellProcess;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Runs the blocks of `docs/job-queues.md`, with the programs of [JobQueuesTest].
+@Tag("long")
+@Timeout(600)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class JobQueuesGuideTest {
+    private static final Path PAGE = Path.of("../docs/job-queues.md");
+
+    enum Way {
+        HAPROXY, SENTINEL
+    }
+
+    private Path dir;
+    private GuideCluster cluster;
+    private int requests;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        dir = folder;
+        cluster = new GuideCluster(dir);
+        cluster.create();
+        cluster.follow(PAGE);
+    }
+
+    @AfterEach
+    void stopPrograms() {
+        cluster.stopPrograms();
+    }
+
+    @AfterAll
+    void stop() {
+        if (cluster != null) cluster.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void sidekiqSurvivesTheLossOfEachNode(Way way) throws Exception {
+        assumeTrue(succeeds("ruby", "-e", "require 'sidekiq'"), "ruby-sidekiq is not installed");
+        var settings = cluster.block(PAGE, "ruby", "localhost").replaceFirst("(?m)^(?=Sidekiq)",
+                Matcher.quoteReplacement(reach(way, "ruby")));
+        expectJobsDone("sidekiq", program("ruby", "sidekiq_jobs.rb"),
+                cluster.save("settings.rb", settings));
+    }
+
+    @Test
+    void celerySurvivesTheLossOfEachNode() throws Exception {
+        assumeTrue(succeeds(PYTHON, "-c", "import celery, redis"),
+                "python3-celery or python3-redis is not installed");
+        cluster.startHaProxy();
+        expectJobsDone("celery", program(PYTHON, "celery_jobs.py"),
+                cluster.save("celeryconfig.py", cluster.block(PAGE, "python", "")));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void bullMqSurvivesTheLossOfEachNode(Way way) throws Exception {
+        expectJobsDone("bullmq", bullMq("bullmq.js"), settingsOfBullMq(way));
+    }
+
+    @Test
+    void bullMqCompletesJobsAgainOnceTheOldOnesAreDeletedInParts() throws Exception {
+        var wayOut = "module.exports = async (queue) => {\n"
+                + cluster.block(PAGE, "js", "queue.clean") + "};";
+        expectSuccess(
+                cluster.start("bullmq", bullMq("bullmq-backlog.js"), settingsOfBullMq(Way.HAPROXY),
+                        cluster.save("way-out.js", wayOut)));
+    }
+
+    @Test
+    void laravelSurvivesTheLossOfEachNode() throws Exception {
+        expectJobsDone("laravel", laravel(), settingsOfLaravel());
+    }
+
+    @Test
+    void laravelRunsDelayedJobsAgainOnceTheyAreMovedInParts() throws Exception {
+        var wayOut = "<?php\n" + cluster.block(PAGE, "php", "zrangebyscore");
+        expectSuccess(cluster.start("laravel", laravel(), "backlog", settingsOfLaravel(),
+                cluster.save("way-out.php", wayOut)));
+    }
+
+    /// Starts HAProxy, or returns the further lines that make a library use Sentinel.
+    private String reach(Way way, String language) throws IOException {
+        if (way == Way.SENTINEL) return cluster.block(PAGE, language, "mymaster");
+        cluster.startHaProxy();
+        return "";
+    }
+
+    private static List<String> program(String interpreter, String file) {
+        return List.of(interpreter, PROGRAMS.resolve(file).toString());
+    }
+
+    private List<String> bullMq(String file) throws InterruptedException {
+        return ApplicationCluster.node(dir, file, JobQueuesTest.BULLMQ);
+    }
+
+    private String settingsOfBullMq(Way way) throws IOException {
+        return cluster.save("settings.js",
+                cluster.block(PAGE, "js", "localhost") + reach(way, "js")
+                        + "module.exports = connection;");
+    }
+
+    private static List<String> laravel() throws InterruptedException {
+        assumeTrue(succeeds("php", "-r", """
+                require 'Illuminate/Queue/autoload.php'; require 'Illuminate/Events/autoload.php';
+                require_once 'Illuminate/Redis/autoload.php'; new Redis;"""),
+                "php-cli, php-redis or php-illuminate-queue, -redis or -events is not installed");
+        return program("php", "laravel_jobs.php");
+    }
+
+    private String settingsOfLaravel() throws IOException {
+        cluster.startHaProxy();
+        return cluster.save("settings.php",
+                "<?php return [\n" + cluster.block(PAGE, "php", "'phpredis'") + "];");
+    }
+
+    /// On a busy machine, thousands of jobs take longer than one wait. The program reports progress.
+    private static void expectSuccess(BellProcess program) {
+        while (program.isAlive()) {
+            int lines = program.lines().size();
+            Await.until(program::text, () -> !program.isAlive() || program.lines().size() > lines);
+        }
+        assertEquals(0, program.awaitExit(), program::text);
+    }
+
+    /// The same two processes go on. [JobQueuesTest] checks the jobs that are on their way.
+    private void expectJobsDone(String user, List<String> program, String settings) {
+        var producer = cluster.start(user, program, "produce", settings);
+        producer.awaitLine("ready");
+        var worker = cluster.start(user, program, "work", settings);
+        addJobs(producer).forEach(id -> worker.awaitLine("done " + id));
+        for (int node : NODES) {
+            cluster.makeLeader(node);
+            cluster.kill(node);
+            try {
+                addJobs(producer).forEach(id -> worker.awaitLine("done " + id));
+            } finally {
+                cluster.restart(node);
+            }
+        }
+        for (var text : List.of(producer.text(), worker.text()))
+            assertFalse(text.matches("(?s).*\\b(ERR|NOPERM) .*"), text);
+    }
+
+    /// Adds a job of each kind, and returns their IDs.
+    private List<String> addJobs(BellProcess producer) {
+        var added = new ArrayList<String>();
+        for (var kind : JobQueuesTest.KINDS) {
+            Await.until(producer::text, () -> {
+                // The dot ends the ID, so that none is the beginning of another.
+                var id = kind + "-" + requests++ + ".";
+                producer.type(id);
+                Await.until(producer::text, () -> producer.text().contains(id));
+                return producer.lines().contains("added " + id) && added.add(id);
+            });
+        }
+        return added;
+    }
+}

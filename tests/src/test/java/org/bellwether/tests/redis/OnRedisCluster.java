@@ -1,0 +1,33 @@
+package org.bellwether.tests.redis;
+
+import java.nio.file.Path;
+import org.bellwether.server.StartException;
+import org.bellwether.tests.harness.TestCluster;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The tests of a subclass share three nodes that listen for Redis clients.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class OnRedisCluster {
+    TestCluster cluster;
+
+    @BeforeAll
+    void start(@TempDir Path dir) throws StartException {
+        cluster = TestCluster.withRedis(dir);
+        cluster.awaitLeader(cluster.nodes());
+        cluster.nodes().forEach(cluster::awaitReady);
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    /// Starts a node that a test has ended, so that the next test finds three.
+    void restart(int node) {
+        cluster.start(node);
+        cluster.awaitReady(node);
+    }
+}

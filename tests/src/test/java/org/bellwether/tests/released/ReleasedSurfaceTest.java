@@ -1,0 +1,96 @@
+package org.bellwether.tests.released;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.cli.CommandLineSurface;
+import org.junit.jupiter.api.Test;
+
+/// The files in `resources/released` list everything that users may rely on, one item a line. To remove or
+/// rename an item breaks a promise (CONTRIBUTING.md, *Promises to users*); a new item needs a new line.
+class ReleasedSurfaceTest {
+    @Test
+    void javaApi() throws Exception {
+        // A method may move to an interface of its type.
+        compare("api.txt", ApiSurface.lines(KeyValueStore.class, true),
+                ApiSurface.lines(KeyValueStore.class, false));
+    }
+
+    @Test
+    void embeddedNodes() throws Exception {
+        var node = Class.forName("org.bellwether.embedded.EmbeddedNode");
+        compare("embedded.txt", ApiSurface.lines(node, false));
+    }
+
+    /// The classes of users that implement an interface lack every new method without a default.
+    @Test
+    void interfacesNeedNoOtherMethods() throws Exception {
+        var released = new TreeMap<String, List<String>>();
+        for (var line : read("interfaces.txt")) {
+            int end = line.indexOf(':');
+            released.put(line.substring(0, end), List.of(line.substring(end + 1).strip()
+                    .split("; ", -1)));
+        }
+        var unlisted = new TreeSet<String>();
+        ApiSurface.toImplement(KeyValueStore.class).forEach((type, methods) -> {
+            var known = released.get(type);
+            if (known == null) {
+                unlisted.add(type + ": " + String.join("; ", methods));
+            } else {
+                assertEquals("", without(methods, known),
+                        "users may implement " + type + ", so give these methods a default");
+            }
+        });
+        assertEquals("", String.join("\n", unlisted), "add these lines to interfaces.txt");
+    }
+
+    @Test
+    void commandLine() throws Exception {
+        compare("cli.txt", CommandLineSurface.lines());
+    }
+
+    @Test
+    void http() throws Exception {
+        compare("http.txt", HttpSurface.lines(read("http-requests.txt")));
+    }
+
+    @Test
+    void redis() throws Exception {
+        compare("redis.txt", RedisSurface.lines());
+    }
+
+    private static void compare(String file, SortedSet<String> today) throws IOException {
+        compare(file, today, today);
+    }
+
+    /// @param today  everything that the program offers
+    /// @param listed the part of it that needs a line
+    private static void compare(String file, SortedSet<String> today, SortedSet<String> listed)
+            throws IOException {
+        var released = read(file);
+        assertEquals("", without(released, today),
+                "users may rely on these lines of " + file + ", which are missing in the program");
+        assertEquals("", without(listed, released), "add these lines to " + file);
+    }
+
+    private static String without(Collection<String> lines, Collection<String> others) {
+        var left = new TreeSet<>(lines);
+        left.removeAll(others);
+        return String.join("\n", left);
+    }
+
+    private static List<String> read(String file) throws IOException {
+        try (var in = Objects.requireNonNull(
+                ReleasedSurfaceTest.class.getResourceAsStream("/released/" + file))) {
+            return new String(in.readAllBytes(), UTF_8).lines().toList();
+        }
+    }
+}

@@ -1,0 +1,266 @@
+package org.bellwether.tests.released;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.bellwether.api.Address;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.client.Credentials;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.tls.ClientTls;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.harness.PlainClient;
+import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisException;
+import redis.clients.jedis.params.SetParams;
+
+/// Upgrades a cluster of the [FirstRelease] one node at a time, takes that back, and upgrades it for good.
+@Tag("long")
+@Timeout(600)
+class RollingUpgradeTest {
+    private static final List<Integer> NODES = List.of(1, 2, 3);
+    private static final long LIFETIME_MILLIS = Duration.ofHours(1).toMillis();
+    /// Needs version 4 of the rules.
+    private static final long FAR_DATE = 9_223_372_036_854_770_000L;
+
+    private static FirstRelease old;
+
+    @TempDir
+    Path dir;
+
+    private final int firstPort = Ports.row(3 * NODES.size());
+    private final Map<Integer, BellProcess> running = new TreeMap<>();
+    private final List<String> keys = new ArrayList<>();
+    private final long startMillis = System.currentTimeMillis();
+
+    @BeforeAll
+    static void compile(@TempDir Path into) throws Exception {
+        old = FirstRelease.compile(into);
+    }
+
+    @AfterEach
+    void stopAll() {
+        running.values().forEach(BellProcess::close);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rocksdb", "memory"})
+    void upgradeCanBeTakenBackUntilTheOperatorConfirmsIt(String storage) {
+        start(1, old::start, "--storage", storage, "--new");
+        for (int node : List.of(2, 3))
+            start(node, old::start, "--storage", storage, "--join", http(1));
+        Await.until("three voters", () -> Typed.run("status", "--json", "--node", http(1))
+                .split("\"voter\":true", -1).length == 1 + NODES.size());
+
+        restart(1, BellProcess::start);
+        Typed.run(Exit.OK, "transfer", "n1", "--node", http(1));
+        var refused = Typed.run(Exit.NO, "upgrade", "--node", http(1));
+        assertTrue(refused.contains("n2, n3"), refused);
+        restart(2, BellProcess::start);
+        restart(3, BellProcess::start);
+        Await.until("the announcement", () -> status().contains("or it happens at"));
+        ask(2, client -> {
+            var tooNew = assertThrows(JedisDataException.class,
+                    () -> client.pexpireAt(keys.getFirst(), FAR_DATE));
+            assertTrue(String.valueOf(tooNew.getMessage()).contains("bell upgrade"));
+            var noTypes = assertThrows(JedisDataException.class, () -> client.rpush("list", "a"));
+            assertTrue(String.valueOf(noTypes.getMessage()).contains("bell upgrade"));
+        });
+
+        for (int node : NODES)
+            restart(node, old::start);
+        for (int node : NODES)
+            restart(node, BellProcess::start);
+        Await.until("the upgrade", () -> Typed.run("upgrade", "--node", http(1))
+                .equals("version 4 of the rules is in effect"));
+        for (int node : NODES)
+            checkKeys(node);
+        assertFalse(status().contains("bell upgrade"));
+        ask(2, client -> {
+            assertEquals(1, client.pexpireAt(keys.getFirst(), FAR_DATE));
+            assertEquals(FAR_DATE, client.pexpireTime(keys.getFirst()));
+            client.rpush("list", Collections.nCopies(1_000, "element").toArray(String[]::new));
+            client.hset("hash", "field", "value");
+        });
+        ask(3, client -> {
+            assertEquals(List.of("list", "element"), client.blpop(30, "list"));
+            assertEquals(999, client.llen("list"));
+            assertEquals("value", client.hget("hash", "field"));
+        });
+        Typed.run(Exit.OK, "verify", "--node", http(1));
+
+        stop(3);
+        try (var tooOld = old.start(options(3))) {
+            assertNotEquals(Exit.OK, tooOld.awaitExit());
+        }
+        start(3, BellProcess::start);
+        Await.until("n3 to serve", () -> Typed.run("get", keys.getLast(), "--node", http(3))
+                .equals(keys.getLast()));
+    }
+
+    @Test
+    void upgradedClusterBecomesSecureWhileClientsWrite() throws InterruptedException {
+        start(1, old::start, "--new");
+        for (int node : List.of(2, 3))
+            start(node, old::start, "--join", http(1));
+        Await.until("three voters", () -> Typed.run("status", "--json", "--node", http(1))
+                .split("\"voter\":true", -1).length == 1 + NODES.size());
+        var login = new AtomicReference<>(Credentials.NONE);
+        var acknowledged = new ConcurrentSkipListSet<String>();
+        var writes = new AtomicBoolean(true);
+        var writer = Thread.ofPlatform().daemon().start(() -> write(login, acknowledged, writes));
+        Runnable awaitWrites = () -> {
+            int before = acknowledged.size();
+            Await.until("further writes", () -> acknowledged.size() > before + 20);
+        };
+
+        assertTrue(Typed.run(Exit.NO, "secure", "--node", http(1)).contains("older program"));
+        for (int node : NODES) {
+            restart(node, BellProcess::start);
+            awaitWrites.run();
+        }
+        assertTrue(Typed.run(Exit.NO, "secure", "--node", http(1)).contains("bell upgrade"));
+        Await.until("the upgrade", () -> Typed.run("upgrade", "--node", http(1))
+                .equals("version 4 of the rules is in effect"));
+        Typed.run(Exit.OK, "secure", "--node", http(1), "--timeout", "30s");
+        var password = Typed.run(Exit.OK, "user", "add", "app", "--prefix", "app:", "--node",
+                http(1), "--timeout", "30s").replaceAll("(?s).*password ", "");
+        login.set(Credentials.ofUser(
+                ClientTls.trusting(Typed.run(Exit.OK, "ca", "show", "--node", http(1))), "app",
+                password.getBytes(UTF_8)));
+        awaitWrites.run();
+        Typed.run(Exit.OK, "secure", "--require", "--node", http(1), "--timeout", "30s");
+        awaitWrites.run();
+        stop(2);
+        start(2, BellProcess::start);
+        awaitWrites.run();
+        writes.set(false);
+        writer.join();
+
+        for (int node : NODES) {
+            assertTrue(Set.copyOf(Typed.run(Exit.OK, "list", "app:", "--node", http(node),
+                    "--timeout", "30s").lines().toList()).containsAll(acknowledged));
+            var open = new NodeClient(List.of(address(node, 0)), Duration.ofSeconds(5));
+            assertThrows(Failure.class, () -> open.ask(Call.get("/v1/kv/app:0")));
+        }
+        Typed.run(Exit.OK, "verify", "--node", http(1));
+    }
+
+    /// Writes new keys through all nodes, with the login of the moment.
+    private void write(AtomicReference<Credentials> login, Set<String> acknowledged,
+            AtomicBoolean writes) {
+        var clients = new HashMap<List<Object>, NodeClient>();
+        for (int i = 0; writes.get(); i++) {
+            var now = login.get();
+            var node = address(1 + i % NODES.size(), 0);
+            try {
+                if (clients.computeIfAbsent(List.of(node, now),
+                        _ -> new NodeClient(List.of(node), Duration.ofSeconds(5), now))
+                        .ask(Call.of("PUT", "/v1/kv/app:" + i)).status() == 201)
+                    acknowledged.add("app:" + i);
+            } catch (Failure restarting) {
+                // The next node takes the next key.
+            }
+        }
+    }
+
+    private String status() {
+        return Typed.run("status", "--node", http(1));
+    }
+
+    /// Writes a key through the node before it stops, and reads all keys through it afterwards.
+    private void restart(int node, Function<String[], BellProcess> program) {
+        var key = "key" + keys.size();
+        ask(node, client -> client.set(key, key, SetParams.setParams().px(LIFETIME_MILLIS)));
+        keys.add(key);
+        stop(node);
+        start(node, program);
+        checkKeys(node);
+    }
+
+    private void checkKeys(int node) {
+        ask(node, client -> {
+            for (var key : keys) {
+                assertEquals(key, client.get(key));
+                long left = client.pttl(key);
+                long passed = System.currentTimeMillis() - startMillis;
+                assertTrue(left >= LIFETIME_MILLIS - passed && left <= LIFETIME_MILLIS + passed,
+                        () -> key + " has " + left + " ms left");
+            }
+        });
+    }
+
+    /// Repeats the requests while the node is not ready.
+    private void ask(int node, Consumer<RedisClient> requests) {
+        Await.until("an answer of n" + node, () -> {
+            try (var client = PlainClient.jedis(address(node, 2))) {
+                requests.accept(client);
+                return true;
+            } catch (JedisException notYet) {
+                return false;
+            }
+        });
+    }
+
+    private void start(int node, Function<String[], BellProcess> program, String... more) {
+        var process = program.apply(options(node, more));
+        running.put(node, process);
+        process.awaitLine("serving");
+    }
+
+    private void stop(int node) {
+        var process = Objects.requireNonNull(running.remove(node));
+        process.signal("TERM");
+        process.awaitExit();
+    }
+
+    private String[] options(int node, String... more) {
+        var options = new ArrayList<>(List.of("serve", "--dir", dir.resolve("n" + node).toString(),
+                "--http", http(node), "--peer", address(node, 1).toString(), "--resp",
+                address(node, 2).toString()));
+        options.addAll(List.of(more));
+        return options.toArray(String[]::new);
+    }
+
+    private String http(int node) {
+        return address(node, 0).toString();
+    }
+
+    /// @param offset 0 for HTTP, 1 for peers, 2 for Redis clients
+    private Address address(int node, int offset) {
+        return new Address("127.0.0.1", firstPort + 3 * (node - 1) + offset);
+    }
+}
