@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.bellwether.api.Address;
-import org.bellwether.server.Bootstrap;
-import org.bellwether.server.Bootstrap.Founder;
-import org.bellwether.server.StartException;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.folder.Bootstrap.Founder;
 
 /// Three node processes, started from the packaged jar.
 final class BenchCluster implements AutoCloseable {

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
-import org.bellwether.server.StartException;
+import org.bellwether.server.config.StartException;
 
 /// Measures how long writes fail after the leader dies or is suspended.
 ///

@@ -40,7 +40,7 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.cli.terminal.Output;
 import org.bellwether.cli.terminal.Printable;
-import org.bellwether.server.StartException;
+import org.bellwether.server.config.StartException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ScopeType;

@@ -6,7 +6,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Messages;
 import org.bellwether.api.NodeId;
-import org.bellwether.node.parts.NodeContext;
+import org.bellwether.node.context.NodeContext;
 import org.bellwether.transport.PeerMessage;
 
 /// Sends messages that clients publish on this node to all other nodes, and delivers those of all

@@ -19,7 +19,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.RemovedException;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.parts.ClusterConfig;
+import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.raft.Message;
 import org.bellwether.transport.PeerMessage;
 import org.junit.jupiter.api.Test;

@@ -30,7 +30,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.parts.ClusterConfig;
+import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.storage.StorageException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -17,8 +17,8 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.parts.ClusterConfig;
-import org.bellwether.node.parts.MaintenanceConfig;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.parts.ClusterConfig;
+import org.bellwether.node.config.ClusterConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -33,7 +33,7 @@ import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.Limits;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.Revision;
-import org.bellwether.server.Bootstrap;
+import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.security.Right;
 import org.bellwether.server.security.Rule;
 import org.bellwether.server.security.SecuritySettings;

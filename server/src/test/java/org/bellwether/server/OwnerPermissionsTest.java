@@ -13,6 +13,17 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.bellwether.api.Address;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.folder.DataFolder;
+import org.bellwether.server.folder.JoinFiles;
+import org.bellwether.server.folder.Tables;
+import org.bellwether.server.folder.WrongTablesFolder;
+import org.bellwether.server.offline.BackupRestore;
+import org.bellwether.server.offline.FolderBackup;
+import org.bellwether.server.offline.StoppedNode;
 import org.bellwether.transport.Ports;
 import org.bellwether.transport.SnapshotHead;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,11 +77,11 @@ class OwnerPermissionsTest {
         Bootstrap.createCluster(List.of(new Bootstrap.Founder(node, "n1", HTTP, PEER)));
         assertModes(FOLDER, node);
         var backup = dir.resolve("b.backup");
-        BackupFile.fromFolder(node, backup);
+        FolderBackup.write(node, backup);
         assertModes(FILE, backup);
         var restored = dir.resolve("restored");
-        BackupFile.restore(backup, new ServerConfig(restored, HTTP, PEER, false),
-                new BackupFile.NewCluster("n1", 3), _ -> {
+        BackupRestore.restore(backup, new ServerConfig(restored, HTTP, PEER, false),
+                new BackupRestore.NewCluster("n1", 3), _ -> {
                 });
         assertModes(FOLDER, restored);
         try (var stopped = StoppedNode.open(node, node.resolve(DataFolder.LOG),

@@ -23,7 +23,9 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.StoreFutures;
 import org.bellwether.api.Versioned;
-import org.bellwether.server.BackupFile.NewCluster;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.offline.BackupRestore;
+import org.bellwether.server.offline.BackupRestore.NewCluster;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -114,7 +116,7 @@ class ReleasedDataTest {
             Files.copy(in, backup);
         }
         var config = config();
-        BackupFile.restore(backup, config, new NewCluster("n1", 1), _ -> {
+        BackupRestore.restore(backup, config, new NewCluster("n1", 1), _ -> {
         });
         try (var server = start(config)) {
             var client = server.client(Runnable::run);

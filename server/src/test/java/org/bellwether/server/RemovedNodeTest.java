@@ -24,6 +24,15 @@ import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Persist;
 import org.bellwether.raft.Position;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.folder.DataFolder;
+import org.bellwether.server.folder.NodeFolder;
+import org.bellwether.server.offline.BackupRestore;
+import org.bellwether.server.offline.ClusterRecovery;
+import org.bellwether.server.offline.FolderBackup;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,12 +102,12 @@ class RemovedNodeTest {
     @Test
     void aNewNodeInTheFolderOfARemovedOneStarts() throws Exception {
         var backup = folders.resolve("backup");
-        BackupFile.fromFolder(folders.resolve("n1"), backup);
+        FolderBackup.write(folders.resolve("n1"), backup);
         emptyFolder();
         Bootstrap.createSingleNodeCluster(config(), "n1", 3);
         assertStarts();
         emptyFolder();
-        BackupFile.restore(backup, config(), new BackupFile.NewCluster("n1", 3), _ -> {
+        BackupRestore.restore(backup, config(), new BackupRestore.NewCluster("n1", 3), _ -> {
         });
         assertStarts();
         emptyFolder();

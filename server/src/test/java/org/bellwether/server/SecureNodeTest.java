@@ -34,6 +34,15 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.server.config.SecurityConfig;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.folder.AccessFiles;
+import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.offline.BackupRestore;
+import org.bellwether.server.offline.ClusterRecovery;
+import org.bellwether.server.offline.FolderBackup;
 import org.bellwether.server.security.Authority;
 import org.bellwether.server.security.Secrets;
 import org.bellwether.server.tls.CertificateFiles;
@@ -292,8 +301,9 @@ class SecureNodeTest {
             assertEquals(201, asAdmin("PUT", "/v1/kv/k").statusCode());
         }
         var backup = dir.resolve("backup");
-        BackupFile.fromFolder(dir.resolve("n1"), backup);
-        BackupFile.restore(backup, config("restored"), new BackupFile.NewCluster("n1", 3), _ -> {});
+        FolderBackup.write(dir.resolve("n1"), backup);
+        BackupRestore.restore(backup, config("restored"), new BackupRestore.NewCluster("n1", 3),
+                _ -> {});
         ClusterRecovery.recover(dir.resolve("n1"), null);
         for (var made : Map.of("restored", "restore", "n1", "recover").entrySet()) {
             try (var _ = start(config(made.getKey()))) {
@@ -304,7 +314,7 @@ class SecureNodeTest {
                         .contains("\"action\":\"" + made.getValue()));
             }
         }
-        BackupFile.restore(backup, config("copy"), new BackupFile.NewCluster("n1", 3, true),
+        BackupRestore.restore(backup, config("copy"), new BackupRestore.NewCluster("n1", 3, true),
                 _ -> {});
         try (var _ = start(config("copy"))) {
             assertTrue(sendPlain(http, "GET /v1/kv/k HTTP/1.0\r\n\r\n").endsWith("the value"));

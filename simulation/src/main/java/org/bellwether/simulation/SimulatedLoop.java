@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.LongConsumer;
-import org.bellwether.node.parts.Loop;
+import org.bellwether.node.loop.Loop;
 import org.jspecify.annotations.Nullable;
 
 /// The event loop of a running node, on virtual time. Tasks that arrive during a turn, or before

@@ -12,7 +12,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
-import org.bellwether.node.parts.JoinRecord;
+import org.bellwether.node.config.JoinRecord;
 import org.bellwether.raft.Membership;
 import org.bellwether.simulation.history.Linearizability;
 import org.bellwether.simulation.history.Operation;

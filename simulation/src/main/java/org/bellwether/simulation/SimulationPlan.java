@@ -4,9 +4,9 @@ import java.time.Duration;
 import org.bellwether.api.Limits;
 import org.bellwether.disk.Disk;
 import org.bellwether.log.LogConfig;
-import org.bellwether.node.parts.ClusterConfig;
-import org.bellwether.node.parts.MaintenanceConfig;
-import org.bellwether.node.parts.Slicing;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.node.config.Slicing;
 
 /// The settings that a seed chooses before a run begins. Times and sizes are small, so a short run
 /// reaches states that a real cluster reaches in weeks: every buffer overflows, and every file

@@ -7,6 +7,11 @@ import org.bellwether.api.Address;
 import org.bellwether.api.RemovedException;
 import org.bellwether.disk.FolderDisk;
 import org.bellwether.log.SegmentedLog;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.folder.DataFolder;
+import org.bellwether.server.folder.NodeFolder;
+import org.bellwether.server.folder.Tables;
 
 /// Opens a data folder like a start of the node, without running it.
 public final class StartableFolder {

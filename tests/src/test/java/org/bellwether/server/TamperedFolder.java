@@ -3,6 +3,9 @@ package org.bellwether.server;
 import java.nio.file.Path;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.folder.DataFolder;
+import org.bellwether.server.offline.StoppedNode;
 import org.bellwether.storage.TableChecksum;
 
 /// Changes a value in the tables of a stopped node.

@@ -21,13 +21,14 @@ import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.disk.Folders;
 import org.bellwether.raft.Membership;
-import org.bellwether.server.BackupFile;
-import org.bellwether.server.Bootstrap;
-import org.bellwether.server.ClusterRecovery;
-import org.bellwether.server.ServerConfig;
-import org.bellwether.server.StartException;
 import org.bellwether.server.StartableFolder;
-import org.bellwether.server.StorageKind;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.offline.BackupRestore;
+import org.bellwether.server.offline.ClusterRecovery;
+import org.bellwether.server.offline.FolderBackup;
 import org.bellwether.storage.TableFormat;
 import org.bellwether.storage.rocksdb.RocksConfig;
 import org.bellwether.storage.rocksdb.RocksStorage;
@@ -78,7 +79,7 @@ class CrashedFolderTest {
     /// Returns all rows of a stopped node, read from a backup.
     private Map<Bytes, Bytes> rowsOf(Path dir) throws StartException, IOException {
         var backup = fresh("rows");
-        BackupFile.fromFolder(dir, backup);
+        FolderBackup.write(dir, backup);
         var rows = rowsIn(backup);
         Files.delete(backup);
         return rows;
@@ -154,18 +155,18 @@ class CrashedFolderTest {
         var stopped = fresh("stopped");
         node.export(stopped);
         tryAll(new Case("backup", dir -> node.export(dir.resolve("node")),
-                dir -> BackupFile.fromFolder(dir.resolve("node"), dir.resolve("file")), dir -> {
+                dir -> FolderBackup.write(dir.resolve("node"), dir.resolve("file")), dir -> {
                     assertEquals(List.of("node"), names(dir));
                     assertHolds(rowsOf(dir.resolve("node")), node);
                 }, dir -> assertHolds(rowsIn(dir.resolve("file")), node)), seed);
 
         var backup = fresh("backup");
-        BackupFile.fromFolder(stopped, backup);
+        FolderBackup.write(stopped, backup);
         tryAll(new Case("restore", _ -> {
             // The command creates the folder itself.
-        }, dir -> BackupFile.restore(backup,
+        }, dir -> BackupRestore.restore(backup,
                 new ServerConfig(dir, HTTP, PEER, false).withStorage(kind(seed)),
-                new BackupFile.NewCluster("n1", 3), _ -> {
+                new BackupRestore.NewCluster("n1", 3), _ -> {
                 }), dir -> assertEquals(List.of(), names(dir)),
                 dir -> {
                     assertHolds(rowsOf(dir), node);

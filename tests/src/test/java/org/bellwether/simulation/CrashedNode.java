@@ -19,8 +19,8 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.log.LogConfig;
-import org.bellwether.node.parts.JoinRecord;
-import org.bellwether.node.parts.MaintenanceConfig;
+import org.bellwether.node.config.JoinRecord;
+import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.raft.Membership;
 
 /// The data of a simulated node after crashes and power failures under load.

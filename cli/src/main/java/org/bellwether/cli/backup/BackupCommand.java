@@ -13,9 +13,10 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.cli.terminal.ProgressBar;
-import org.bellwether.server.BackupFile;
-import org.bellwether.server.FolderOwner;
-import org.bellwether.server.StartException;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.folder.BackupFile;
+import org.bellwether.server.folder.FolderOwner;
+import org.bellwether.server.offline.FolderBackup;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,7 +59,7 @@ public final class BackupCommand implements Runnable {
                 receiveBackup();
             } else {
                 try (var _ = FolderOwner.keep(dir)) {
-                    System.out.println(describe(BackupFile.fromFolder(dir, file)));
+                    System.out.println(describe(FolderBackup.write(dir, file)));
                 }
             }
         } catch (StartException refused) {

@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.server.FolderCheck;
-import org.bellwether.server.FolderOwner;
-import org.bellwether.server.StartException;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.folder.FolderOwner;
+import org.bellwether.server.offline.FolderCheck;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

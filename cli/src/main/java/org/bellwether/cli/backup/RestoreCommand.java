@@ -12,13 +12,14 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.cli.terminal.ProgressBar;
-import org.bellwether.server.BackupFile;
-import org.bellwether.server.BackupFile.NewCluster;
-import org.bellwether.server.Bootstrap;
-import org.bellwether.server.FolderOwner;
-import org.bellwether.server.ServerConfig;
-import org.bellwether.server.StartException;
-import org.bellwether.server.StorageKind;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.folder.BackupFile;
+import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.folder.FolderOwner;
+import org.bellwether.server.offline.BackupRestore;
+import org.bellwether.server.offline.BackupRestore.NewCluster;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -75,13 +76,13 @@ public final class RestoreCommand implements Runnable {
             var progress = new ProgressBar("restore", BackupFile.countRows(file), "rows");
             var config = advertise.of(new ServerConfig(dir, http, peer, insecure)).withStorage(
                     storage == null ? StorageKind.ROCKSDB : storage);
-            var summary = BackupFile.restore(file, config,
+            var summary = BackupRestore.restore(file, config,
                     new NewCluster(name, voters, withoutUsers),
                     progress::at);
             progress.done();
             System.out.println("%s holds a new cluster of one node: revision %d, %d keys"
                     .formatted(dir, summary.revision(), summary.keys()));
-            if (!withoutUsers && BackupFile.securityOf(file).version() > 0)
+            if (!withoutUsers && BackupRestore.securityOf(file).version() > 0)
                 System.out.println("it has the users and the certificate authority of the backup");
             System.out.println(NextStep.start(dir, owner,
                     (storage == StorageKind.MEMORY ? " --storage memory" : "")

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
-import org.bellwether.server.AccessFiles;
+import org.bellwether.server.folder.AccessFiles;
 import org.bellwether.server.security.Authority;
 import org.bellwether.server.security.ClusterSecurity;
 import org.bellwether.server.security.JoinToken;

@@ -21,9 +21,9 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.disk.Folders;
-import org.bellwether.server.Bootstrap;
-import org.bellwether.server.Bootstrap.Founder;
-import org.bellwether.server.StartException;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.folder.Bootstrap.Founder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 

@@ -13,8 +13,8 @@ import org.bellwether.api.Consistency;
 import org.bellwether.cli.options.RespReads;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.server.ListenCheck;
-import org.bellwether.server.StorageKind;
+import org.bellwether.server.config.ListenCheck;
+import org.bellwether.server.config.StorageKind;
 
 /// The ports and folders of a development cluster. Node *i* uses port base + i − 1 of each kind. Its port for Redis
 /// Cluster clients is [#CLUSTER_PORT_OFFSET] above its port for other Redis clients.

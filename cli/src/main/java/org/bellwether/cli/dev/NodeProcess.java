@@ -13,8 +13,8 @@ import org.bellwether.cli.options.Sizes;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.server.MemoryBudget;
-import org.bellwether.server.StorageKind;
+import org.bellwether.server.config.MemoryBudget;
+import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.text.SavedText;
 import picocli.CommandLine.TypeConversionException;
 

@@ -15,7 +15,7 @@ import org.bellwether.cli.options.DataFolders;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.server.AccessFiles;
+import org.bellwether.server.folder.AccessFiles;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the node of a secure cluster on this machine. A user that may read its folder needs no password.

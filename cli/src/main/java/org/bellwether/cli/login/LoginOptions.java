@@ -16,7 +16,7 @@ import org.bellwether.cli.options.PasswordFile;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.server.AccessFiles;
+import org.bellwether.server.folder.AccessFiles;
 import org.bellwether.server.text.SavedText;
 import org.bellwether.server.tls.ClientTls;
 import org.bellwether.server.tls.Pem;

@@ -3,7 +3,7 @@ package org.bellwether.cli.options;
 import org.bellwether.api.Address;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.server.ServerConfig;
+import org.bellwether.server.config.ServerConfig;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

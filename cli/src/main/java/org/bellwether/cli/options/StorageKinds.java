@@ -1,6 +1,6 @@
 package org.bellwether.cli.options;
 
-import org.bellwether.server.StorageKind;
+import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.text.SavedText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

@@ -13,7 +13,7 @@ import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.login.NodeOptions;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.server.AccessFiles;
+import org.bellwether.server.folder.AccessFiles;
 import org.bellwether.server.security.User;
 import org.bellwether.server.tls.InitialSecurity;
 import picocli.CommandLine.Command;

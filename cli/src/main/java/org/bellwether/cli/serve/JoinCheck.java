@@ -12,7 +12,7 @@ import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.login.LocalNodes;
 import org.bellwether.cli.login.LoginOptions;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.server.FolderCluster;
+import org.bellwether.server.folder.FolderCluster;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

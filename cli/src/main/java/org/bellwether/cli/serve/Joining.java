@@ -22,10 +22,11 @@ import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.client.ServerProblem;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.server.Bootstrap;
-import org.bellwether.server.ServerConfig;
-import org.bellwether.server.StartException;
 import org.bellwether.server.WaitingNode;
+import org.bellwether.server.config.PublicAddresses;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.folder.Bootstrap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -81,7 +82,7 @@ final class Joining {
         }
     }
 
-    private static Call call(ServerConfig.PublicAddresses told, String name, UUID nonce) {
+    private static Call call(PublicAddresses told, String name, UUID nonce) {
         return Call.of("POST", "/v1/cluster/join?nonce=" + nonce + "&name="
                 + NodeClient.escape(name) + "&peer="
                 + NodeClient.escape(told.peer().toString()) + "&http="

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.bellwether.api.Address;
-import org.bellwether.server.AtomicFile;
+import org.bellwether.server.folder.AtomicFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.ITypeConverter;

@@ -22,12 +22,12 @@ import org.bellwether.api.RespAddresses;
 import org.bellwether.cli.options.Durations;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.server.Bootstrap;
-import org.bellwether.server.MemoryBudget;
 import org.bellwether.server.Server;
-import org.bellwether.server.ServerConfig;
-import org.bellwether.server.StartException;
-import org.bellwether.server.StorageKind;
+import org.bellwether.server.config.MemoryBudget;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.folder.Bootstrap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

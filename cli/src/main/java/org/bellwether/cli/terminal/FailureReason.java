@@ -7,7 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.Objects;
-import org.bellwether.server.StartException;
+import org.bellwether.server.config.StartException;
 import org.jspecify.annotations.Nullable;
 
 /// Describes a file error in words. The message of many JDK exceptions is only the file name; the reason is in

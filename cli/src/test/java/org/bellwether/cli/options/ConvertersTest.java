@@ -10,7 +10,7 @@ import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.options.NodeUrl.Scheme;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.node.parts.ClusterConfig;
+import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

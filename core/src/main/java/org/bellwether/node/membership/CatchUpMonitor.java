@@ -7,7 +7,7 @@ import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.node.parts.EventLog;
+import org.bellwether.node.context.EventLog;
 import org.bellwether.node.state.SnapshotSource;
 import org.bellwether.raft.PeerReport;
 import org.bellwether.raft.Raft;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.bellwether.api.NodeId;
-import org.bellwether.node.parts.NodeContext;
+import org.bellwether.node.context.NodeContext;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.jspecify.annotations.Nullable;

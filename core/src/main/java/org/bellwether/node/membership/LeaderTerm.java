@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Command;
 import org.bellwether.api.NodeId;
-import org.bellwether.node.parts.PendingWrite;
+import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.state.ClusterTime;
 import org.bellwether.node.state.ExpiryPace;
 import org.bellwether.node.state.MachineUpgrade;

@@ -8,7 +8,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.SecurityRecord;
-import org.bellwether.node.parts.JoinRecord;
+import org.bellwether.node.config.JoinRecord;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.transport.Transport;

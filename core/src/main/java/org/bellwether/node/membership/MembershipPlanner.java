@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.function.Predicate;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
-import org.bellwether.node.parts.ClusterConfig;
+import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package org.bellwether.node.membership;
 
-import org.bellwether.node.parts.ClusterConfig;
-import org.bellwether.node.parts.Loop;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.loop.Loop;
 
 /// Finds out whether this process gets too little processor time: because of other processes, because of the limit of its
 /// container, or because garbage collection takes it. Then the loop often stands still, which shows as gaps between

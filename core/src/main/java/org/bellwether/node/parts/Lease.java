@@ -2,6 +2,7 @@ package org.bellwether.node.parts;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.raft.Raft;
 
 /// While the lease holds, the leader serves reads without a heartbeat round, because no other node

@@ -10,6 +10,10 @@ import org.bellwether.api.NodeId;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogStore;
 import org.bellwether.machine.Machine;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.JoinRecord;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.RandomSource;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.Transport;
@@ -24,7 +28,7 @@ import org.bellwether.transport.Transport;
 /// @param background  runs long tasks one after the other, outside the loop: reading and writing
 ///                    whole tables
 /// @param machine     the state machine; its tables are in `storage`
-/// @param wallMillis  the wall clock in milliseconds since 1970, for events and for [ClusterClock]
+/// @param wallMillis  the wall clock in milliseconds since 1970, for events and for the cluster's clocks
 /// @param onHalt      called once, on the loop, when the node had to stop: a failed or hanging
 ///                    disk, damaged data, or a broken invariant. The node sends nothing more, and
 ///                    the process should end

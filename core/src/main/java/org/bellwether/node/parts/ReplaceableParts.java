@@ -1,5 +1,7 @@
 package org.bellwether.node.parts;
 
+import org.bellwether.node.config.Slicing;
+
 /// Parts that tests replace, to plant a bug or to reach a rare case. Everything else uses [#standard].
 ///
 /// @param coreFactory    creates the consensus core

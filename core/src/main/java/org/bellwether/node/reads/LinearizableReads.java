@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.node.parts.PendingCall;
-import org.bellwether.node.parts.PendingRead;
+import org.bellwether.node.requests.PendingCall;
+import org.bellwether.node.requests.PendingRead;
 import org.jspecify.annotations.Nullable;
 
 /// Linearizable reads. Those of one loop turn share a ticket, and wait until the core releases it.

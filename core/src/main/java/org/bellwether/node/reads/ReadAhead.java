@@ -15,11 +15,11 @@ import org.bellwether.api.ReadCaller;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
-import org.bellwether.node.parts.Loop;
-import org.bellwether.node.parts.NodeContext;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.node.parts.NodeParts;
-import org.bellwether.node.parts.PendingCall;
-import org.bellwether.node.parts.PendingRead;
+import org.bellwether.node.requests.PendingCall;
+import org.bellwether.node.requests.PendingRead;
 import org.bellwether.raft.Entry;
 import org.bellwether.storage.RowStorage;
 

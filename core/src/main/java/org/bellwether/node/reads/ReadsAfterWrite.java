@@ -10,8 +10,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Token;
-import org.bellwether.node.parts.PendingCall;
-import org.bellwether.node.parts.PendingRead;
+import org.bellwether.node.requests.PendingCall;
+import org.bellwether.node.requests.PendingRead;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowStorage;
 

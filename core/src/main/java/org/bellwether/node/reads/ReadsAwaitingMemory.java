@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ReadCaller;
-import org.bellwether.node.parts.Loop;
-import org.bellwether.node.parts.PendingCall;
-import org.bellwether.node.parts.PendingRead;
+import org.bellwether.node.loop.Loop;
+import org.bellwether.node.requests.PendingCall;
+import org.bellwether.node.requests.PendingRead;
 import org.jspecify.annotations.Nullable;
 
 /// Reads of long values whose callers have no memory for them yet, and the later reads of their connections. They look at the

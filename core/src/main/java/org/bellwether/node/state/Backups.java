@@ -7,7 +7,6 @@ import org.bellwether.api.Backup;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.machine.keyspace.KeyView;
-import org.bellwether.node.parts.BackgroundThread;
 import org.bellwether.storage.TableFormat;
 import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;

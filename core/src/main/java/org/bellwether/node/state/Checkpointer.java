@@ -2,10 +2,9 @@ package org.bellwether.node.state;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import org.bellwether.node.parts.BackgroundThread;
-import org.bellwether.node.parts.LogWriter;
-import org.bellwether.node.parts.MaintenanceConfig;
-import org.bellwether.node.parts.NodeContext;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.log.LogWriter;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.SnapshotStorage;

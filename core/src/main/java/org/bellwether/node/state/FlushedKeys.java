@@ -10,8 +10,7 @@ import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.keyspace.KeyView;
-import org.bellwether.node.parts.BackgroundThread;
-import org.bellwether.node.parts.Loop;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Raft;
 import org.jspecify.annotations.Nullable;
 

@@ -11,9 +11,8 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.machine.keyspace.KeyView;
-import org.bellwether.node.parts.BackgroundThread;
-import org.bellwether.node.parts.Loop;
-import org.bellwether.node.parts.PendingRead;
+import org.bellwether.node.loop.Loop;
+import org.bellwether.node.requests.PendingRead;
 import org.jspecify.annotations.Nullable;
 
 /// Reads pages of keys, in order, in the background. Tables in memory are not sorted, and the first

@@ -16,8 +16,7 @@ import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.keyspace.LongStrings;
-import org.bellwether.node.parts.BackgroundThread;
-import org.bellwether.node.parts.Loop;
+import org.bellwether.node.loop.Loop;
 import org.jspecify.annotations.Nullable;
 
 /// The open listings of this node. Each has a view of its own, so that all its pages show the same moment.

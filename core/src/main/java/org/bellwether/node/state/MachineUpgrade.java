@@ -11,10 +11,10 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
-import org.bellwether.node.parts.NodeContext;
+import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.parts.NodeParts;
-import org.bellwether.node.parts.PendingCall;
-import org.bellwether.node.parts.PendingWrite;
+import org.bellwether.node.requests.PendingCall;
+import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
 

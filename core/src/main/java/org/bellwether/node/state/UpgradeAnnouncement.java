@@ -1,7 +1,7 @@
 package org.bellwether.node.state;
 
 import java.time.Instant;
-import org.bellwether.node.parts.MaintenanceConfig;
+import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 

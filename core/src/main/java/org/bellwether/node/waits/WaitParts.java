@@ -4,8 +4,8 @@ import java.util.function.LongSupplier;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.Machine;
-import org.bellwether.node.parts.ClusterConfig;
-import org.bellwether.node.parts.Loop;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.loop.Loop;
 
 /// The dependencies of [Waits].
 ///

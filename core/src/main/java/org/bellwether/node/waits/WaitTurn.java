@@ -2,7 +2,7 @@ package org.bellwether.node.waits;
 
 import java.time.Duration;
 import org.bellwether.api.Limits;
-import org.bellwether.node.parts.Loop;
+import org.bellwether.node.loop.Loop;
 
 /// Runs the work on waiting calls at the end of a turn of the loop, for [Limits#TURN_WAIT_TIME]. The rest follows in the next turn.
 final class WaitTurn {

@@ -7,7 +7,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.node.parts.NodeParts;
-import org.bellwether.node.parts.PendingWrite;
+import org.bellwether.node.requests.PendingWrite;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the writes that the leader appends in one turn of the loop, and divides them into entries that each node can

@@ -9,7 +9,7 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
-import org.bellwether.node.parts.NodeContext;
+import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.parts.NodeParts;
 
 /// Lets a node stop or leave the cluster without losing replies. Other nodes send nothing more to a removed node,

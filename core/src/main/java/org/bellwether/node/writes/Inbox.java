@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
-import org.bellwether.node.parts.PendingCall;
-import org.bellwether.node.parts.PendingWrite;
+import org.bellwether.node.requests.PendingCall;
+import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.transport.PeerMessage.Forward;
 
 /// Writes that wait for the end of their loop turn, or for a leader. None of them is appended or forwarded yet, so

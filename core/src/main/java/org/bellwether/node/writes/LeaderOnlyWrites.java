@@ -7,7 +7,7 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.NodeId;
 import org.bellwether.log.Recovered;
-import org.bellwether.node.parts.EventLog;
+import org.bellwether.node.context.EventLog;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 

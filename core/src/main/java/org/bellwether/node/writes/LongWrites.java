@@ -20,7 +20,7 @@ import org.bellwether.api.Upload;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.node.parts.NodeParts;
-import org.bellwether.node.parts.PendingCall;
+import org.bellwether.node.requests.PendingCall;
 import org.jspecify.annotations.Nullable;
 
 /// Writes values above [Limits#valueBytesMax] as an [Upload]: a few pieces at a time, each a write of usual size, and then

@@ -12,7 +12,7 @@ import org.bellwether.api.Result;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.DryRun;
 import org.bellwether.machine.Machine;
-import org.bellwether.node.parts.PendingWrite;
+import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.log.LogStore;
 import org.bellwether.machine.Payload;
-import org.bellwether.node.parts.NodeContext;
-import org.bellwether.node.parts.PendingWrite;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.requests.PendingWrite;
 import org.jspecify.annotations.Nullable;
 
 /// Admits the writes of one turn while the leader has no space for more data: those that only remove, as long as they fit into

@@ -20,7 +20,7 @@ import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
 import org.bellwether.api.WriteCaller;
 import org.bellwether.machine.Machine;
-import org.bellwether.node.parts.Loop;
+import org.bellwether.node.loop.Loop;
 import org.jspecify.annotations.Nullable;
 
 /// A write that returns the key's value, such as `GETDEL`. The state machine refuses it if that value is long, because every

@@ -11,11 +11,11 @@ import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.tree.Tree;
-import org.bellwether.node.parts.CallUse;
-import org.bellwether.node.parts.Growth;
 import org.bellwether.node.parts.NodeParts;
-import org.bellwether.node.parts.PendingWrite;
-import org.bellwether.node.parts.ValueUse;
+import org.bellwether.node.requests.CallUse;
+import org.bellwether.node.requests.Growth;
+import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.requests.ValueUse;
 import org.bellwether.storage.RowStorage;
 
 /// Estimates the work of a write on each node that applies it, in the unit of [Limits#ENTRY_WORK_BYTES]. A small change

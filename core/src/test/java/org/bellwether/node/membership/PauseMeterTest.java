@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.time.Duration;
-import org.bellwether.node.parts.ClusterConfig;
-import org.bellwether.node.parts.Loop;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.loop.Loop;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -23,7 +23,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.parts.ClusterConfig;
+import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;

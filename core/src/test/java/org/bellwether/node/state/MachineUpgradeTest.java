@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.bellwether.node.LocalCluster.RunningNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,8 +18,9 @@ import org.bellwether.api.Condition;
 import org.bellwether.api.Outcome;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.LocalCluster;
-import org.bellwether.node.parts.ClusterConfig;
-import org.bellwether.node.parts.MaintenanceConfig;
+import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

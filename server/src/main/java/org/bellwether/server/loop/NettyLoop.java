@@ -5,7 +5,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
-import org.bellwether.node.parts.Loop;
+import org.bellwether.node.loop.Loop;
 
 /// Runs a node on a Netty event loop, together with the node's sockets.
 ///

@@ -12,7 +12,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.machine.Machine;
-import org.bellwether.node.parts.ClusterConfig;
+import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.waits.WaitHost;
 import org.bellwether.node.waits.WaitHost.KnownLeader;
 import org.bellwether.node.waits.WaitParts;

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.server.StartException;
+import org.bellwether.server.config.StartException;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;

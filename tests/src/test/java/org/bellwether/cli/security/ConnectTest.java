@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.server.AccessFiles;
+import org.bellwether.server.folder.AccessFiles;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.Terminal;
 import org.bellwether.tests.harness.TestCluster;

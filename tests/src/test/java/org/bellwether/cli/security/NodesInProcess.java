@@ -10,12 +10,12 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueClient;
 import org.bellwether.api.RespAddresses;
-import org.bellwether.server.Bootstrap;
-import org.bellwether.server.Bootstrap.Founder;
 import org.bellwether.server.Server;
-import org.bellwether.server.ServerConfig;
-import org.bellwether.server.StartException;
-import org.bellwether.server.StorageKind;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.folder.Bootstrap.Founder;
 import org.bellwether.transport.Ports;
 
 /// Three nodes of an open cluster in the process of the test, numbered from 1, for tests of commands that need no node to die.

@@ -95,36 +95,44 @@ class ArchitectureTest {
                             "machine.keyspace", "machine.tree", "fields", "storage", "api")
                     .outside(JDK),
             module("transport").uses("fields", "raft", "storage", "api").outside(JDK, SLF4J),
+            module("node.loop").outside(JDK),
+            module("node.config").uses("node.loop", "machine.tree", "raft", "api").outside(JDK),
+            module("node.context").uses("transport", "raft", "api").outside(JDK),
+            module("node.requests").uses("transport", "machine", "machine.keyspace", "api")
+                    .outside(JDK),
             module("node.parts")
-                    .uses("transport", "machine", "machine.keyspace", "machine.tree", "storage",
-                            "log", "disk",
-                            "raft",
-                            "api")
+                    .uses("node.config", "node.loop", "transport", "machine", "storage", "log",
+                            "raft", "api")
                     .outside(JDK, SLF4J),
+            module("node.log").uses("node.parts", "node.loop", "transport", "machine", "storage",
+                    "log", "disk", "raft", "api").outside(JDK, SLF4J),
             module("node.state")
-                    .uses("node.parts", "transport", "machine", "machine.keyspace", "storage",
-                            "log", "raft",
-                            "api")
-                    .outside(JDK, SLF4J),
-            module("node.membership")
-                    .uses("node.parts", "node.state", "transport", "storage", "log",
-                            "raft", "api")
-                    .outside(JDK, SLF4J),
-            module("node.reads")
-                    .uses("node.parts", "machine", "machine.keyspace", "machine.tree", "storage",
-                            "raft", "api")
-                    .outside(JDK, SLF4J),
-            module("node.writes")
-                    .uses("node.parts", "node.membership", "transport", "machine",
-                            "machine.keyspace", "machine.tree", "storage",
+                    .uses("node.log", "node.parts", "node.requests", "node.context", "node.config",
+                            "node.loop", "transport", "machine", "machine.keyspace", "storage",
                             "log", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.waits").uses("node.parts", "transport", "machine", "machine.stream",
-                    "machine.call", "machine.keyspace", "machine.tree", "api").outside(JDK),
-            module("node").uses("node.parts", "node.state", "node.membership", "node.reads",
-                    "node.writes", "node.waits", "transport", "machine", "machine.keyspace",
-                    "machine.tree",
-                    "storage", "log", "raft", "api")
+            module("node.membership")
+                    .uses("node.state", "node.log", "node.parts", "node.requests", "node.context",
+                            "node.config", "node.loop", "transport", "storage", "log", "raft",
+                            "api")
+                    .outside(JDK, SLF4J),
+            module("node.reads")
+                    .uses("node.parts", "node.requests", "node.context", "node.config", "node.loop",
+                            "machine", "machine.keyspace", "machine.tree", "storage", "raft", "api")
+                    .outside(JDK, SLF4J),
+            module("node.writes")
+                    .uses("node.membership", "node.parts", "node.requests", "node.context",
+                            "node.config", "node.loop", "transport", "machine", "machine.keyspace",
+                            "machine.tree", "storage", "log", "raft", "api")
+                    .outside(JDK, SLF4J),
+            module("node.waits").uses("node.config", "node.loop", "transport", "machine",
+                    "machine.stream", "machine.call", "machine.keyspace", "machine.tree", "api")
+                    .outside(JDK),
+            module("node")
+                    .uses("node.waits", "node.writes", "node.reads", "node.membership",
+                            "node.state", "node.log", "node.parts", "node.requests", "node.context",
+                            "node.config", "node.loop", "transport", "machine", "machine.keyspace",
+                            "machine.tree", "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
             // A front end uses only the api.
             module("server.connections").uses("api").outside(JDK, "com.sun.management", "jdk.net",
@@ -175,7 +183,7 @@ class ArchitectureTest {
                             "server.resp.pubsub", "server.resp.protocol", "server.connections",
                             "server.security", "server.tls", "api")
                     .outside(JDK, SLF4J, NETTY),
-            module("server.loop").uses("server.connections", "node.parts", "disk").outside(JDK,
+            module("server.loop").uses("server.connections", "node.loop", "disk").outside(JDK,
                     SLF4J,
                     NETTY),
             module("server.metrics")
@@ -183,42 +191,60 @@ class ArchitectureTest {
                     .outside(JDK, SLF4J, "io.micrometer..", "io.prometheus.."),
             module("server.transport").uses("server.tls", "server.loop", "transport", "log", "api")
                     .outside(JDK, JDK_SECURITY, SLF4J, NETTY),
+            module("server.config")
+                    .uses("server.resp.connection", "server.http", "server.tls", "server.security",
+                            "server.connections", "node.config", "storage.rocksdb", "api")
+                    .outside(JDK, "com.sun.management.."),
+            module("server.folder")
+                    .uses("server.config", "server.transport", "server.tls", "server.security",
+                            "node.parts", "node.config", "transport", "machine.keyspace",
+                            "storage.rocksdb", "storage", "log", "disk", "raft", "api")
+                    .outside(JDK, SLF4J, "com.fasterxml.uuid.."),
+            module("server.offline")
+                    .uses("server.folder", "server.config", "server.transport", "server.security",
+                            "node.log", "node.config", "transport", "machine", "machine.keyspace",
+                            "storage.rocksdb", "storage", "log", "disk", "raft", "api")
+                    .outside(JDK, SLF4J),
             module("server")
-                    .uses("server.http", "server.http.routes", "server.resp",
-                            "server.resp.connection",
-                            "server.connections", "server.security", "server.tls",
-                            "server.metrics", "server.loop",
-                            "server.transport", "node",
-                            "node.parts", "node.state",
-                            "transport", "machine", "machine.keyspace",
-                            "storage", "storage.rocksdb", "log", "disk", "raft", "api")
+                    .uses("server.folder", "server.config", "server.transport", "server.metrics",
+                            "server.loop", "server.resp", "server.resp.connection", "server.http",
+                            "server.http.routes", "server.tls", "server.security",
+                            "server.connections", "node", "node.log", "node.parts", "node.config",
+                            "node.loop", "transport", "machine", "storage.rocksdb", "storage",
+                            "log", "raft", "api")
                     .outside(JDK, "com.sun.management..", SLF4J, NETTY,
                             "com.fasterxml.uuid.."),
-            module("embedded").uses("server", "server.security", "server.tls", "server.json", "api")
+            module("embedded")
+                    .uses("server", "server.folder", "server.config", "server.tls", "server.json",
+                            "server.security", "api")
                     .outside(JDK, JDK_SECURITY),
             module("simulation.history").outside(JDK),
             module("simulation.collections").uses("simulation.history", "api").outside(JDK),
-            module("simulation").uses("simulation.history", "simulation.collections", "node",
-                    "node.parts", "node.state",
-                    "transport", "machine", "machine.keyspace", "machine.tree",
-                    "storage", "log", "disk", "raft", "api").outside(JDK, SLF4J),
-            module("cli.terminal").uses("server").outside(JDK),
-            cliPart("cli.options").uses("server", "server.security", "server.tls"),
-            cliPart("cli.client").uses("server", "server.json", "server.security", "server.tls")
+            module("simulation")
+                    .uses("simulation.collections", "simulation.history", "node", "node.parts",
+                            "node.config", "node.loop", "transport", "machine", "machine.keyspace",
+                            "machine.tree", "storage", "log", "disk", "raft", "api")
+                    .outside(JDK, SLF4J),
+            module("cli.terminal").uses("server.config").outside(JDK),
+            cliPart("cli.options").uses("server.config", "server.tls", "server.security"),
+            cliPart("cli.client")
+                    .uses("server.folder", "server.tls", "server.json", "server.security")
                     .outside(JDK_SECURITY, "io.avaje.."),
-            cliPart("cli.dev").uses("cli.client", "cli.options", "server", "disk"),
-            cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server",
+            cliPart("cli.dev").uses("cli.client", "cli.options", "server.folder", "server.config",
+                    "disk"),
+            cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server.folder",
                     "server.tls"),
-            commands("cli.serve").uses("server", "server.security", "server.tls").outside(SLF4J),
+            commands("cli.serve").uses("server", "server.folder", "server.config", "server.tls",
+                    "server.security").outside(SLF4J),
             commands("cli.keys").uses("server.json").outside("io.avaje.."),
             commands("cli.monitoring"),
             commands("cli.membership"),
-            commands("cli.security").uses("cli.serve", "server", "server.security", "server.tls",
-                    "disk"),
-            commands("cli.backup").uses("server"),
-            cliPart("cli").uses("cli.serve", "cli.dev", "cli.keys", "cli.monitoring",
-                    "cli.membership", "cli.security", "cli.backup", "cli.options", "server",
-                    "simulation"));
+            commands("cli.security").uses("cli.serve", "server.folder", "server.tls",
+                    "server.security", "disk"),
+            commands("cli.backup").uses("server.offline", "server.folder", "server.config"),
+            cliPart("cli").uses("cli.backup", "cli.security", "cli.membership", "cli.monitoring",
+                    "cli.keys", "cli.serve", "cli.dev", "cli.options", "simulation", "server",
+                    "server.config"));
 
     /// One package, without those below it, and the packages its classes may depend on.
     record Module(String name, List<String> allowed) {

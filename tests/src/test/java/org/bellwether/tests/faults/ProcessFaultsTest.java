@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
-import org.bellwether.server.StartException;
+import org.bellwether.server.config.StartException;
 import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.tests.history.Traffic;
 import org.junit.jupiter.api.AfterAll;

@@ -5,12 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Address;
-import org.bellwether.server.Bootstrap.Founder;
-import org.bellwether.server.FolderCluster;
 import org.bellwether.server.Server;
-import org.bellwether.server.ServerConfig;
-import org.bellwether.server.StartException;
-import org.bellwether.server.StorageKind;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.server.folder.FolderCluster;
 import org.bellwether.transport.Ports;
 
 /// Up to four nodes in the process of the test, numbered from 1. They may be of different clusters.

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.bellwether.server.StorageKind;
+import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.resp.commands.AllCommands;
 import org.bellwether.server.resp.connection.CommandFlag;
 import org.bellwether.server.resp.connection.CommandInfo;

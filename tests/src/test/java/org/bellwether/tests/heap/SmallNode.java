@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.bellwether.api.Address;
-import org.bellwether.server.MemoryBudget;
-import org.bellwether.server.StorageKind;
+import org.bellwether.server.config.MemoryBudget;
+import org.bellwether.server.config.StorageKind;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
 

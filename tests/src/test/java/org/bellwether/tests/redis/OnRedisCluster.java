@@ -1,7 +1,7 @@
 package org.bellwether.tests.redis;
 
 import java.nio.file.Path;
-import org.bellwether.server.StartException;
+import org.bellwether.server.config.StartException;
 import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

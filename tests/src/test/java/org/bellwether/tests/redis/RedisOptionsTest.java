@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Address;
-import org.bellwether.server.StartException;
+import org.bellwether.server.config.StartException;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.TestCluster;
 import org.jspecify.annotations.Nullable;

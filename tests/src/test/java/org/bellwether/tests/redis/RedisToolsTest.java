@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import org.bellwether.api.Address;
-import org.bellwether.server.StartException;
+import org.bellwether.server.config.StartException;
 import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

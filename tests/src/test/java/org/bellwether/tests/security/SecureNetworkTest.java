@@ -17,8 +17,9 @@ import java.util.TreeMap;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.serve.SecurityOptions;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.server.BackupFile;
-import org.bellwether.server.StartException;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.offline.BackupRestore;
+import org.bellwether.server.offline.FolderBackup;
 import org.bellwether.server.security.Authority;
 import org.bellwether.server.security.SecuritySettings;
 import org.bellwether.tests.harness.Await;
@@ -191,8 +192,8 @@ class SecureNetworkTest {
 
     private Authority authorityIn(Path folder) throws StartException {
         var backup = dir.resolve("stolen.backup");
-        BackupFile.fromFolder(folder, backup);
-        return requireNonNull(SecuritySettings.of(BackupFile.securityOf(backup))).authority();
+        FolderBackup.write(folder, backup);
+        return requireNonNull(SecuritySettings.of(BackupRestore.securityOf(backup))).authority();
     }
 
     @Test

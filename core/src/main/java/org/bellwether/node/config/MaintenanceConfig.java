@@ -1,0 +1,80 @@
+package org.bellwether.node.config;
+
+import java.time.Duration;
+
+/// Settings for checkpoints, the kept part of the log, snapshots, checksums and upgrades. They may differ
+/// between nodes.
+///
+/// @param flushBytes         size of applied entries after which the tables are made durable; a
+///                           restart applies at most about this much again
+/// @param flushAfter         time after which the tables are made durable, if they have changed
+/// @param keepBytes          size of the log kept behind that, for replicas that are not far behind
+/// @param keepTime           entries applied within this time are kept too, up to `keepBytesMax`
+/// @param keepBytesMax       limit for the kept log, even while a snapshot is being sent
+/// @param sliceBytes         size of one part of a snapshot
+/// @param markerEvery        how often the leader has all nodes compare their tables, if entries
+///                           were applied; zero for never
+/// @param sendBytesPerSecond limit for all snapshots together; 0 for none
+/// @param upgradeAfter       time after which the leader puts new rules into effect that all nodes know, if no operator does
+public record MaintenanceConfig(long flushBytes, Duration flushAfter, long keepBytes,
+        Duration keepTime,
+        long keepBytesMax, Duration markerEvery, int sliceBytes, long sendBytesPerSecond,
+        Duration upgradeAfter) {
+    private static final long MIB = 1 << 20;
+
+    public static final MaintenanceConfig DEFAULT = new MaintenanceConfig(64 * MIB,
+            Duration.ofMinutes(5),
+            64 * MIB, Duration.ofMinutes(1), 1024 * MIB, Duration.ofSeconds(1), 128 << 10,
+            64 * MIB);
+
+    /// Creates settings with an [#upgradeAfter] of one day.
+    public MaintenanceConfig(long flushBytes, Duration flushAfter, long keepBytes,
+            Duration keepTime, long keepBytesMax, Duration markerEvery, int sliceBytes,
+            long sendBytesPerSecond) {
+        this(flushBytes, flushAfter, keepBytes, keepTime, keepBytesMax, markerEvery, sliceBytes,
+                sendBytesPerSecond, Duration.ofDays(1));
+    }
+
+    public MaintenanceConfig {
+        require(flushBytes > 0, "flush-bytes must be positive");
+        require(flushAfter.isPositive(), "flush-after must be positive");
+        require(keepBytes >= 0 && keepBytesMax >= keepBytes,
+                "log-keep must not be negative, nor more than the most that is kept");
+        require(!keepTime.isNegative(), "log-keep-time must not be negative");
+        require(!markerEvery.isNegative(), "marker-every must not be negative");
+        require(sliceBytes > 0, "slice-bytes must be positive");
+        require(!upgradeAfter.isNegative(), "upgrade-after must not be negative");
+        require(sendBytesPerSecond >= 0, "snapshot-rate must not be negative");
+    }
+
+    public MaintenanceConfig withSendBytesPerSecond(long rate) {
+        return new MaintenanceConfig(flushBytes, flushAfter, keepBytes, keepTime, keepBytesMax,
+                markerEvery, sliceBytes, rate, upgradeAfter);
+    }
+
+    public MaintenanceConfig withFlushBytes(long bytes) {
+        return new MaintenanceConfig(bytes, flushAfter, keepBytes, keepTime, keepBytesMax,
+                markerEvery,
+                sliceBytes, sendBytesPerSecond, upgradeAfter);
+    }
+
+    public MaintenanceConfig withKeep(long bytes, Duration time) {
+        return new MaintenanceConfig(flushBytes, flushAfter, bytes, time,
+                Math.max(keepBytesMax, bytes), markerEvery, sliceBytes, sendBytesPerSecond,
+                upgradeAfter);
+    }
+
+    public MaintenanceConfig withMarkerEvery(Duration interval) {
+        return new MaintenanceConfig(flushBytes, flushAfter, keepBytes, keepTime, keepBytesMax,
+                interval, sliceBytes, sendBytesPerSecond, upgradeAfter);
+    }
+
+    public MaintenanceConfig withUpgradeAfter(Duration delay) {
+        return new MaintenanceConfig(flushBytes, flushAfter, keepBytes, keepTime, keepBytesMax,
+                markerEvery, sliceBytes, sendBytesPerSecond, delay);
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) throw new IllegalArgumentException(otherwise);
+    }
+}

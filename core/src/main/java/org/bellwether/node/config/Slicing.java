@@ -1,0 +1,21 @@
+package org.bellwether.node.config;
+
+import java.time.Duration;
+import org.bellwether.api.Limits;
+import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.node.loop.Loop;
+
+/// When work on collections is too much for one turn of the loop, and how a long entry is divided.
+///
+/// @param loopSteps work that a command or a read may do on the loop, and after which an entry pauses
+/// @param sliceRows rows that a long entry may read in one turn
+/// @param sliceTime how long one turn waits for a long entry, by the real clock
+public record Slicing(long loopSteps, int sliceRows, Duration sliceTime) {
+    public static final Slicing STANDARD = new Slicing(Limits.TURN_CALL_STEPS, Integer.MAX_VALUE,
+            Limits.TURN_APPLY_TIME);
+
+    /// Returns the budget for one command or one read.
+    public TurnBudget budget(Loop loop) {
+        return new TurnBudget(loopSteps, loop::nanoTime, Limits.TURN_CALL_TIME.toNanos());
+    }
+}

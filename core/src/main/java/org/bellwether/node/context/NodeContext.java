@@ -1,0 +1,55 @@
+package org.bellwether.node.context;
+
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.ProgramRunner;
+import org.bellwether.raft.Entry;
+import org.bellwether.raft.Event;
+import org.bellwether.raft.Raft;
+import org.bellwether.transport.PeerMessage;
+import org.jspecify.annotations.Nullable;
+
+/// The node, as its parts see it. Used on the loop only.
+public interface NodeContext {
+    /// The consensus core; null before the node takes part, and after it has stopped.
+    @Nullable
+    Raft core();
+
+    /// Gives an event to the core and performs the effects.
+    void step(Event event);
+
+    /// Appends an entry that no caller waits for, if this node leads and log and tables have space. Check
+    /// [#logHasRoom] first, unless the entry deletes keys: it may use the reserved space.
+    ///
+    /// @return whether the entry was appended
+    boolean propose(byte[] payload);
+
+    /// Whether the log accepts all writes. If not, the remaining space is reserved for deletes, compaction
+    /// and membership changes.
+    boolean logHasRoom();
+
+    /// Whether records of this size fit into the log, including the reserved space.
+    boolean logHasRoomFor(long recordBytes);
+
+    /// The log entry of the membership that is applied.
+    Entry appliedMembership();
+
+    /// Whether this node's tables are correct, as far as it knows.
+    boolean tablesAreTrusted();
+
+    ProgramRunner programRunner();
+
+    /// The outcome for callers while the node cannot answer from its tables.
+    Outcome notReady();
+
+    /// Has the node look at waiting requests at the end of this loop turn.
+    void scheduleTurn();
+
+    /// Runs a task unless the node has stopped. A failure stops the node.
+    void guard(Runnable task);
+
+    void send(NodeId to, PeerMessage message);
+
+    /// Stops the node.
+    void fail(Throwable why);
+}

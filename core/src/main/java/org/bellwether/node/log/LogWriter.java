@@ -1,0 +1,385 @@
+package org.bellwether.node.log;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.bellwether.disk.Disk.DiskFullException;
+import org.bellwether.log.LogStore;
+import org.bellwether.log.LogStore.LogSpace;
+import org.bellwether.log.LogStore.LogSpace.Level;
+import org.bellwether.node.loop.Loop;
+import org.bellwether.raft.Entry;
+import org.bellwether.raft.Envelope;
+import org.bellwether.raft.Persist;
+import org.bellwether.raft.Position;
+import org.bellwether.raft.Synced;
+import org.jspecify.annotations.Nullable;
+
+/// Writes the log on the disk thread, in batches. While one batch is written and synced, the next one
+/// collects; so there is one sync per batch, and an entry waits for two syncs at most.
+///
+/// Messages that promise durability are held back. They leave in order once the groups before them are
+/// synced.
+///
+/// If the disk has no space for a batch, the batch waits, with everything behind it, until there is space.
+/// Nothing in it was promised, so the other nodes can go on without this one.
+public final class LogWriter {
+    /// Space reserved in a full log for the empty entries that begin a leader's term: a few dozen.
+    private static final long TERM_START_BYTES = 4096;
+    private static final long NOTE_WHEN_IDLE_NANOS = 500_000_000L;
+    private static final long PAUSE_NANOS = 2_000_000_000L;
+    /// Applies while small batches arrive all the time.
+    private static final long NOTE_ANYWAY_NANOS = 10_000_000_000L;
+
+    private final LogStore log;
+    private final Executor disk;
+    private final Loop loop;
+    private final Consumer<Throwable> failed;
+    /// Null until [#start].
+    private @Nullable Owner owner;
+
+    private List<Persist> nextGroups = new ArrayList<>();
+    private List<Envelope> nextPromises = new ArrayList<>();
+    private List<Runnable> waitingCompactions = new ArrayList<>();
+    private LongConsumer syncListener = _ -> {
+    };
+    private boolean stopped;
+    private boolean busy;
+    private long busySinceNanos;
+    private long hangCheckNanos;
+    /// The batch that waits for disk space.
+    private @Nullable Batch blockedBatch;
+    private LogSpace space = LogSpace.UNKNOWN;
+    /// Used by the disk thread only.
+    private LogSpace reportedSpace = LogSpace.UNKNOWN;
+    /// Bytes of all submitted records, and how many of them `space` takes into account.
+    private long submittedBytes;
+    private long bytesInSpace;
+    private boolean preparing;
+    private long preparedNanos;
+    /// Whether something was synced since [LogStore#recordSynced].
+    private boolean hasUnnotedSync;
+    private long notedNanos;
+
+    /// Groups that are written and synced together.
+    private static final class Batch {
+        final List<Persist> groups;
+        final List<Envelope> promises;
+        /// Bytes of all records submitted up to the end of this batch.
+        final long submitted;
+        /// Used by the disk thread, except while the batch is blocked.
+        int groupsStarted;
+        boolean finished = true;
+
+        Batch(List<Persist> groups, List<Envelope> promises, long submitted) {
+            this.groups = groups;
+            this.promises = promises;
+            this.submitted = submitted;
+        }
+
+        void write(LogStore log) throws IOException {
+            if (!finished) finished = log.finish();
+            while (finished && groupsStarted < groups.size())
+                finished = log.write(groups.get(groupsStarted++));
+        }
+
+        /// @return null if the disk has no space for all groups
+        @Nullable
+        Synced sync(LogStore log) throws IOException {
+            if (!finished) return null;
+            try {
+                return log.sync();
+            } catch (DiskFullException full) {
+                finished = false;
+                return null;
+            }
+        }
+
+        boolean mayRestartTheLog() {
+            return groups.subList(groupsStarted, groups.size()).stream()
+                    .anyMatch(group -> group.restart() != null);
+        }
+    }
+
+    /// Called on the loop.
+    public interface Owner {
+        /// Sends the promises, then reports `synced` to the core.
+        void synced(Synced synced, List<Envelope> promises);
+
+        /// Sends messages that wait for no sync.
+        void release(List<Envelope> messages);
+    }
+
+    /// @param failed called on the loop if the disk fails
+    public LogWriter(LogStore log, Executor disk, Loop loop, Consumer<Throwable> failed) {
+        this.log = log;
+        this.disk = disk;
+        this.loop = loop;
+        this.failed = failed;
+    }
+
+    public void submit(@Nullable Persist group, List<Envelope> promises) {
+        if (stopped) return;
+        if (group == null && nextGroups.isEmpty() && !busy) {
+            if (!promises.isEmpty()) owner().release(promises);
+            return;
+        }
+        if (group != null) {
+            nextGroups.add(group);
+            submittedBytes += bytesOf(group.entries());
+        }
+        nextPromises.addAll(promises);
+        if (!busy) writeNextBatch();
+    }
+
+    private void writeNextBatch() {
+        var groups = nextGroups;
+        var promises = nextPromises;
+        nextGroups = new ArrayList<>();
+        nextPromises = new ArrayList<>();
+        var compactions = waitingCompactions;
+        waitingCompactions = new ArrayList<>();
+        if (groups.isEmpty()) {
+            // These promises arrived during the last sync, without a group of their own.
+            owner().release(promises);
+            return;
+        }
+        write(new Batch(groups, promises, submittedBytes));
+        compactions.forEach(Runnable::run);
+    }
+
+    private void write(Batch batch) {
+        busy = true;
+        busySinceNanos = loop.nanoTime();
+        // Two tasks, so that a simulated disk can lose power between write and sync.
+        onDisk(() -> batch.write(log));
+        onDisk(() -> {
+            var synced = batch.sync(log);
+            if (synced == null) {
+                reportedSpace = LogSpace.NONE;
+                loop.execute(() -> block(batch));
+                return;
+            }
+            loop.execute(() -> batchSynced(synced, batch.promises));
+            // Each sync may have used up a segment. A full disk must show before the next one is needed.
+            prepareOnDisk(batch.submitted);
+        });
+    }
+
+    private void block(Batch batch) {
+        blockedBatch = batch;
+        // Compaction frees the space that the batch needs, so it must not wait behind the batch.
+        if (mayCompact()) {
+            waitingCompactions.forEach(Runnable::run);
+            waitingCompactions = new ArrayList<>();
+        }
+        prepared(LogSpace.NONE, batch.submitted);
+    }
+
+    /// Returns false while a group waits that may restart the log: the caller means the log after that.
+    private boolean mayCompact() {
+        if (blockedBatch == null) return nextGroups.isEmpty();
+        return !blockedBatch.mayRestartTheLog()
+                && nextGroups.stream().allMatch(group -> group.restart() == null);
+    }
+
+    private void batchSynced(Synced synced, List<Envelope> promises) {
+        syncListener.accept(loop.nanoTime() - busySinceNanos);
+        // Still busy during this call: new messages must not overtake those that wait.
+        owner().synced(synced, promises);
+        busy = false;
+        hasUnnotedSync = true;
+        if (!stopped && (!nextGroups.isEmpty() || !nextPromises.isEmpty())) writeNextBatch();
+    }
+
+    public void read(long fromIndex, int bytesMax, Consumer<List<Entry>> done) {
+        run(() -> log.read(fromIndex, bytesMax), done);
+    }
+
+    /// Calls [LogStore#compact] on the disk thread, after all groups submitted before. Only a batch that waits
+    /// for disk space is overtaken.
+    public void compact(long through, long keepBytes, Consumer<Position> done) {
+        if (stopped) return;
+        Runnable compaction = () -> run(() -> log.compact(through, keepBytes), base -> {
+            if (space.isFull() && !busy) prepare();
+            done.accept(base);
+        });
+        if (mayCompact())
+            compaction.run();
+        else
+            waitingCompactions.add(compaction);
+    }
+
+    /// @param submitted bytes of all records given to the log before
+    private void prepareOnDisk(long submitted) throws Exception {
+        var now = log.prepare();
+        // Usually nothing changed, and a report would wake the loop after each sync.
+        if (now.level() == reportedSpace.level() && !now.isFull() && !now.isPreparing()) return;
+        reportedSpace = now;
+        loop.execute(() -> prepared(now, submitted));
+    }
+
+    private void prepared(LogSpace now, long submitted) {
+        space = now;
+        bytesInSpace = submitted;
+        preparing = false;
+        preparedNanos = loop.nanoTime();
+        if (now.isPreparing() && !busy) prepare();
+    }
+
+    private void prepare() {
+        if (preparing || stopped) return;
+        preparing = true;
+        long submitted = submittedBytes;
+        onDisk(() -> prepareOnDisk(submitted));
+    }
+
+    /// Called regularly. Tries a full disk again after `retry`, and notes how far the log is synced.
+    public void tick(long nowNanos, Duration retry) {
+        if (stopped) return;
+        if (hasUnnotedSync && !busy && !space.isFull() && isTimeToNote(nowNanos)) {
+            hasUnnotedSync = false;
+            notedNanos = nowNanos;
+            onDisk(log::recordSynced);
+        }
+        if (space.level() == Level.READY || nowNanos - preparedNanos < retry.toNanos())
+            return;
+        var batch = blockedBatch;
+        if (batch != null) {
+            blockedBatch = null;
+            write(batch);
+        } else if (!busy) {
+            prepare();
+        }
+    }
+
+    /// A note costs as much as two or three batches, so it should rarely delay one.
+    private boolean isTimeToNote(long nowNanos) {
+        return nowNanos - busySinceNanos >= NOTE_WHEN_IDLE_NANOS
+                || nowNanos - notedNanos >= NOTE_ANYWAY_NANOS;
+    }
+
+    /// Must be called before anything is submitted.
+    ///
+    /// @param found the log's space
+    public void start(LogSpace found, Owner told) {
+        owner = told;
+        prepared(found, 0);
+    }
+
+    /// @param listener called on the loop after each sync, with the nanoseconds since the write of its batch began
+    public void listen(LongConsumer listener) {
+        syncListener = listener;
+    }
+
+    /// Returns the number of groups that wait until the current batch is synced.
+    public int waitingGroups() {
+        return nextGroups.size();
+    }
+
+    private Owner owner() {
+        return Objects.requireNonNull(owner, "not started");
+    }
+
+    /// Whether the remaining space is reserved for deletes, compaction and membership changes.
+    public boolean isFull() {
+        return space.isFull();
+    }
+
+    /// Whether the disk is full or nearly full, so that the log should be as short as possible.
+    public boolean isNearlyFull() {
+        return space.isFull() || space.level() == Level.LOW;
+    }
+
+    /// Whether records of this size can certainly be written, and after them the entry that begins a term.
+    public boolean hasRoomFor(long recordBytes) {
+        return fits(recordBytes + TERM_START_BYTES);
+    }
+
+    /// Whether the entry can be written that begins a term.
+    public boolean hasRoomToLead() {
+        return fits(LogStore.recordBytes(0));
+    }
+
+    /// Demands twice the size, because the rest of a segment may be too small for the next record.
+    private boolean fits(long recordBytes) {
+        return !space.isFull()
+                || 2 * (submittedBytes - bytesInSpace + recordBytes) <= space.bytesLeft();
+    }
+
+    public static long bytesOf(List<Entry> entries) {
+        long bytes = 0;
+        for (var entry : entries)
+            bytes += LogStore.recordBytes(entry.bytes());
+        return bytes;
+    }
+
+    /// Returns for how long the current batch has been on its way to the disk, or 0 if there is none.
+    public long unsyncedNanos(long nowNanos) {
+        return busy ? nowNanos - busySinceNanos : 0;
+    }
+
+    /// Whether the current batch has been on its way to the disk for at least this long. Called at every heartbeat: a
+    /// long pause between two calls does not count, because this process or the machine was stopped, and the disk
+    /// could not answer.
+    public boolean hasHungFor(Duration time, long nowNanos) {
+        long pause = nowNanos - hangCheckNanos;
+        hangCheckNanos = nowNanos;
+        if (pause > PAUSE_NANOS) busySinceNanos = Math.min(busySinceNanos + pause, nowNanos);
+        return busy && nowNanos - busySinceNanos >= time.toNanos();
+    }
+
+    /// Accepts no more work. The disk thread finishes what it has.
+    public void stop() {
+        stopped = true;
+    }
+
+    public boolean isStopped() {
+        return stopped;
+    }
+
+    public void close(Runnable closed) {
+        stop();
+        disk.execute(() -> {
+            try {
+                log.close();
+            } catch (Exception failure) {
+                loop.execute(() -> failed.accept(failure));
+            } finally {
+                loop.execute(closed);
+            }
+        });
+    }
+
+    /// Runs a task on the disk thread, after those before it, and hands the result to `done` on the loop. After
+    /// [#stop] the result is dropped.
+    public <T> void run(Callable<T> task, Consumer<T> done) {
+        onDisk(() -> {
+            var result = task.call();
+            loop.execute(() -> {
+                if (!stopped) done.accept(result);
+            });
+        });
+    }
+
+    private void onDisk(DiskTask task) {
+        disk.execute(() -> {
+            try {
+                task.run();
+            } catch (Throwable failure) {
+                loop.execute(() -> failed.accept(failure));
+            }
+        });
+    }
+
+    @FunctionalInterface
+    private interface DiskTask {
+        void run() throws Exception;
+    }
+}

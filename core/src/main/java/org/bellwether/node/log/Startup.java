@@ -1,0 +1,97 @@
+package org.bellwether.node.log;
+
+import java.time.Duration;
+import java.util.function.BiConsumer;
+import org.bellwether.log.LogStore;
+import org.bellwether.log.LogStore.LogSpace;
+import org.bellwether.log.Recovered;
+import org.bellwether.node.parts.NodeParts;
+import org.bellwether.storage.Storage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Opens the log and applies all entries to the tables that are known to be committed.
+///
+/// Log and tables are separate, and a crash may leave either of them ahead. If the tables are behind, the
+/// missing entries are applied. If they are ahead, because a snapshot was just installed, the log restarts
+/// at the position of the snapshot.
+public final class Startup {
+    private static final Logger logger = LoggerFactory.getLogger(Startup.class);
+    private static final long WARNING_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final NodeParts parts;
+    private final LogStore log;
+    private final LogWriter logWriter;
+    private final Storage storage;
+    private final LogApplier applier;
+    private final BiConsumer<Recovered, LogSpace> started;
+    /// Null before and after the replay.
+    private @Nullable Recovered replaying;
+    private long warnedNanos;
+
+    /// @param started called on the loop at the end, with the log and its space
+    public Startup(NodeParts parts, LogWriter logWriter, LogApplier applier,
+            BiConsumer<Recovered, LogSpace> started) {
+        this.parts = parts;
+        this.log = parts.log();
+        this.logWriter = logWriter;
+        this.storage = parts.storage();
+        this.applier = applier;
+        this.started = started;
+    }
+
+    /// Returns the current step, for operators.
+    public String status() {
+        if (replaying == null) return "the node is starting";
+        return "applying the log: " + storage.appliedIndex() + " of " + replaying.commitIndex()
+                + (storage.isFull() ? "; the disk of the tables is full" : "");
+    }
+
+    public void run() {
+        logWriter.run(log::open, this::reconcile);
+    }
+
+    private void reconcile(Recovered recovered) {
+        var cluster = LogReplay.clusterOf(recovered.memberships().getFirst());
+        if (!cluster.equals(parts.identity().cluster())) {
+            throw new IllegalStateException("the folder belongs to cluster "
+                    + parts.identity().cluster() + ", but its log to cluster " + cluster);
+        }
+        var snapshot = LogReplay.snapshotAheadOf(recovered, storage);
+        if (snapshot == null) {
+            replay(recovered);
+            return;
+        }
+        logWriter.run(() -> {
+            log.restart(snapshot.position(), snapshot.membership());
+            return recovered.restartedAt(snapshot.position(), snapshot.membership());
+        }, this::replay);
+    }
+
+    private void replay(Recovered recovered) {
+        LogReplay.requireLogReachesBackTo(recovered, storage);
+        LogReplay.requireLogHolds(recovered, storage);
+        var log = recovered.committedThrough(storage.appliedIndex());
+        replaying = log;
+        warnedNanos = parts.loop().nanoTime();
+        applier.whileWaiting(this::reportCongestion);
+        applier.applyThrough(log::commitIndex,
+                () -> logWriter.run(this.log::prepare, space -> {
+                    replaying = null;
+                    started.accept(log, space);
+                }));
+    }
+
+    /// The node has no port for clients yet, so only its log can tell why it waits.
+    private void reportCongestion() {
+        if (replaying == null) return;
+        storage.requireEnoughMemory();
+        long now = parts.loop().nanoTime();
+        if (now - warnedNanos < WARNING_NANOS) return;
+        warnedNanos = now;
+        logger.warn("the start waits for {}; {}", storage.isFull()
+                ? "free space"
+                : "the tables, which are behind with their disk writes", status());
+    }
+}

@@ -1,0 +1,62 @@
+package org.bellwether.node.requests;
+
+import java.util.function.Consumer;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.ReadCaller;
+import org.jspecify.annotations.Nullable;
+
+/// A caller that waits for an outcome. Only the first answer counts.
+public class PendingCall {
+    /// Moves only while a read waits for the memory of its caller.
+    public long deadlineNanos;
+    private @Nullable Consumer<? super Outcome> reply;
+
+    public PendingCall(long deadlineNanos, Consumer<? super Outcome> reply) {
+        this.deadlineNanos = deadlineNanos;
+        this.reply = reply;
+    }
+
+    public final void answer(Outcome outcome) {
+        var waiting = takeReply();
+        if (waiting == null) return;
+        waiting.accept(outcome);
+        answered();
+    }
+
+    final @Nullable Consumer<? super Outcome> takeReply() {
+        var waiting = reply;
+        reply = null;
+        return waiting;
+    }
+
+    /// Called once, after the caller has received the outcome.
+    public void answered() {}
+
+    public final boolean isAnswered() {
+        return reply == null;
+    }
+
+    public final boolean isOverdue(long nowNanos) {
+        return nowNanos - deadlineNanos >= 0;
+    }
+
+    /// Returns the caller if it gives details about its read.
+    public final @Nullable ReadCaller readCaller() {
+        return reply instanceof ReadCaller caller ? caller : null;
+    }
+
+    /// Answers those calls whose deadline has passed. They stay in the collection, which must not change meanwhile.
+    public static void expire(Iterable<? extends PendingCall> calls, long nowNanos,
+            Outcome outcome) {
+        for (var call : calls) {
+            if (call.isOverdue(nowNanos)) call.answer(outcome);
+        }
+    }
+
+    /// Answers all calls. The collection must not change meanwhile, although a caller may send its next request at
+    /// once.
+    public static void answerAll(Iterable<? extends PendingCall> calls, Outcome outcome) {
+        for (var call : calls)
+            call.answer(outcome);
+    }
+}

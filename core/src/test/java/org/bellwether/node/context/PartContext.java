@@ -1,0 +1,91 @@
+package org.bellwether.node.context;
+
+import java.util.List;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.ProgramRunner;
+import org.bellwether.raft.Ballot;
+import org.bellwether.raft.Entry;
+import org.bellwether.raft.Event;
+import org.bellwether.raft.Position;
+import org.bellwether.raft.Raft;
+import org.bellwether.raft.RaftConfig;
+import org.bellwether.transport.PeerMessage;
+
+/// For tests of one part of a node: the node around it has a core, and does nothing else. Unexpected calls fail.
+public class PartContext implements NodeContext {
+    private final Entry membership;
+    private final Raft core;
+
+    public PartContext(NodeId self, Entry membership) {
+        this.membership = membership;
+        this.core = new Raft(self, new RaftConfig(1, 10, 5, 1000, 1000, 1000, 4), _ -> 0,
+                Ballot.INITIAL, Position.NONE, List.of(new Position(0, 1)), new Position(0, 1), 1,
+                List.of(), List.of(membership));
+    }
+
+    @Override
+    public final Raft core() {
+        return core;
+    }
+
+    @Override
+    public final void step(Event event) {
+        core.step(event);
+    }
+
+    @Override
+    public final boolean propose(byte[] payload) {
+        return false;
+    }
+
+    @Override
+    public final boolean logHasRoom() {
+        return true;
+    }
+
+    @Override
+    public final boolean logHasRoomFor(long recordBytes) {
+        return true;
+    }
+
+    @Override
+    public final Entry appliedMembership() {
+        return membership;
+    }
+
+    @Override
+    public final boolean tablesAreTrusted() {
+        return true;
+    }
+
+    @Override
+    public final ProgramRunner programRunner() {
+        throw new AssertionError("unexpected program");
+    }
+
+    @Override
+    public final Outcome notReady() {
+        throw new AssertionError("unexpected answer");
+    }
+
+    @Override
+    public final void scheduleTurn() {
+        throw new AssertionError("unexpected turn");
+    }
+
+    @Override
+    public final void guard(Runnable task) {
+        task.run();
+    }
+
+    @Override
+    public void send(NodeId to, PeerMessage message) {
+        throw new AssertionError("unexpected message " + message);
+    }
+
+    @Override
+    public final void fail(Throwable why) {
+        throw new AssertionError(why);
+    }
+}

@@ -1,0 +1,12 @@
+package org.bellwether.server.config;
+
+import org.bellwether.server.tls.CertificateFiles;
+import org.jspecify.annotations.Nullable;
+
+/// The security options of one node. Everything else is the same on all nodes, and is part of the membership.
+///
+/// @param insecure    whether the node may listen on addresses that other machines can reach, although its cluster is open
+/// @param certificate shown to clients instead of the node's own; null for none
+/// @param openMetrics whether `/metrics` needs no login
+public record SecurityConfig(boolean insecure, @Nullable CertificateFiles certificate,
+        boolean openMetrics) {}

@@ -1,0 +1,184 @@
+package org.bellwether.server.folder;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.regex.Pattern;
+import org.bellwether.api.Address;
+import org.bellwether.api.ClusterId;
+import org.bellwether.api.DuplicateNodeException;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.RemovedException;
+import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.Folders;
+import org.bellwether.log.SegmentedLog;
+import org.bellwether.server.config.StartException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The layout of a node's data folder: the log in a folder of its own, and small files for
+/// operators beside it.
+public final class DataFolder {
+    private static final Logger log = LoggerFactory.getLogger(DataFolder.class);
+    public static final String LOG = "log";
+    /// The log that a recovery has put aside.
+    public static final String OLD_LOG = "log.before-recovery";
+    private static final String PID = "node.pid";
+    static final String REMOVED = "removed";
+    private static final Pattern ID = Pattern
+            .compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+    private static final String RESTORING = "restoring";
+    private static final String DUPLICATE = "duplicate";
+
+    private DataFolder() {}
+
+    /// Whether the data folder has no log folder. Changes nothing.
+    ///
+    /// @throws StartException if access is denied
+    static boolean hasNoLog(Path dir) throws StartException {
+        try {
+            Files.readAttributes(dir.resolve(LOG), BasicFileAttributes.class);
+            return false;
+        } catch (NoSuchFileException missing) {
+            return true;
+        } catch (IOException refused) {
+            throw new StartException("cannot read " + dir + ": " + refused.getMessage(),
+                    refused);
+        }
+    }
+
+    /// Locks the log folder for this process.
+    public static FolderDisk open(Path dir) throws StartException {
+        try {
+            return new FolderDisk(dir.resolve(LOG));
+        } catch (IOException refused) {
+            throw new StartException(String.valueOf(refused.getMessage()), refused);
+        }
+    }
+
+    /// Warns if opening the log truncated an unreadable tail. No write in it was acknowledged,
+    /// unless the disk lost synced data or the file was changed.
+    ///
+    /// @param opened the log in that folder
+    public static void warnAboutTornTail(FolderDisk disk, SegmentedLog opened) {
+        var torn = opened.tornTail();
+        if (torn == null) return;
+        log.warn("log {}: truncated an unreadable tail ({}). This is normal after a power failure;"
+                + " otherwise check the disk", disk, torn);
+    }
+
+    /// Whether a restore into this folder was interrupted.
+    public static boolean isRestoreUnfinished(Path dir) {
+        return Files.exists(dir.resolve(RESTORING));
+    }
+
+    /// Whether a recovery was interrupted in its last step, if the folder has no log. Only another
+    /// recovery can complete it.
+    static boolean isRecoveryUnfinished(Path dir) {
+        return Files.exists(dir.resolve(OLD_LOG)) && Files.exists(dir.resolve(Tables.FOLDER));
+    }
+
+    /// Marks the tables as those of an incomplete restore.
+    public static void markRestore(Path dir) throws IOException {
+        Folders.create(dir);
+        Files.writeString(dir.resolve(RESTORING),
+                "a restore was begun; given again, it begins anew\n");
+        Folders.sync(dir);
+    }
+
+    public static void unmarkRestore(Path dir) throws IOException {
+        Files.deleteIfExists(dir.resolve(RESTORING));
+        Folders.sync(dir);
+    }
+
+    /// Unlocks the folder.
+    public static void close(FolderDisk disk) {
+        try {
+            disk.close();
+        } catch (IOException broken) {
+            throw new UncheckedIOException("cannot release " + disk, broken);
+        }
+    }
+
+    /// Writes the ID of this process, once it has locked the folder.
+    static void writePid(Path dir) throws StartException {
+        try {
+            Files.writeString(dir.resolve(PID), ProcessHandle.current().pid() + "\n");
+        } catch (IOException broken) {
+            throw new StartException("cannot write " + dir.resolve(PID) + ": " + broken, broken);
+        }
+    }
+
+    /// Notes that this node was removed from its cluster. Its log may never contain that, because a
+    /// removed node receives no more entries.
+    public static void writeRemoved(Path dir, RemovedException why) throws IOException {
+        Files.writeString(dir.resolve(REMOVED), why.getMessage() + "\n");
+    }
+
+    /// Returns the removal that the folder has a note about; null if there is none. A note about another node does not
+    /// count: the folder was reused. A note without a node ID counts for the node in the folder. A second ID is that of the
+    /// cluster's successor.
+    static @Nullable RemovedException readRemoved(Path dir, NodeId node) throws IOException {
+        try {
+            var named = ID.matcher(Files.readString(dir.resolve(REMOVED), ISO_8859_1));
+            if (!named.find()) return new RemovedException(node);
+            if (!named.group().equals(node.toString())) return null;
+            return named.find()
+                    ? new RemovedException(node, ClusterId.parse(named.group()))
+                    : new RemovedException(node);
+        } catch (NoSuchFileException missing) {
+            return null;
+        }
+    }
+
+    public static boolean wasRemoved(Path dir, NodeId node) throws IOException {
+        return readRemoved(dir, node) != null;
+    }
+
+    /// Deletes the note about an earlier node. Called when the folder has a new node.
+    public static void deleteRemovalNote(Path dir) {
+        try {
+            Files.deleteIfExists(dir.resolve(REMOVED));
+        } catch (IOException ignored) {
+            // Harmless, because the note names another node.
+        }
+    }
+
+    /// Notes where another process runs as this node, so that the next start can ask there. A single
+    /// node would serve until the other process finds it again.
+    static void writeDuplicate(Path dir, DuplicateNodeException why) throws IOException {
+        Files.writeString(dir.resolve(DUPLICATE), why.other() + "\n");
+    }
+
+    /// Returns null if there is no usable note.
+    static @Nullable Address readDuplicate(Path dir) {
+        try {
+            return Address.parse(Files.readString(dir.resolve(DUPLICATE), ISO_8859_1).strip());
+        } catch (IOException | IllegalArgumentException none) {
+            return null;
+        }
+    }
+
+    /// Called when the other process has ended.
+    static void deleteDuplicate(Path dir) {
+        try {
+            Files.deleteIfExists(dir.resolve(DUPLICATE));
+        } catch (IOException ignored) {
+            // The next start asks there in vain.
+        }
+    }
+
+    static void deletePid(Path dir) {
+        try {
+            Files.deleteIfExists(dir.resolve(PID));
+        } catch (IOException ignored) {
+            // Harmless, because readers check whether the process is alive.
+        }
+    }
+}

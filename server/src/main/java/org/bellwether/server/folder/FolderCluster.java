@@ -1,0 +1,18 @@
+package org.bellwether.server.folder;
+
+import org.bellwether.api.ClusterId;
+import org.jspecify.annotations.Nullable;
+
+/// The cluster that a data folder holds.
+///
+/// @param isAlone  whether the node has created this cluster by `--new`, and is its only member
+/// @param isSecure whether the cluster has a certificate authority
+public record FolderCluster(ClusterId id, boolean isAlone, boolean isSecure) {
+    /// Decides whether a node may start, before it opens any port.
+    @FunctionalInterface
+    public interface Check {
+        /// Returns why the node must not start; null if it may.
+        @Nullable
+        String refusalOf(FolderCluster cluster);
+    }
+}

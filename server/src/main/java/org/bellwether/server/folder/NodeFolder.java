@@ -1,0 +1,330 @@
+package org.bellwether.server.folder;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.bellwether.api.Address;
+import org.bellwether.api.DuplicateNodeException;
+import org.bellwether.api.Member;
+import org.bellwether.api.RemovedException;
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.disk.FolderDisk;
+import org.bellwether.log.DamagedLogException;
+import org.bellwether.log.Identity;
+import org.bellwether.log.LogConfig;
+import org.bellwether.log.Recovered;
+import org.bellwether.log.SegmentedLog;
+import org.bellwether.node.config.JoinRecord;
+import org.bellwether.raft.Membership;
+import org.bellwether.server.config.PublicAddresses;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.security.SecuritySettings;
+import org.bellwether.server.tls.NodeTls;
+import org.bellwether.server.transport.DuplicateProbe;
+import org.bellwether.storage.Storage;
+import org.jspecify.annotations.Nullable;
+
+/// The data folder of a running node: locked by this process, with the log open, and with the
+/// thread that alone uses the log.
+public final class NodeFolder implements AutoCloseable {
+    private static final long CLOSING_SECONDS = 3;
+    private static final int FORMER_ADDRESSES_MAX = 3;
+
+    private final Path dir;
+    private final FolderDisk folder;
+    private final ExecutorService disk;
+    private final Identity identity;
+    private final SegmentedLog log;
+    private final Tables tables;
+    private final ExecutorService background;
+    private final Address http;
+    private final Address peer;
+    private final JoinRecord joinRecord;
+    /// In the log, committed or not.
+    private final SecurityRecord latestSecurity;
+    private final Member listed;
+    private final List<Address> formerAddresses;
+
+    private NodeFolder(ServerConfig config, FolderDisk folder, Identity identity, SegmentedLog log,
+            Recovered recovered) throws StartException, IOException {
+        this.dir = config.dir();
+        this.folder = folder;
+        this.identity = identity;
+        this.log = log;
+        // The node's own address and port 0 are no former addresses.
+        var history = MemberHistory.read(log, recovered, identity.node(), FORMER_ADDRESSES_MAX + 2);
+        var listed = joinRecord(dir, identity, recovered, history);
+        this.listed = listed.self();
+        this.latestSecurity = Membership.decode(recovered.memberships().getLast().payload())
+                .security();
+        this.http = config.http() == null ? listed.self().http() : config.http();
+        this.peer = config.peer() == null ? listed.self().peer() : config.peer();
+        this.joinRecord = at(config.endpoints().publicAddresses(http, peer), listed);
+        this.formerAddresses = formerAddresses(history, self());
+        TablesOwner.requireCluster(dir.resolve(Tables.FOLDER), identity.cluster());
+        this.tables = tables(dir, config);
+        this.disk = newThread("disk");
+        this.background = newThread("background");
+    }
+
+    /// Returns where other nodes have reached this one, the last ones first, if the log still knows.
+    private static List<Address> formerAddresses(List<Member> history, Member self) {
+        return history.stream().map(Member::peer)
+                .filter(address -> address.port() != 0 && !address.equals(self.peer()))
+                .limit(FORMER_ADDRESSES_MAX).toList();
+    }
+
+    /// Returns the node's own address and its contacts: from the latest membership that lists the
+    /// node, because a later one without it may not be committed; else from the files of its
+    /// joining.
+    private static JoinRecord joinRecord(Path dir, Identity identity, Recovered recovered,
+            List<Member> history) throws StartException {
+        var latest = Membership.decode(recovered.memberships().getLast().payload());
+        if (!latest.cluster().equals(identity.cluster())) {
+            throw new StartException(dir + " belongs to cluster " + identity.cluster()
+                    + ", but its log to cluster " + latest.cluster());
+        }
+        boolean settled = recovered.memberships().getLast().index() <= recovered.commitIndex();
+        var removed = settled && latest.wasRemoved(identity.node())
+                ? new RemovedException(identity.node())
+                : notedRemoval(dir, identity);
+        if (removed != null) {
+            throw new StartException(
+                    removed.getMessage() + RecoveryAdvice.afterRemoval(removed, dir),
+                    removed);
+        }
+        var kept = storedJoinRecord(dir, identity);
+        if (!history.isEmpty())
+            return new JoinRecord(history.getFirst(), latest.members(), security(recovered, kept));
+        if (kept != null)
+            return new JoinRecord(kept.self(), kept.contacts(), security(recovered, kept));
+        throw new StartException(dir + " belongs to node " + identity.node()
+                + ", which is not in its own membership");
+    }
+
+    /// Returns the newest settings that are known to be in effect. A log that begins before the node joined has older ones.
+    private static SecurityRecord security(Recovered recovered, @Nullable JoinRecord stored) {
+        var newest = stored == null ? SecurityRecord.NONE : stored.security();
+        for (var entry : recovered.memberships()) {
+            boolean isFirst = entry.index() == 1;
+            if (!isFirst && entry.index() > recovered.commitIndex()) break;
+            var security = Membership.decode(entry.payload()).security();
+            if (security.version() > newest.version()) newest = security;
+        }
+        return newest;
+    }
+
+    private static @Nullable RemovedException notedRemoval(Path dir, Identity identity)
+            throws StartException {
+        try {
+            return DataFolder.readRemoved(dir, identity.node());
+        } catch (IOException broken) {
+            throw new StartException("cannot start from " + dir + ": " + broken.getMessage(),
+                    broken);
+        }
+    }
+
+    /// The node may have been started at other addresses. The membership is updated later.
+    private static JoinRecord at(PublicAddresses told, JoinRecord seat) {
+        return new JoinRecord(seat.self().at(told.peer(), told.http(), told.resp()),
+                seat.contacts(), seat.security());
+    }
+
+    private static @Nullable JoinRecord storedJoinRecord(Path dir, Identity identity)
+            throws StartException {
+        try {
+            return new JoinFiles(dir).read(identity);
+        } catch (IOException | IllegalArgumentException broken) {
+            throw new StartException("cannot start from " + dir + ": " + broken.getMessage(),
+                    broken);
+        }
+    }
+
+    private static Tables tables(Path dir, ServerConfig config) throws StartException {
+        try {
+            return Tables.open(dir.resolve(Tables.FOLDER), config.storage(),
+                    config.memory().rocksDb());
+        } catch (StartException refused) {
+            if (refused.getCause() == null) throw refused;
+            throw new StartException(
+                    refused.getMessage() + RecoveryAdvice.afterFailedStart(refused.getCause()),
+                    refused.getCause());
+        }
+    }
+
+    /// @throws StartException if the folder has no node or is in use, or the log cannot be used
+    public static NodeFolder open(ServerConfig config) throws StartException {
+        var dir = config.dir();
+        if (DataFolder.hasNoLog(dir)) throw noNode(dir);
+        var folder = DataFolder.open(dir);
+        try {
+            if (!SegmentedLog.exists(folder)) throw noNode(dir);
+            var identity = SegmentedLog.identify(folder);
+            var log = new SegmentedLog(folder, LogConfig.DEFAULT, identity);
+            Recovered recovered;
+            try (var _ = Tables.lock(dir)) {
+                recovered = log.open();
+            }
+            DataFolder.warnAboutTornTail(folder, log);
+            NewLogFolder.deleteLeftover(dir);
+            TablesCopy.deleteLeftover(dir);
+            var node = new NodeFolder(config, folder, identity, log, recovered);
+            DataFolder.writePid(dir);
+            new JoinFiles(dir).deleteNonce();
+            return node;
+        } catch (StartException refused) {
+            DataFolder.close(folder);
+            throw refused;
+        } catch (IOException | RuntimeException unfit) {
+            DataFolder.close(folder);
+            throw refusal(dir, unfit);
+        }
+    }
+
+    private static ExecutorService newThread(String name) {
+        return Executors.newSingleThreadExecutor(
+                task -> Thread.ofPlatform().name(name).daemon().unstarted(task));
+    }
+
+    private static StartException noNode(Path dir) throws StartException {
+        Bootstrap.refuseUnfinishedCommand(dir);
+        return new StartException("there is no node in " + dir
+                + "; --new founds a new cluster, --join makes it a node of an existing one");
+    }
+
+    private static StartException refusal(Path dir, Throwable unfit) {
+        return new StartException(unfit instanceof DamagedLogException
+                ? "the log in " + dir + " is damaged, nothing was changed: " + unfit.getMessage()
+                        + RecoveryAdvice.afterFailedStart(unfit)
+                : "cannot start from " + dir + ": " + unfit.getMessage()
+                        + RecoveryAdvice.afterFailedStart(unfit),
+                unfit);
+    }
+
+    /// Notes why the node must not start again, or not yet. If this fails, it finds out again after
+    /// its next start.
+    public void recordReason(Throwable why) throws IOException {
+        if (why instanceof RemovedException removed) DataFolder.writeRemoved(dir, removed);
+        if (why instanceof DuplicateNodeException other) DataFolder.writeDuplicate(dir, other);
+    }
+
+    /// Returns where and how another process runs as this node; null if none is found.
+    public @Nullable String findDuplicate(NodeTls tls) {
+        var found = DuplicateProbe.findRunning(identity, listed.peer(), self().peer(), tls);
+        var noted = DataFolder.readDuplicate(dir);
+        if (found != null || noted == null) return found;
+        found = DuplicateProbe.findRunning(identity, noted, self().peer(), tls);
+        if (found == null) DataFolder.deleteDuplicate(dir);
+        return found;
+    }
+
+    /// Writes the file that names the cluster of the tables, if there is none. Called after the
+    /// tables were found to match the log.
+    ///
+    /// @throws IOException if the file cannot be written, for example on a full disk; the next
+    ///                     start tries again
+    public void writeTablesOwner() throws IOException {
+        var folder = dir.resolve(Tables.FOLDER);
+        if (TablesOwner.read(folder) == null) TablesOwner.write(folder, identity.cluster());
+    }
+
+    /// Returns the settings for the node's first certificate; null if the cluster is open.
+    public @Nullable SecuritySettings settingsForTls() {
+        var known = SecuritySettings.of(joinRecord.security());
+        var latest = latestSecurity.version() > joinRecord.security().version()
+                ? SecuritySettings.of(latestSecurity)
+                : null;
+        // The node may have stopped after it showed the others a certificate of a new authority, and before its log said
+        // that the entry with that authority is committed. They may trust only the new one by now.
+        if (latest == null) return known;
+        if (known == null) return latest.withRequired(false);
+        return latest.authority().equals(known.authority())
+                ? known.withAuthorities(latest.authorities())
+                : known;
+    }
+
+    public FolderCluster cluster() {
+        boolean hasJoined = Files.exists(dir.resolve(JoinFiles.MEMBERSHIP));
+        // Tables have an origin after a restore, a recovery or a snapshot.
+        boolean hasInherited = !tables.storage().origin().isEmpty();
+        return new FolderCluster(identity.cluster(),
+                joinRecord.contacts().size() == 1 && !hasJoined && !hasInherited,
+                latestSecurity.version() > 0);
+    }
+
+    public Path dir() {
+        return dir;
+    }
+
+    public Identity identity() {
+        return identity;
+    }
+
+    public JoinRecord joinRecord() {
+        return joinRecord;
+    }
+
+    /// The address on which it listens for HTTP clients.
+    public Address http() {
+        return http;
+    }
+
+    /// The address on which it listens for other nodes.
+    public Address peer() {
+        return peer;
+    }
+
+    /// The entry that the membership should have for this node.
+    public Member self() {
+        return joinRecord.self();
+    }
+
+    /// The latest entry of this node in the membership. A copy of the folder has the addresses of the original.
+    public Member listed() {
+        return listed;
+    }
+
+    public List<Address> formerAddresses() {
+        return formerAddresses;
+    }
+
+    public ExecutorService disk() {
+        return disk;
+    }
+
+    public ExecutorService background() {
+        return background;
+    }
+
+    public Storage storage() {
+        return tables.storage();
+    }
+
+    public SegmentedLog log() {
+        return log;
+    }
+
+    /// Unlocks the folder. The log was closed before on the disk thread, or stays as it is after a
+    /// failure.
+    @Override
+    public void close() {
+        disk.shutdown();
+        background.shutdown();
+        try {
+            if (disk.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS)) DataFolder.close(folder);
+            if (background.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS)) tables.close();
+        } catch (IOException broken) {
+            throw new UncheckedIOException("cannot release the tables in " + dir, broken);
+        } catch (InterruptedException interrupted) {
+            // The folder is let go of when the process ends.
+            Thread.currentThread().interrupt();
+        }
+        DataFolder.deletePid(dir);
+    }
+}

@@ -1,0 +1,102 @@
+package org.bellwether.server.folder;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.disk.FolderDisk;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.storage.MemoryStorage;
+import org.bellwether.storage.Storage;
+import org.bellwether.storage.StorageException;
+import org.bellwether.storage.rocksdb.RocksConfig;
+import org.bellwether.storage.rocksdb.RocksStorage;
+import org.jspecify.annotations.Nullable;
+
+/// The tables of a node, in the folder `tables` beside its log.
+///
+/// @param disk the folder to which in-memory tables are saved; null for RocksDB
+public record Tables(Storage storage, @Nullable FolderDisk disk) implements AutoCloseable {
+    public static final String FOLDER = "tables";
+    /// Files by which the two kinds are recognized.
+    static final String ROCKSDB_FILE = "active";
+    private static final String ROCKSDB_STATES = "state-*";
+    static final String MEMORY_FILE = "tables";
+
+    public static Tables open(Path dir, StorageKind kind) throws StartException {
+        return open(dir.resolve(FOLDER), kind, RocksConfig.DEFAULT);
+    }
+
+    static Tables open(Path folder, StorageKind kind, RocksConfig config) throws StartException {
+        try {
+            refuseOther(folder, kind);
+            return switch (kind) {
+                case ROCKSDB -> new Tables(RocksStorage.open(folder, config), null);
+                case MEMORY -> {
+                    var disk = new FolderDisk(folder);
+                    try {
+                        yield new Tables(new MemoryStorage(disk, Runtime.getRuntime().maxMemory()),
+                                disk);
+                    } catch (StorageException refused) {
+                        disk.close();
+                        throw refused;
+                    }
+                }
+            };
+        } catch (StorageException | IOException refused) {
+            throw new StartException("cannot open the tables in " + folder + ": "
+                    + refused.getMessage(), refused);
+        }
+    }
+
+    /// Locks the tables without reading them, until the result is closed. Taken before the log is
+    /// opened, because opening can change the log, and that must not happen if the tables are in
+    /// use. Closed right before the tables are opened.
+    ///
+    /// @return null if there are no tables yet
+    public static @Nullable FolderDisk lock(Path dir) throws StartException {
+        var folder = dir.resolve(FOLDER);
+        if (!Files.isDirectory(folder)) return null;
+        try {
+            return new FolderDisk(folder);
+        } catch (IOException refused) {
+            throw new StartException("cannot open the tables: " + refused.getMessage(), refused);
+        }
+    }
+
+    private static void refuseOther(Path folder, StorageKind kind)
+            throws StartException, IOException {
+        var found = kindOf(folder);
+        if (found != null && found != kind) {
+            throw new StartException("the tables in " + folder + " are of --storage "
+                    + found.label() + ", not " + kind.label()
+                    + "; a node keeps the kind of storage with which it was created");
+        }
+    }
+
+    /// Returns null if there are no tables yet.
+    public static @Nullable StorageKind kindOf(Path folder) throws IOException {
+        if (Files.exists(folder.resolve(ROCKSDB_FILE)) || !stateFolders(folder).isEmpty())
+            return StorageKind.ROCKSDB;
+        return Files.exists(folder.resolve(MEMORY_FILE)) ? StorageKind.MEMORY : null;
+    }
+
+    /// Returns all state folders of RocksDB, even if the file that names the active one is missing.
+    static List<Path> stateFolders(Path folder) throws IOException {
+        var all = new ArrayList<Path>();
+        if (!Files.isDirectory(folder)) return all;
+        try (var states = Files.newDirectoryStream(folder, ROCKSDB_STATES)) {
+            states.forEach(all::add);
+        }
+        return all;
+    }
+
+    /// Closes the storage, if the node has not done that, and unlocks the folder.
+    @Override
+    public void close() throws IOException {
+        storage.close();
+        if (disk != null) disk.close();
+    }
+}

@@ -1,0 +1,89 @@
+package org.bellwether.server.folder;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.bellwether.disk.Folders;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.storage.rocksdb.RocksConfig;
+import org.bellwether.storage.rocksdb.StateCopy;
+import org.jspecify.annotations.Nullable;
+
+/// A copy of a stopped node's tables that is changed and then replaces them. It is in a folder
+/// `recovering` within the folder of the tables, which may be on its own disk. Sorted files are
+/// hard links, so the copy needs almost no space.
+public final class TablesCopy implements AutoCloseable {
+    private static final String NAME = "recovering";
+
+    private final Path tables;
+    private final Path copy;
+    private boolean isBegun;
+    private boolean hadTables;
+    private long freeBytes;
+
+    /// Does not copy anything yet.
+    public TablesCopy(Path dir) {
+        this.tables = dir.resolve(Tables.FOLDER);
+        this.copy = tables.resolve(NAME);
+    }
+
+    /// Creates and opens the copy. The node's folder is locked.
+    ///
+    /// @param defaultKind storage for a node that has saved no tables yet; null for the kind that
+    ///                    it probably had
+    public Tables open(@Nullable StorageKind defaultKind) throws StartException, IOException {
+        isBegun = true;
+        hadTables = Files.exists(tables);
+        Folders.delete(copy);
+        Folders.create(copy);
+        freeBytes = copy.toFile().getUsableSpace();
+        var found = Tables.kindOf(tables);
+        if (found == StorageKind.ROCKSDB) StateCopy.make(tables, copy);
+        if (found == StorageKind.MEMORY)
+            Folders.link(tables.resolve(Tables.MEMORY_FILE), copy.resolve(Tables.MEMORY_FILE));
+        var kind = found != null ? found : defaultKind != null ? defaultKind : likelyKind();
+        return Tables.open(copy, kind, RocksConfig.DEFAULT.withoutCompaction());
+    }
+
+    /// Both kinds write the file of [TablesOwner] when the node serves. RocksDB has written more
+    /// files by then.
+    private StorageKind likelyKind() {
+        return Files.exists(tables.resolve(TablesOwner.NAME))
+                ? StorageKind.MEMORY
+                : StorageKind.ROCKSDB;
+    }
+
+    public Path path() {
+        return copy;
+    }
+
+    /// Free space on the disk before the copy was opened, because RocksDB reserves space that it
+    /// does not need.
+    public long freeBytes() {
+        return freeBytes;
+    }
+
+    /// The old tables stay valid until the last file but one is renamed.
+    public void putInPlace(Renames renames) throws IOException {
+        for (var state : Tables.stateFolders(copy))
+            renames.rename(state, tables.resolve(state.getFileName()));
+        for (var name : List.of(Tables.ROCKSDB_FILE, Tables.MEMORY_FILE, TablesOwner.NAME)) {
+            if (Files.exists(copy.resolve(name)))
+                renames.rename(copy.resolve(name), tables.resolve(name));
+        }
+    }
+
+    /// Deletes what a killed command has left.
+    static void deleteLeftover(Path dir) {
+        Folders.deleteIfPossible(dir.resolve(Tables.FOLDER).resolve(NAME));
+    }
+
+    @Override
+    public void close() {
+        if (!isBegun) return;
+        Folders.deleteIfPossible(copy);
+        if (!hadTables) Folders.deleteIfEmpty(tables);
+    }
+}

@@ -1,0 +1,182 @@
+package org.bellwether.server.offline;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.bellwether.api.ClusterId;
+import org.bellwether.api.Member;
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.log.Identity;
+import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.raft.Membership;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.server.folder.DataFolder;
+import org.bellwether.server.folder.JoinFiles;
+import org.bellwether.server.folder.NewLogFolder;
+import org.bellwether.server.folder.Renames;
+import org.bellwether.server.folder.Tables;
+import org.bellwether.server.folder.TablesCopy;
+import org.bellwether.server.folder.TablesOwner;
+import org.bellwether.server.transport.Lineage;
+import org.bellwether.storage.StorageException;
+import org.jspecify.annotations.Nullable;
+
+/// Creates a new one-node cluster from the folder of a stopped node, after a majority was lost for
+/// good.
+///
+/// Everything is prepared beside the existing files: a copy of the tables, to which the rest of the
+/// log is applied, and a new log. The old node stays unchanged until the last step. That step is a
+/// few [Renames]: the old log is moved aside, the new tables replace the old ones, and the new log
+/// gets its name. A crash between them leaves a folder without a log, but with one that was moved
+/// aside. The same command then continues from that log.
+public final class ClusterRecovery {
+    private ClusterRecovery() {}
+
+    /// @param lost      the cluster that has lost its majority
+    /// @param created   the new cluster
+    /// @param committed index up to which entries were known to be committed
+    /// @param last      index of the last entry; all entries up to it are kept, because clients may
+    ///                  know of them
+    /// @param voters    of the lost cluster
+    public record Summary(ClusterId lost, ClusterId created, Member self, long revision, long keys,
+            long committed, long last, List<Member> voters) {}
+
+    /// @param defaultKind storage for a node that has saved no tables yet; null for the kind that
+    ///                    it probably had
+    /// @throws StartException if the folder has no node, is in use or damaged, or the disk has too
+    ///                        little space; the folder is unchanged then
+    public static Summary recover(Path dir, @Nullable StorageKind defaultKind)
+            throws StartException {
+        var old = dir.resolve(DataFolder.OLD_LOG);
+        boolean hasLog = Bootstrap.isNode(dir);
+        if (!hasLog && !Files.exists(old)) throw new StartException("there is no node in " + dir);
+        var log = hasLog ? dir.resolve(DataFolder.LOG) : old;
+        try (var copy = new TablesCopy(dir);
+                var node = StoppedNode.open(dir, log, identity -> {
+                    if (hasLog)
+                        TablesOwner.requireCluster(dir.resolve(Tables.FOLDER), identity.cluster());
+                    return copy.open(defaultKind);
+                })) {
+            var founding = hasLog ? null : unfinishedMembership(dir, node);
+            if (founding == null) founding = convertTables(dir, copy, node);
+            // The new log belongs to the new cluster, and so must the tables.
+            TablesOwner.write(copy.path(), founding.cluster());
+            var summary = summary(node, founding);
+            // The folder stays locked after this.
+            node.closeFiles();
+            try (var fresh = NewLogFolder.afterTables(dir, identity(founding),
+                    founding.bootstrapEntry(), FoundedTables.LOG_BASE)) {
+                Renames.run(renames -> {
+                    if (hasLog && Files.exists(old)) renames.rename(old, freeName(old));
+                    if (hasLog) renames.rename(log, old);
+                    copy.putInPlace(renames);
+                    fresh.putInPlace(renames);
+                });
+            }
+            DataFolder.deleteRemovalNote(dir);
+            OfflineSecurity.record(dir, founding.security(), "recover",
+                    "revision " + summary.revision() + " of cluster " + summary.lost());
+            return summary;
+        } catch (IOException | StorageException | IllegalStateException broken) {
+            throw new StartException("cannot recover " + dir + ": " + broken.getMessage()
+                    + (hasLog && Files.exists(log) ? "; nothing was changed" : ""), broken);
+        }
+    }
+
+    private static Identity identity(Membership founding) {
+        return new Identity(founding.members().getFirst().id(), founding.cluster());
+    }
+
+    /// Returns a name for the log that an earlier recovery has put aside.
+    private static Path freeName(Path old) {
+        for (int number = 1;; number++) {
+            var name = old.resolveSibling(DataFolder.OLD_LOG + "-" + number);
+            if (!Files.exists(name)) return name;
+        }
+    }
+
+    /// Returns the new cluster's membership if an interrupted recovery has converted the tables for
+    /// it already, else null.
+    private static @Nullable Membership unfinishedMembership(Path dir, StoppedNode node)
+            throws IOException {
+        var founding = node.newClusterMembership();
+        if (founding == null) return null;
+        var self = founder(dir, node);
+        var found = founding.members().getFirst();
+        if (founding.members().size() == 1 && found.name().equals(self.name())
+                && found.peer().equals(self.peer()))
+            return founding;
+        throw new IOException("the tables belong to cluster " + founding.cluster()
+                + ", which was not made from this node. Put the right tables into "
+                + dir.resolve(Tables.FOLDER));
+    }
+
+    private static Membership convertTables(Path dir, TablesCopy copy, StoppedNode node)
+            throws StartException, IOException {
+        var founding = successorOf(dir, node)
+                .withSecurity(OfflineSecurity.inherit(security(dir, node)))
+                .withScripts(node.lastMembership().scripts());
+        // Also applies the uncommitted end of the log, because some of it may have been
+        // acknowledged.
+        requireSpace(copy, node.bytesToApply());
+        node.apply(Long.MAX_VALUE);
+        requireSpace(copy, node.bytesToSave());
+        FoundedTables.adopt(founding, node.storage());
+        return founding;
+    }
+
+    /// The node keeps its ID, because old nodes with an earlier program believe only the certificate of the node that they
+    /// dial. A removed node gets a new one, so that the note of its removal does not count.
+    private static Membership successorOf(Path dir, StoppedNode node) throws IOException {
+        var old = node.identity;
+        boolean wasRemoved = node.lastMembership().wasRemoved(old.node())
+                || DataFolder.wasRemoved(dir, old.node());
+        var self = founder(dir, node);
+        return new Membership(Lineage.successorOf(old.cluster(), Bootstrap.newId().uuid()),
+                List.of(new Member(wasRemoved ? Bootstrap.newId() : old.node(), self.name(), true,
+                        self.peer(), self.http(), self.resp())))
+                .withVotersTarget(Membership.VOTERS_TARGET);
+    }
+
+    /// The log of a node that has just joined may have older settings than those with which it joined.
+    private static SecurityRecord security(Path dir, StoppedNode node) throws IOException {
+        var inLog = node.lastMembership().security();
+        var joined = new JoinFiles(dir).read(node.identity);
+        return joined != null && joined.security().version() > inLog.version()
+                ? joined.security()
+                : inLog;
+    }
+
+    private static void requireSpace(TablesCopy copy, long tables) throws IOException {
+        long bytes = tables + NewLogFolder.BYTES_MAX;
+        long free = copy.freeBytes();
+        if (free < bytes) {
+            throw new IOException("this needs up to %d MB of disk space, and %d MB are free"
+                    .formatted((bytes >> 20) + 1, free >> 20));
+        }
+    }
+
+    private static Summary summary(StoppedNode node, Membership founding) {
+        var mark = node.storage().metadata();
+        long keys = Catalog.read(mark.version(), node.storage()::get).allKeys(mark.keys());
+        return new Summary(node.identity.cluster(), founding.cluster(),
+                founding.members().getFirst(), mark.revision().number(), keys,
+                node.recovered.commitIndex(), node.recovered.last().index(),
+                node.lastMembership().members().stream().filter(Member::voter).toList());
+    }
+
+    private static Founder founder(Path dir, StoppedNode node) throws IOException {
+        var self = node.self();
+        if (self == null) {
+            var seat = new JoinFiles(dir).read(node.identity);
+            if (seat == null)
+                throw new IOException("this node is not in its own membership");
+            self = seat.self();
+        }
+        return new Founder(dir, self.name(), self.http(), self.peer(), self.resp());
+    }
+}

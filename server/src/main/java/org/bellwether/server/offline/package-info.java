@@ -1,0 +1,5 @@
+/// The commands that work on the folder of a stopped node: check, backup, restore and recovery.
+@NullMarked
+package org.bellwether.server.offline;
+
+import org.jspecify.annotations.NullMarked;
