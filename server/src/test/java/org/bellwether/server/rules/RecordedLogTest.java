@@ -1,0 +1,130 @@
+package org.bellwether.server.rules;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bellwether.api.Amendment;
+import org.bellwether.api.Command;
+import org.bellwether.api.Condition;
+import org.bellwether.api.Expiry;
+import org.bellwether.api.Read;
+import org.bellwether.api.Step;
+import org.bellwether.api.Upload;
+import org.bellwether.machine.Machine;
+import org.bellwether.machine.Payload;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// Nodes with different programs apply the same log during an upgrade, so a released version of the
+/// rules never changes. Each version has a log that was recorded with the program of its release.
+///
+/// If this test fails, correct the program and keep the recording: other behaviour needs a new
+/// version of the rules. `src/test/rules/README.md` says how a log is recorded.
+class RecordedLogTest {
+    private static final int FIRST_RECORDED_VERSION = 4;
+    private static final List<Recording> RECORDINGS = new ArrayList<>();
+
+    @BeforeAll
+    static void read() throws IOException {
+        for (int version : IntStream.rangeClosed(FIRST_RECORDED_VERSION, Machine.VERSION)
+                .toArray()) {
+            var file = RecordedLogTest.class
+                    .getResourceAsStream("/rules/version-" + version + ".gz");
+            assertNotNull(file, "version " + version + " of the rules has no recorded log");
+            RECORDINGS.add(Recording.read(file));
+        }
+    }
+
+    @AfterAll
+    static void release() {
+        RECORDINGS.clear();
+    }
+
+    @Test
+    void eachEntryHasTheRecordedEffects() {
+        for (var recording : RECORDINGS) {
+            var machine = new ObservedMachine();
+            for (var entry : recording.entries()) {
+                assertEquals(entry.effects(), effects(machine, entry),
+                        () -> "The first entry that differs from " + recording.commit() + " is\n"
+                                + entry.source() + "\n");
+            }
+        }
+    }
+
+    private static String effects(ObservedMachine machine, Recording.Entry entry) {
+        try {
+            return machine.apply(entry.payload());
+        } catch (RuntimeException stopsNode) {
+            throw new AssertionError("This entry stops a node:\n" + entry.source(), stopsNode);
+        }
+    }
+
+    /// Older programs must be able to read what this one appends.
+    @Test
+    void eachCommandIsEncodedAsItWasRecorded() {
+        entries().forEach(entry -> {
+            var payload = Rules.decode(entry.payload());
+            if (payload.commands().isEmpty()) return;
+            var commands = payload.commands().stream().map(Rules::encode).toList();
+            assertArrayEquals(entry.payload(), Payload.of(payload.stamp(), commands),
+                    entry.source());
+        });
+    }
+
+    @Test
+    void eachCommandOfTheRulesIsRecorded() {
+        var missing = new TreeSet<>(Rules.callNames());
+        Stream.of(Step.class, Upload.class, Command.Transaction.class, Condition.class,
+                Expiry.class, Amendment.class).forEach(type -> addKinds(type, missing));
+        Stream.of(Command.Expire.When.values()).forEach(when -> missing.add(kind(when)));
+
+        entries().flatMap(entry -> Rules.decode(entry.payload()).commands().stream())
+                .flatMap(RecordedLogTest::kinds).forEach(missing::remove);
+
+        assertEquals(Set.of(), missing, "these are in no recorded log");
+    }
+
+    private static Stream<Recording.Entry> entries() {
+        return RECORDINGS.stream().flatMap(recording -> recording.entries().stream());
+    }
+
+    private static void addKinds(Class<?> type, Set<String> kinds) {
+        if (!type.isSealed()) {
+            kinds.add(type.getName());
+            return;
+        }
+        for (var subtype : type.getPermittedSubclasses())
+            addKinds(subtype, kinds);
+    }
+
+    private static String kind(Object part) {
+        return part.getClass().getName() + (part instanceof Enum<?> it ? "." + it.name() : "");
+    }
+
+    /// Returns the kinds of a command and of all its parts, and the names of its calls.
+    private static Stream<String> kinds(Object part) {
+        var call = part instanceof Step step ? Rules.callName(step) : null;
+        if (call != null) return Stream.of(kind(part), call);
+        List<?> inner = switch (part) {
+            case Command.Transaction transaction -> transaction.steps();
+            case Command.Batch batch -> batch.commands();
+            case Command.InDatabase it -> List.of(it.command());
+            case Read.InDatabase it -> List.of(it.read());
+            case Command.Put put -> List.of(put.condition(), put.expiry());
+            case Command.Edit edit -> List.of(edit.how());
+            case Command.Expire expire -> List.of(expire.when());
+            default -> List.of();
+        };
+        return Stream.concat(Stream.of(kind(part)), inner.stream().flatMap(RecordedLogTest::kinds));
+    }
+}
