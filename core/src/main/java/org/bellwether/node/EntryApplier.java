@@ -9,12 +9,13 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.EventLog;
+import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.MembershipChanges;
-import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.reads.Reads;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.state.ClusterTime;
@@ -66,16 +67,17 @@ final class EntryApplier {
     /// @param after  index of the entry that must be applied first
     private record ReleasedReads(long ticket, long after) {}
 
-    EntryApplier(NodeParts parts, NodeContext context, EventLog events, ClusterTime time,
+    EntryApplier(LocalState state, Loop loop, Limits limits, Slicing slicing, NodeContext context,
+            EventLog events, ClusterTime time,
             ClusterMonitor cluster, StateMaintenance maintenance, Writes writes,
             Reads reads) {
-        this.loop = parts.loop();
-        this.limits = parts.limits();
+        this.loop = loop;
+        this.limits = limits;
         this.context = context;
         this.events = events;
-        this.storage = parts.storage();
-        this.machine = parts.machine();
-        this.slicer = new EntrySlicer(parts);
+        this.storage = state.storage();
+        this.machine = state.machine();
+        this.slicer = new EntrySlicer(state, loop, slicing);
         this.time = time;
         this.cluster = cluster;
         this.maintenance = maintenance;

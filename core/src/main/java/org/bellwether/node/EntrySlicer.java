@@ -5,9 +5,11 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.RunningEntry;
+import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.node.config.Slicing;
-import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Entry;
 import org.bellwether.storage.StorageCongestedException;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class EntrySlicer {
     private static final long TURN_NANOS = Limits.TURN_CALL_TIME.toNanos();
 
-    private final NodeParts parts;
+    private final LocalState state;
+    private final Loop loop;
     private final Machine machine;
     private final Slicing slicing;
     private @Nullable RunningEntry paused;
@@ -28,10 +31,11 @@ final class EntrySlicer {
     /// Long entries come in series, as in a bulk load. A try on the loop would be wasted for each.
     private boolean expectsLong;
 
-    EntrySlicer(NodeParts parts) {
-        this.parts = parts;
-        this.machine = parts.machine();
-        this.slicing = parts.replaceable().slicing();
+    EntrySlicer(LocalState state, Loop loop, Slicing slicing) {
+        this.state = state;
+        this.loop = loop;
+        this.machine = state.machine();
+        this.slicing = slicing;
     }
 
     /// Applies the next entry, or continues it.
@@ -54,10 +58,9 @@ final class EntrySlicer {
     }
 
     private @Nullable RunningEntry runOnLoop(Entry entry) {
-        var loop = parts.loop();
         long began = loop.nanoTime();
         var running = paused == null || machine.isOutdated(paused)
-                ? machine.begin(entry.index(), entry.payload(), parts.storage(),
+                ? machine.begin(entry.index(), entry.payload(), state.storage(),
                         slicing.budget(loop)).get()
                 : paused;
         boolean isFinished = running.proceed(
@@ -67,7 +70,7 @@ final class EntrySlicer {
     }
 
     private @Nullable RunningEntry runOnThread(Entry entry) {
-        if (onThread == null) onThread = LongEntry.start(parts, entry);
+        if (onThread == null) onThread = LongEntry.start(state, slicing, entry);
         turns++;
         var finished = onThread.runSlice();
         if (finished == null) return null;

@@ -12,7 +12,7 @@ import org.bellwether.machine.RunningEntry;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.node.config.Slicing;
-import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.context.LocalState;
 import org.bellwether.raft.Entry;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
@@ -41,15 +41,15 @@ final class LongEntry implements RowReader {
     private @Nullable RunningEntry result;
     private @Nullable Throwable failure;
 
-    private LongEntry(NodeParts parts) {
-        this.tables = parts.storage();
+    private LongEntry(RowReader tables, Slicing slicing) {
+        this.tables = tables;
         this.before = tables.metadata();
-        this.slicing = parts.replaceable().slicing();
+        this.slicing = slicing;
     }
 
-    static LongEntry start(NodeParts parts, Entry entry) {
-        var started = new LongEntry(parts);
-        var execution = parts.machine().begin(entry.index(), entry.payload(), started,
+    static LongEntry start(LocalState state, Slicing slicing, Entry entry) {
+        var started = new LongEntry(state.storage(), slicing);
+        var execution = state.machine().begin(entry.index(), entry.payload(), started,
                 TurnBudget.unlimited());
         Thread.ofPlatform().name("long-entry").daemon().start(() -> started.run(execution));
         return started;

@@ -32,6 +32,8 @@ import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Wait;
 import org.bellwether.log.LogStore.LogSpace;
 import org.bellwether.log.Recovered;
+import org.bellwether.machine.Machine;
+import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.log.LogApplier;
@@ -41,10 +43,12 @@ import org.bellwether.node.loop.GuardedLoop;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.PendingTransfers;
-import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.reads.Reads;
+import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.state.ClusterTime;
+import org.bellwether.node.state.RepairParts;
 import org.bellwether.node.state.StateMaintenance;
+import org.bellwether.node.waits.WaitParts;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.GracefulShutdown;
 import org.bellwether.node.writes.LongWrites;
@@ -52,6 +56,7 @@ import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
+import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageException;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.SnapshotHead;
@@ -64,7 +69,11 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
     private static final Duration DISK_RETRY = Duration.ofSeconds(1);
 
     private final NodeParts parts;
+    private final NodeSettings settings;
+    private final Machine machine;
+    private final Storage storage;
     private final Loop loop;
+    private final Deadlines deadlines;
     private final Limits limits;
     private final NodeId self;
     private final NodeContext context = new Context();
@@ -96,27 +105,45 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         NEW, STARTING, RUNNING, CLOSED
     }
 
-    public Node(NodeParts given) {
-        this.loop = new GuardedLoop(given.loop(), this::halt);
-        this.parts = given.withLoop(loop);
-        this.limits = parts.limits();
-        this.self = parts.identity().node();
-        this.sender = new PeerSender(parts, context);
-        this.events = new EventLog(Limits.EVENTS_MAX, parts.wallMillis());
-        this.logWriter = new LogWriter(parts.log(), parts.disk(), loop, this::halt);
-        this.logApplier = new LogApplier(parts, logWriter, this::apply);
-        this.maintenance = new StateMaintenance(parts, logWriter, logApplier, context, events,
-                this::tablesSuspected, this::snapshotInstalled);
-        this.time = new ClusterTime(parts, context, maintenance);
-        this.cluster = new ClusterMonitor(parts, context, events, logWriter, maintenance);
-        this.writes = new Writes(parts, context, events, cluster);
-        this.longWrites = new LongWrites(parts, this, writes);
-        this.reads = new Reads(parts, context, maintenance::scan, maintenance::readLong);
-        this.terms = new TermChanges(parts, context, events, time, cluster, writes);
-        this.applier = new EntryApplier(parts, context, events, time, cluster, maintenance,
-                writes, reads);
-        this.waits = new NodeWaitHost(parts, context, terms, writes, cluster, this).createWaits();
-        this.shutdown = new GracefulShutdown(parts, context, writes,
+    public Node(NodeParts parts) {
+        this.parts = parts;
+        this.settings = parts.settings();
+        this.limits = settings.limits();
+        this.self = settings.self();
+        this.loop = new GuardedLoop(parts.platform().loop(), this::halt);
+        this.deadlines = new Deadlines(loop, limits);
+        var platform = parts.platform().withLoop(loop);
+        var local = parts.state();
+        this.machine = local.machine();
+        this.storage = local.storage();
+        var transport = parts.transport();
+        var replaceable = parts.replaceable();
+
+        this.sender = new PeerSender(transport, loop, limits, context);
+        this.events = new EventLog(Limits.EVENTS_MAX, platform.wallMillis());
+        this.logWriter = new LogWriter(parts.log(), platform.disk(), loop, this::halt);
+        this.logApplier = new LogApplier(storage, loop, limits, logWriter, this::apply);
+        this.maintenance = new StateMaintenance(settings, platform, local, transport, logWriter,
+                new RepairParts(replaceable.checksumQuorum(), parts.wrongTables(), logApplier),
+                context, events, this::tablesSuspected, this::snapshotInstalled);
+        this.time = new ClusterTime(settings, loop, platform.wallMillis(), local, context,
+                maintenance);
+        this.cluster = new ClusterMonitor(settings, loop, storage, transport, context, events,
+                logWriter, maintenance);
+        this.writes = new Writes(settings, platform, local, transport, replaceable.writeOrder(),
+                context, events, cluster);
+        this.longWrites = new LongWrites(limits, loop, platform.random(), local, this, writes);
+        this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),
+                context, maintenance::scan, maintenance::readLong);
+        this.terms = new TermChanges(settings, platform, local, context, events, time, cluster,
+                writes);
+        this.applier = new EntryApplier(local, loop, limits, replaceable.slicing(), context, events,
+                time, cluster, maintenance, writes, reads);
+        var waitHost = new NodeWaitHost(self, transport, deadlines, context, terms, writes, cluster,
+                this);
+        this.waits = new Waits(new WaitParts(self, waitHost, loop, machine, settings.cluster(),
+                limits, platform::firstRequestId));
+        this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
                 () -> waits.hasClaims() || sender.hasWaitingReplies());
         this.broadcast = new Broadcast(self, limits, context);
     }
@@ -129,16 +156,18 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
     public void start(Runnable started) {
         if (state != State.NEW) throw new IllegalStateException("the node was already started");
         state = State.STARTING;
-        startup = new Startup(parts, logWriter, logApplier,
+        startup = new Startup(settings.identity().cluster(), parts.log(), storage, loop, logWriter,
+                logApplier,
                 (recovered, space) -> takePart(recovered, space, started));
         startup.run();
     }
 
     private void takePart(Recovered recovered, LogSpace space, Runnable started) {
-        var config = parts.config();
+        var config = settings.cluster();
         var core = parts.replaceable().coreFactory().create(self,
-                config.forRaft(limits), parts.random(), recovered);
-        driver = new RaftDriver(core, parts, context, logWriter, applier, writes, reads, terms,
+                config.forRaft(limits), parts.platform().random(), recovered);
+        driver = new RaftDriver(core, settings, loop, storage, parts.transport(), context,
+                logWriter, applier, writes, reads, terms,
                 cluster, maintenance);
         state = State.RUNNING;
         writes.start(recovered);
@@ -196,7 +225,8 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
             stop("the node is closing");
         } finally {
             // Running background tasks may still use the loop and the log.
-            parts.background().execute(() -> loop.execute(() -> logWriter.close(closed)));
+            parts.platform().background()
+                    .execute(() -> loop.execute(() -> logWriter.close(closed)));
         }
     }
 
@@ -204,7 +234,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         state = State.CLOSED;
         logWriter.stop();
         applier.close();
-        try (var _ = parts.storage(); var _ = parts.transport()) {
+        try (var _ = storage; var _ = parts.transport()) {
             var outcome = new Outcome.Overloaded(Busy.NOT_READY, why);
             reads.answerAll(outcome);
             terms.close(outcome);
@@ -267,11 +297,11 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         if (refusal != null) {
             reply.accept(new Outcome.Refused(refusal));
         } else if (state == State.RUNNING && shutdown.isRequestedBy(command)) {
-            shutdown.leave(command, ack, parts.deadlineNanos(timeout), reply);
+            shutdown.leave(command, ack, deadlines.nanosAfter(timeout), reply);
         } else if (state != State.RUNNING || shutdown.isLeaving()) {
             reply.accept(notReady());
         } else {
-            longWrites.add(command, ack, parts.deadlineNanos(timeout), reply);
+            longWrites.add(command, ack, deadlines.nanosAfter(timeout), reply);
         }
     }
 
@@ -322,7 +352,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
 
     @Override
     public void expect(List<Bytes> keys) {
-        if (state == State.RUNNING) parts.storage().prefetch(keys);
+        if (state == State.RUNNING) storage.prefetch(keys);
     }
 
     @Override
@@ -337,12 +367,12 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
 
     @Override
     public void follow(Follower follower) {
-        parts.machine().follow(follower);
+        machine.follow(follower);
     }
 
     @Override
     public void unfollow(Follower follower) {
-        parts.machine().unfollow(follower);
+        machine.unfollow(follower);
     }
 
     /// When a read can be answered, the tables are as recent as its consistency requires.
@@ -364,7 +394,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
 
     @Override
     public long expiredKeys() {
-        return parts.machine().expiredKeys();
+        return machine.expiredKeys();
     }
 
     @Override
@@ -508,18 +538,18 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
 
     private void tick() {
         if (state != State.RUNNING) return;
-        loop.schedule(parts.config().tick(), this::tick);
+        loop.schedule(settings.cluster().tick(), this::tick);
         cluster.onTick(raft());
         driver().onTick();
         terms.onTick(raft());
         waits.onTick();
-        if (++ticks % parts.config().ticks(parts.config().heartbeat()) == 0) heartbeat();
+        if (++ticks % settings.cluster().ticks(settings.cluster().heartbeat()) == 0) heartbeat();
     }
 
     /// Does the work that need not be exact to a tick.
     private void heartbeat() {
         long now = loop.nanoTime();
-        var diskTimeout = parts.config().diskPatience();
+        var diskTimeout = settings.cluster().diskPatience();
         if (logWriter.hasHungFor(diskTimeout, now)) {
             throw new IllegalStateException(
                     "the disk has not answered for " + diskTimeout.toSeconds() + " s");
@@ -553,16 +583,15 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
 
     @Override
     public NodeView node() {
-        var storage = parts.storage();
         if (driver == null) {
-            return new NodeView(parts.joinRecord().self(), false, null, 0, false,
+            return new NodeView(settings.joinRecord().self(), false, null, 0, false,
                     storage.revision(), storage.appliedIndex(), null, whyNotReady());
         }
         var core = driver.core();
         var listed = core.membership().find(self);
         var leader = core.leader();
         var freshAsOf = reads.freshAsOfNanos();
-        return new NodeView(listed == null ? parts.joinRecord().self() : listed, core.leads(),
+        return new NodeView(listed == null ? settings.joinRecord().self() : listed, core.leads(),
                 leader == null ? null : cluster.find(core, leader), core.term(),
                 leader != null && cluster.leaderServes(core), storage.revision(),
                 storage.appliedIndex(),
@@ -572,7 +601,6 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
 
     @Override
     public ClusterView cluster() {
-        var machine = parts.machine();
         boolean isNewest = machine.version() >= machine.versionMax();
         return cluster.view(raft(), reads.freshAsOfNanos()).withRules(new ClusterView.Rules(
                 machine.version(), machine.versionMax(), isNewest ? null : time.upgradeEnd()));

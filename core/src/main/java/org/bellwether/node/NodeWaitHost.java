@@ -13,31 +13,24 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.membership.ClusterMonitor;
-import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.waits.WaitHost;
 import org.bellwether.node.waits.WaitHost.KnownLeader;
-import org.bellwether.node.waits.WaitParts;
-import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.transport.PeerMessage;
+import org.bellwether.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
 /// Connects the waiting calls with the other parts of a node.
-record NodeWaitHost(NodeParts parts, NodeContext context, TermChanges terms, Writes writes,
+record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeContext context,
+        TermChanges terms, Writes writes,
         ClusterMonitor cluster, KeyValueStore store) implements WaitHost {
-    /// Returns the waiting calls of this node.
-    Waits createWaits() {
-        return new Waits(new WaitParts(parts.identity().node(), this, parts.loop(), parts.machine(),
-                parts.config(), parts.limits(),
-                () -> (long) parts.random().nextInt(Integer.MAX_VALUE) << 31));
-    }
-
     @Override
     public @Nullable KnownLeader leader() {
         var core = context.core();
         if (core == null) return null;
         var leader = core.leader();
-        return leader != null && (core.leads() || parts.transport().isLinked(leader))
+        return leader != null && (core.leads() || transport.isLinked(leader))
                 ? new KnownLeader(leader, core.term())
                 : null;
     }
@@ -55,7 +48,7 @@ record NodeWaitHost(NodeParts parts, NodeContext context, TermChanges terms, Wri
         return core == null
                 ? List.of()
                 : core.membership().members().stream().map(Member::id)
-                        .filter(parts.transport()::isLinked).toList();
+                        .filter(transport::isLinked).toList();
     }
 
     @Override
@@ -71,7 +64,7 @@ record NodeWaitHost(NodeParts parts, NodeContext context, TermChanges terms, Wri
 
     @Override
     public boolean hasLoggedSecurity(NodeId member) {
-        if (cluster.securityIndex() == 0 || member.equals(parts.identity().node())) return true;
+        if (cluster.securityIndex() == 0 || member.equals(self)) return true;
         var core = context.core();
         var report = core == null ? null : core.report(member);
         return report != null && report.matchIndex() >= cluster.securityIndex();
@@ -84,7 +77,7 @@ record NodeWaitHost(NodeParts parts, NodeContext context, TermChanges terms, Wri
 
     @Override
     public void write(Command command, Duration timeout, Consumer<Outcome> reply) {
-        writes.add(command, Ack.QUORUM, parts.deadlineNanos(timeout), reply);
+        writes.add(command, Ack.QUORUM, deadlines.nanosAfter(timeout), reply);
     }
 
     @Override

@@ -6,11 +6,11 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.ReplySplitter.Part;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.node.parts.NodeParts;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 
@@ -35,13 +35,13 @@ final class PeerSender {
     private long waitingBytes;
     private boolean isRetryScheduled;
 
-    PeerSender(NodeParts parts, NodeContext context) {
-        this.transport = parts.transport();
-        this.loop = parts.loop();
+    PeerSender(Transport transport, Loop loop, Limits limits, NodeContext context) {
+        this.transport = transport;
+        this.loop = loop;
         this.context = context;
-        this.splitter = new ReplySplitter(parts.limits());
-        this.busyBytes = parts.limits().peerBufferBytesMax() / BUSY_SHARE;
-        this.waitingBytesMax = parts.limits().peerBufferBytesMax();
+        this.splitter = new ReplySplitter(limits);
+        this.busyBytes = limits.peerBufferBytesMax() / BUSY_SHARE;
+        this.waitingBytesMax = limits.peerBufferBytesMax();
     }
 
     void send(NodeId to, PeerMessage message) {

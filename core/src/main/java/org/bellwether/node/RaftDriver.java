@@ -8,11 +8,11 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.LostEntriesException;
 import org.bellwether.api.NodeId;
 import org.bellwether.log.LogStore;
+import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.log.LogWriter;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
-import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.reads.Reads;
 import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.writes.Writes;
@@ -24,6 +24,7 @@ import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.raft.Synced;
 import org.bellwether.storage.RowStorage;
+import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 
@@ -59,15 +60,16 @@ final class RaftDriver implements LogWriter.Owner {
 
     private record ReceivedAppend(NodeId from, Message append) {}
 
-    RaftDriver(Raft core, NodeParts parts, NodeContext context, LogWriter logWriter,
+    RaftDriver(Raft core, NodeSettings settings, Loop loop, Storage storage, Transport transport,
+            NodeContext context, LogWriter logWriter,
             EntryApplier applier, Writes writes, Reads reads, TermChanges terms,
             ClusterMonitor cluster, StateMaintenance maintenance) {
         this.core = core;
-        this.loop = parts.loop();
-        this.appendsInFlightMax = parts.limits().appendsInFlightMax();
-        this.heartbeat = parts.config().heartbeat();
-        this.storage = parts.storage();
-        this.transport = parts.transport();
+        this.loop = loop;
+        this.appendsInFlightMax = settings.limits().appendsInFlightMax();
+        this.heartbeat = settings.cluster().heartbeat();
+        this.storage = storage;
+        this.transport = transport;
         this.context = context;
         this.logWriter = logWriter;
         this.applier = applier;

@@ -3,14 +3,16 @@ package org.bellwether.node;
 import java.util.function.Consumer;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
+import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
+import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.context.Platform;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.membership.Leadership;
 import org.bellwether.node.membership.MembershipChanges;
 import org.bellwether.node.membership.PendingTransfers;
-import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.state.ClusterTime;
 import org.bellwether.node.state.MachineUpgrade;
@@ -20,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Tells the parts of the node when the leader or the term changes, and holds the [LeaderTerm] while this node leads.
 final class TermChanges {
-    private final NodeParts parts;
+    private final NodeSettings settings;
+    private final Platform platform;
+    private final LocalState state;
     private final NodeContext context;
     private final EventLog events;
     private final ClusterTime time;
@@ -30,15 +34,19 @@ final class TermChanges {
     /// Null unless this node leads.
     private @Nullable LeaderTerm leading;
 
-    TermChanges(NodeParts parts, NodeContext context, EventLog events, ClusterTime time,
+    TermChanges(NodeSettings settings, Platform platform, LocalState state, NodeContext context,
+            EventLog events, ClusterTime time,
             ClusterMonitor cluster, Writes writes) {
-        this.parts = parts;
+        this.settings = settings;
+        this.platform = platform;
+        this.state = state;
         this.context = context;
         this.events = events;
         this.time = time;
         this.cluster = cluster;
         this.writes = writes;
-        this.leadership = new Leadership(parts, context, events, cluster, this::changed);
+        this.leadership = new Leadership(settings.self(), state.storage(), context, events, cluster,
+                this::changed);
     }
 
     /// Returns null unless this node leads.
@@ -52,7 +60,7 @@ final class TermChanges {
         leadership.update(core);
         // Not within this step, and not as late as the next heartbeat, because writes wait for the upgrade.
         if (leading != null && leading.isUpgradeUrgent())
-            parts.loop().execute(this::upgradeMachine);
+            platform.loop().execute(this::upgradeMachine);
     }
 
     private void upgradeMachine() {
@@ -64,8 +72,9 @@ final class TermChanges {
         var ended = leading;
         leading = core.leads()
                 ? new LeaderTerm(leadership,
-                        new MembershipChanges(parts, context, events, writes::membershipProposed),
-                        new MachineUpgrade(parts, time, context), time)
+                        new MembershipChanges(settings, platform.ids(), state.storage(), context,
+                                events, writes::membershipProposed),
+                        new MachineUpgrade(settings.self(), state.machine(), time, context), time)
                 : null;
         writes.leaderChanged(core, change, ended);
         cluster.leaderChanged(core);

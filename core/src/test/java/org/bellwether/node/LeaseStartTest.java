@@ -12,7 +12,7 @@ import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.config.ClusterConfig;
-import org.bellwether.node.parts.Lease;
+import org.bellwether.node.reads.Lease;
 import org.bellwether.raft.Ballot;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Membership;

@@ -42,10 +42,11 @@ import org.bellwether.node.FaultyStorage.CommitFault;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.JoinRecord;
 import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.context.Platform;
 import org.bellwether.node.loop.ThreadLoop;
-import org.bellwether.node.parts.NodeParts;
-import org.bellwether.node.parts.ReplaceableParts;
-import org.bellwether.node.parts.WrongTablesArchive;
+import org.bellwether.node.state.WrongTablesArchive;
 import org.bellwether.raft.Membership;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.MemoryStorage;
@@ -114,13 +115,15 @@ public final class LocalCluster implements AutoCloseable {
             this.transport = new FaultyTransport(network.transport(self.id(), loop));
             var random = new SplittableRandom();
             this.node = new Node(
-                    new NodeParts(identity, joinRecord, LocalCluster.this::newId, config,
-                            maintenance,
-                            Limits.DEFAULT, loop, diskThread,
-                            new SegmentedLog(disk, LOG_CONFIG, identity), background,
-                            storage, new Machine(storage, machineVersion, Limits.DEFAULT),
-                            transport, random::nextInt,
-                            LocalCluster.this::wallMillis, halted::complete,
+                    new NodeParts(
+                            new NodeSettings(identity, joinRecord, config, maintenance,
+                                    Limits.DEFAULT),
+                            new Platform(loop, diskThread, background, random::nextInt,
+                                    LocalCluster.this::wallMillis, LocalCluster.this::newId),
+                            new SegmentedLog(disk, LOG_CONFIG, identity),
+                            new LocalState(new Machine(storage, machineVersion, Limits.DEFAULT),
+                                    storage),
+                            transport, halted::complete,
                             (view, head) -> wrongTablesArchive.keep(view, head),
                             ReplaceableParts.standard()));
             this.store = new StoreFutures(node, loop, Runnable::run);

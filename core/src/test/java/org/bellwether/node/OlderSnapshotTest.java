@@ -40,9 +40,10 @@ import org.bellwether.machine.Payload;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.JoinRecord;
 import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.context.Platform;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.node.parts.NodeParts;
-import org.bellwether.node.parts.ReplaceableParts;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Message;
@@ -107,12 +108,14 @@ class OlderSnapshotTest implements Loop, Transport {
         var config = new LogConfig(1 << 20, 0, 1 << 18);
         var logDisk = new FolderDisk(folder);
         SegmentedLog.create(logDisk, config, identity, MEMBERS.bootstrapEntry());
-        node = new Node(new NodeParts(identity, JoinRecord.of(MEMBERS.members().getFirst()),
-                () -> REPLICA, ClusterConfig.DEFAULT, MaintenanceConfig.DEFAULT, Limits.DEFAULT,
-                this,
-                disk::add, new SegmentedLog(logDisk, config, identity), background::add, tables,
-                new Machine(tables, 1, Limits.DEFAULT),
-                this, bound -> bound / 2, () -> 1000, halted::set, (_, _) -> "nowhere",
+        node = new Node(new NodeParts(
+                new NodeSettings(identity, JoinRecord.of(MEMBERS.members().getFirst()),
+                        ClusterConfig.DEFAULT, MaintenanceConfig.DEFAULT, Limits.DEFAULT),
+                new Platform(this, disk::add, background::add, bound -> bound / 2, () -> 1000,
+                        () -> REPLICA),
+                new SegmentedLog(logDisk, config, identity),
+                new LocalState(new Machine(tables, 1, Limits.DEFAULT), tables),
+                this, halted::set, (_, _) -> "nowhere",
                 ReplaceableParts.standard()));
         node.start(() -> {
         });

@@ -25,9 +25,12 @@ import org.bellwether.api.RemovedException;
 import org.bellwether.api.StoreFutures;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.Node;
+import org.bellwether.node.NodeParts;
+import org.bellwether.node.ReplaceableParts;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.context.Platform;
 import org.bellwether.node.log.MismatchedTablesException;
-import org.bellwether.node.parts.NodeParts;
-import org.bellwether.node.parts.ReplaceableParts;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.connections.ClientDescriptors;
@@ -96,14 +99,16 @@ public final class Server implements AutoCloseable {
                         + config.dir().toAbsolutePath().normalize(),
                 folder.formerAddresses(), tls));
         this.security = new ClusterSecurity(loop, folder.joinRecord().security(), config.dir());
-        this.node = new Node(new NodeParts(folder.identity(), folder.joinRecord(), Bootstrap::newId,
-                config.cluster(), config.maintenance(), config.limits(), new NettyLoop(loop),
-                folder.disk(), folder.log(), folder.background(), folder.storage(),
-                new Machine(folder.storage(), Machine.VERSION, config.limits(),
-                        config.memory().commandBytes()),
-                transport,
-                random::nextInt, System::currentTimeMillis, why -> onHalt(why, onHalt),
-                new WrongTablesFolder(config.dir()), ReplaceableParts.standard()));
+        this.node = new Node(new NodeParts(
+                new NodeSettings(folder.identity(), folder.joinRecord(), config.cluster(),
+                        config.maintenance(), config.limits()),
+                new Platform(new NettyLoop(loop), folder.disk(), folder.background(),
+                        random::nextInt, System::currentTimeMillis, Bootstrap::newId),
+                folder.log(),
+                new LocalState(new Machine(folder.storage(), Machine.VERSION, config.limits(),
+                        config.memory().commandBytes()), folder.storage()),
+                transport, why -> onHalt(why, onHalt), new WrongTablesFolder(config.dir()),
+                ReplaceableParts.standard()));
         node.onSecurity(security::apply);
         this.securityTasks = new SecurityTasks(security, tls, folder);
         this.http = new HttpServer(node, loop, BuildVersion.number(), new NodeSecurity(security,

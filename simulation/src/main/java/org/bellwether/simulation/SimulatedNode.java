@@ -26,11 +26,14 @@ import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.Node;
+import org.bellwether.node.NodeParts;
+import org.bellwether.node.ReplaceableParts;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.JoinRecord;
 import org.bellwether.node.config.MaintenanceConfig;
-import org.bellwether.node.parts.NodeParts;
-import org.bellwether.node.parts.ReplaceableParts;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.context.Platform;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
@@ -337,12 +340,15 @@ final class SimulatedNode {
         var storage = new SlowStorage(observed, world, chance.split(), loop);
         var wiring = environment.wiring();
         var started = new RunningNode(loop, diskThread, background, transport, storage, spoilable,
-                new Node(new NodeParts(identity, record, environment.ids(), environment.config(),
-                        environment.maintenance(),
-                        environment.limits(), loop, diskThread, log, background, storage,
-                        new Machine(storage, machineVersion(), environment.limits()), transport,
-                        dice::below, clock::wallMillis, this::halted,
-                        (_, _) -> "nowhere",
+                new Node(new NodeParts(
+                        new NodeSettings(identity, record, environment.config(),
+                                environment.maintenance(), environment.limits()),
+                        new Platform(loop, diskThread, background, dice::below, clock::wallMillis,
+                                environment.ids()),
+                        log,
+                        new LocalState(new Machine(storage, machineVersion(), environment.limits()),
+                                storage),
+                        transport, this::halted, (_, _) -> "nowhere",
                         new ReplaceableParts(wiring.cores(), wiring.checksumQuorums().get(),
                                 wiring.leases().get(), wiring.orders().get(),
                                 SimulationPlan.slicingOf(index)))));

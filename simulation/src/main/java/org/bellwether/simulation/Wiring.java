@@ -5,10 +5,10 @@ import java.util.function.UnaryOperator;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.log.LogStore;
-import org.bellwether.node.parts.ChecksumQuorum;
-import org.bellwether.node.parts.CoreFactory;
-import org.bellwether.node.parts.Lease;
-import org.bellwether.node.parts.WriteOrder;
+import org.bellwether.node.CoreFactory;
+import org.bellwether.node.reads.Lease;
+import org.bellwether.node.state.ChecksumQuorum;
+import org.bellwether.node.writes.WriteOrder;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package org.bellwether.node;
 
-import org.bellwether.node.parts.Lease;
+import org.bellwether.node.reads.Lease;
 
 /// Starts the lease when the heartbeat replies arrive. They may have waited while this node was
 /// paused and another one was elected.

@@ -1,6 +1,6 @@
 package org.bellwether.node;
 
-import org.bellwether.node.parts.WriteOrder;
+import org.bellwether.node.writes.WriteOrder;
 
 /// Sends later writes to the new leader at once, while the former leader still forwards earlier
 /// ones.

@@ -2,9 +2,9 @@ package org.bellwether.simulation;
 
 import java.util.List;
 import org.bellwether.node.BiasedQuorum;
+import org.bellwether.node.CoreFactory;
 import org.bellwether.node.LateLease;
 import org.bellwether.node.MovingWrites;
-import org.bellwether.node.parts.CoreFactory;
 import org.bellwether.raft.BuggyCore;
 
 /// A bug that the simulation must find, with a seed that finds it. `mvn -P convict verify` searches

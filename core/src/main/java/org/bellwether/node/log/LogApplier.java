@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.bellwether.api.Limits;
-import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Entry;
 import org.bellwether.storage.RowStorage;
+import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageCongestedException;
 
 /// Applies entries from this node's own log to its tables: at the start, and after a repair. The loop runs
@@ -17,16 +18,19 @@ public final class LogApplier {
 
     private final RowStorage storage;
     private final LogWriter logWriter;
-    private final NodeParts parts;
+    private final Loop loop;
+    private final Limits limits;
     private final Predicate<Entry> apply;
     private Runnable waiting = () -> {
     };
 
     /// @param apply applies one entry, or returns false if it needs another turn, or throws
     ///              [StorageCongestedException] and changes nothing
-    public LogApplier(NodeParts parts, LogWriter logWriter, Predicate<Entry> apply) {
-        this.parts = parts;
-        this.storage = parts.storage();
+    public LogApplier(Storage storage, Loop loop, Limits limits, LogWriter logWriter,
+            Predicate<Entry> apply) {
+        this.loop = loop;
+        this.limits = limits;
+        this.storage = storage;
         this.logWriter = logWriter;
         this.apply = apply;
     }
@@ -40,7 +44,7 @@ public final class LogApplier {
         } else if (storage.isCongested()) {
             retry(through, done);
         } else {
-            logWriter.read(applied + 1, parts.limits().appendBytesMax(), entries -> {
+            logWriter.read(applied + 1, limits.appendBytesMax(), entries -> {
                 if (entries.isEmpty())
                     throw new IllegalStateException("the log lost entry " + (applied + 1));
                 apply(entries, through, done);
@@ -56,14 +60,14 @@ public final class LogApplier {
             applyThrough(through, done);
             return;
         }
-        long end = parts.loop().nanoTime() + Limits.TURN_APPLY_TIME.toNanos();
+        long end = loop.nanoTime() + Limits.TURN_APPLY_TIME.toNanos();
         try {
             for (int i = 0; i < entries.size(); i++) {
                 if (entries.get(i).index() > through.getAsLong()) break;
-                boolean isTurnOver = i > 0 && parts.loop().nanoTime() - end >= 0;
+                boolean isTurnOver = i > 0 && loop.nanoTime() - end >= 0;
                 if (isTurnOver || !apply.test(entries.get(i))) {
                     var others = entries.subList(i, entries.size());
-                    parts.loop().schedule(Duration.ZERO, () -> apply(others, through, done));
+                    loop.schedule(Duration.ZERO, () -> apply(others, through, done));
                     return;
                 }
             }
@@ -81,6 +85,6 @@ public final class LogApplier {
 
     private void retry(LongSupplier through, Runnable done) {
         waiting.run();
-        parts.loop().schedule(RETRY, () -> applyThrough(through, done));
+        loop.schedule(RETRY, () -> applyThrough(through, done));
     }
 }

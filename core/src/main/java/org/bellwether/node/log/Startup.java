@@ -2,10 +2,11 @@ package org.bellwether.node.log;
 
 import java.time.Duration;
 import java.util.function.BiConsumer;
+import org.bellwether.api.ClusterId;
 import org.bellwether.log.LogStore;
 import org.bellwether.log.LogStore.LogSpace;
 import org.bellwether.log.Recovered;
-import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,7 +21,8 @@ public final class Startup {
     private static final Logger logger = LoggerFactory.getLogger(Startup.class);
     private static final long WARNING_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private final NodeParts parts;
+    private final ClusterId clusterId;
+    private final Loop loop;
     private final LogStore log;
     private final LogWriter logWriter;
     private final Storage storage;
@@ -31,12 +33,14 @@ public final class Startup {
     private long warnedNanos;
 
     /// @param started called on the loop at the end, with the log and its space
-    public Startup(NodeParts parts, LogWriter logWriter, LogApplier applier,
+    public Startup(ClusterId clusterId, LogStore log, Storage storage, Loop loop,
+            LogWriter logWriter, LogApplier applier,
             BiConsumer<Recovered, LogSpace> started) {
-        this.parts = parts;
-        this.log = parts.log();
+        this.clusterId = clusterId;
+        this.loop = loop;
+        this.log = log;
         this.logWriter = logWriter;
-        this.storage = parts.storage();
+        this.storage = storage;
         this.applier = applier;
         this.started = started;
     }
@@ -54,9 +58,9 @@ public final class Startup {
 
     private void reconcile(Recovered recovered) {
         var cluster = LogReplay.clusterOf(recovered.memberships().getFirst());
-        if (!cluster.equals(parts.identity().cluster())) {
+        if (!cluster.equals(clusterId)) {
             throw new IllegalStateException("the folder belongs to cluster "
-                    + parts.identity().cluster() + ", but its log to cluster " + cluster);
+                    + clusterId + ", but its log to cluster " + cluster);
         }
         var snapshot = LogReplay.snapshotAheadOf(recovered, storage);
         if (snapshot == null) {
@@ -74,7 +78,7 @@ public final class Startup {
         LogReplay.requireLogHolds(recovered, storage);
         var log = recovered.committedThrough(storage.appliedIndex());
         replaying = log;
-        warnedNanos = parts.loop().nanoTime();
+        warnedNanos = loop.nanoTime();
         applier.whileWaiting(this::reportCongestion);
         applier.applyThrough(log::commitIndex,
                 () -> logWriter.run(this.log::prepare, space -> {
@@ -87,7 +91,7 @@ public final class Startup {
     private void reportCongestion() {
         if (replaying == null) return;
         storage.requireEnoughMemory();
-        long now = parts.loop().nanoTime();
+        long now = loop.nanoTime();
         if (now - warnedNanos < WARNING_NANOS) return;
         warnedNanos = now;
         logger.warn("the start waits for {}; {}", storage.isFull()

@@ -11,11 +11,11 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.log.Recovered;
+import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.log.LogWriter;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.state.Divergence;
 import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.raft.Entry;
@@ -23,8 +23,10 @@ import org.bellwether.raft.Membership;
 import org.bellwether.raft.Message;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowStorage;
+import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.OfNodes;
+import org.bellwether.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster as this node knows it: the members, from the applied membership, and their condition. Each node
@@ -45,21 +47,22 @@ public final class ClusterMonitor {
     private final List<Consumer<? super SecurityRecord>> securityListeners = new ArrayList<>(1);
     private long securityIndex;
 
-    public ClusterMonitor(NodeParts parts, NodeContext context, EventLog events,
+    public ClusterMonitor(NodeSettings settings, Loop loop, Storage storage, Transport transport,
+            NodeContext context, EventLog events,
             LogWriter logWriter, StateMaintenance maintenance) {
-        this.self = parts.identity().node();
-        this.loop = parts.loop();
+        this.self = settings.self();
+        this.loop = loop;
         this.context = context;
         this.events = events;
-        this.storage = parts.storage();
+        this.storage = storage;
         this.maintenance = maintenance;
         this.divergence = maintenance.divergence();
-        this.links = new MembershipLinks(self, parts.joinRecord(), parts.transport());
+        this.links = new MembershipLinks(self, settings.joinRecord(), transport);
         var lag = new ReplicationLag();
         this.catchUpMonitor = new CatchUpMonitor(maintenance.source(), lag, events);
-        this.health = new NodeHealth(parts, logWriter, lag, context, events);
+        this.health = new NodeHealth(settings, loop, storage, logWriter, lag, context, events);
         this.relief = new LeaderRelief(context);
-        this.views = new ClusterViewBuilder(self, parts.config().tick(), links, catchUpMonitor,
+        this.views = new ClusterViewBuilder(self, settings.cluster().tick(), links, catchUpMonitor,
                 health);
     }
 

@@ -11,15 +11,16 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
-import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
+import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the current leader, and transfers leadership on request.
 public final class Leadership {
-    private final NodeParts parts;
+    private final NodeId self;
+    private final RowStorage storage;
     private final NodeContext context;
     private final EventLog events;
     private final ClusterMonitor cluster;
@@ -36,9 +37,10 @@ public final class Leadership {
     /// @param handedOver whether it handed leadership over, to a node that has all its entries
     public record Change(boolean lost, boolean handedOver) {}
 
-    public Leadership(NodeParts parts, NodeContext context, EventLog events,
+    public Leadership(NodeId self, RowStorage storage, NodeContext context, EventLog events,
             ClusterMonitor cluster, BiConsumer<Raft, Change> changed) {
-        this.parts = parts;
+        this.self = self;
+        this.storage = storage;
         this.context = context;
         this.events = events;
         this.cluster = cluster;
@@ -85,7 +87,7 @@ public final class Leadership {
     /// Performs a [Command.Transfer] that a client sent to this leader.
     void handOver(PendingWrite request) {
         var to = request.change instanceof Command.Transfer(var target) ? target : null;
-        if (parts.identity().node().equals(to)) {
+        if (self.equals(to)) {
             request.answer(done());
             return;
         }
@@ -100,7 +102,7 @@ public final class Leadership {
     }
 
     private Outcome done() {
-        return new Outcome.Applied(Result.Done.DONE, parts.storage().revision());
+        return new Outcome.Applied(Result.Done.DONE, storage.revision());
     }
 
     /// @param to   null for the voter with the most entries

@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.Command;
@@ -16,14 +17,16 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.log.LogStore;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
-import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
+import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
 /// Membership changes while this node leads, one at a time: those that callers requested, in order, then those
@@ -35,7 +38,9 @@ public final class MembershipChanges {
     private static final Outcome NO_ROOM_FOR_SCRIPTS = new Outcome.Refused(new Refusal.StorageFull(
             "the leader's disk has no space for more scripts; deletes and reads still work"));
 
-    private final NodeParts parts;
+    private final ClusterConfig config;
+    private final Supplier<NodeId> ids;
+    private final RowStorage storage;
     private final Limits limits;
     private final NodeContext context;
     private final EventLog events;
@@ -59,14 +64,17 @@ public final class MembershipChanges {
     }
 
     /// @param appending called before a membership is appended for this caller
-    public MembershipChanges(NodeParts parts, NodeContext context, EventLog events,
+    public MembershipChanges(NodeSettings settings, Supplier<NodeId> ids, RowStorage storage,
+            NodeContext context, EventLog events,
             BiConsumer<Raft, PendingWrite> appending) {
-        this.parts = parts;
-        this.limits = parts.limits();
+        this.config = settings.cluster();
+        this.ids = ids;
+        this.storage = storage;
+        this.limits = settings.limits();
         this.context = context;
         this.events = events;
         this.appending = appending;
-        this.planner = new MembershipPlanner(parts.identity().node(), parts.config());
+        this.planner = new MembershipPlanner(settings.self(), config);
     }
 
     boolean isEmpty() {
@@ -141,12 +149,12 @@ public final class MembershipChanges {
 
     private void addVoterDeadEvent(Raft core, Member dead) {
         events.add(Kind.VOTER_DEAD, dead.id(), core.term(),
-                dead.name() + " was silent for " + parts.config().deadAfter().toMillis()
+                dead.name() + " was silent for " + config.deadAfter().toMillis()
                         + " ms or more, and is removed for good");
     }
 
     private Outcome applied(Result result) {
-        return new Outcome.Applied(result, parts.storage().revision());
+        return new Outcome.Applied(result, storage.revision());
     }
 
     private Decision decide(Raft core, Command.Change change) {
@@ -209,7 +217,7 @@ public final class MembershipChanges {
                         + " and " + member.http() + ", and is alive");
             }
         }
-        var joined = new Member(parts.ids().get(),
+        var joined = new Member(ids.get(),
                 join.name().isEmpty() ? freeName(membership) : join.name(),
                 false, join.peer(), join.http());
         return new Decision.Append(membership.withLearner(joined, join.nonce()));

@@ -13,14 +13,16 @@ import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
+import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.log.LogWriter;
-import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Message;
 import org.bellwether.raft.PeerReport;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowStorage;
+import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage.Health;
 import org.bellwether.transport.PeerMessage.Healths;
 import org.bellwether.transport.PeerMessage.Seen;
@@ -82,12 +84,13 @@ final class NodeHealth {
         }
     }
 
-    NodeHealth(NodeParts parts, LogWriter logWriter, ReplicationLag replicationLag,
+    NodeHealth(NodeSettings settings, Loop loop, Storage storage, LogWriter logWriter,
+            ReplicationLag replicationLag,
             NodeContext context, EventLog events) {
-        this.self = parts.identity().node();
-        this.storage = parts.storage();
-        this.pauses = new PauseMeter(parts.config(), parts.loop());
-        this.tick = parts.config().tick();
+        this.self = settings.self();
+        this.storage = storage;
+        this.pauses = new PauseMeter(settings.cluster(), loop);
+        this.tick = settings.cluster().tick();
         this.logWriter = logWriter;
         this.replicationLag = replicationLag;
         this.context = context;

@@ -15,9 +15,9 @@ import org.bellwether.api.ReadCaller;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.raft.Entry;
@@ -55,11 +55,12 @@ final class ReadAhead {
     }
 
     /// @param answer answers a read before any later one of its connection
-    ReadAhead(NodeParts parts, NodeContext context, Consumer<PendingRead> answer) {
-        this.machine = parts.machine();
-        this.storage = parts.storage();
-        this.limits = parts.limits();
-        this.loop = parts.loop();
+    ReadAhead(LocalState state, Loop loop, Limits limits, NodeContext context,
+            Consumer<PendingRead> answer) {
+        this.machine = state.machine();
+        this.storage = state.storage();
+        this.limits = limits;
+        this.loop = loop;
         this.context = context;
         this.answer = answer;
     }

@@ -16,9 +16,11 @@ import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.machine.DryRun;
 import org.bellwether.machine.Machine;
+import org.bellwether.node.config.Slicing;
+import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.storage.RowStorage;
@@ -42,7 +44,8 @@ final class ReadScheduler {
     private final MultiGet multiGet;
     private final ReadsAwaitingMemory awaitingMemory;
     private final NodeContext context;
-    private final NodeParts parts;
+    private final Deadlines deadlines;
+    private final Slicing slicing;
     private final Background background;
     /// Reads that come first, because later reads of their connections may be among the others.
     private final Deque<PendingRead> early = new ArrayDeque<>();
@@ -58,13 +61,15 @@ final class ReadScheduler {
     record Background(BiConsumer<Read, PendingRead> scan,
             BiConsumer<Read.Plain, PendingRead> readLong) {}
 
-    ReadScheduler(NodeParts parts, ReadAhead readAhead, NodeContext context,
+    ReadScheduler(LocalState state, Loop loop, Limits limits, Slicing slicing, ReadAhead readAhead,
+            NodeContext context,
             Background background) {
-        this.parts = parts;
-        this.storage = parts.storage();
-        this.limits = parts.limits();
-        this.loop = parts.loop();
-        this.machine = parts.machine();
+        this.deadlines = new Deadlines(loop, limits);
+        this.slicing = slicing;
+        this.storage = state.storage();
+        this.limits = limits;
+        this.loop = loop;
+        this.machine = state.machine();
         this.readAhead = readAhead;
         this.multiGet = new MultiGet(storage, machine);
         this.awaitingMemory = new ReadsAwaitingMemory(loop, this::addFirst);
@@ -92,7 +97,7 @@ final class ReadScheduler {
         if (outcome == null) outcome = lookUp(read, caller, false);
         if (outcome == null) return false;
         if (isTooLongForLoop(read, outcome)) {
-            readLong(read, new PendingRead(read, parts.deadlineNanos(timeout), reply), outcome);
+            readLong(read, new PendingRead(read, deadlines.nanosAfter(timeout), reply), outcome);
         } else {
             reply.accept(outcome);
         }
@@ -288,7 +293,7 @@ final class ReadScheduler {
             found = multiGet.lookUp(database, keys, caller, rowsLoaded);
             usedBytes += (long) Limits.TURN_READ_BYTES_MIN * keys.size();
         } else if (isQuery(read)) {
-            var budget = parts.replaceable().slicing().budget(loop);
+            var budget = slicing.budget(loop);
             found = machine.read(read, budget);
             steps = budget.steps();
             usedBytes += Limits.TURN_READ_BYTES_MIN;

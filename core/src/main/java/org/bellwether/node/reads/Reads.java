@@ -12,10 +12,12 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.config.Slicing;
+import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.node.parts.Lease;
-import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.raft.Entry;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// Handles reads from the caller to the outcome. Depending on the consistency, a read is answered at once, when the
 /// core has confirmed it, or when a certain write is applied; and only after its rows were loaded from a slow disk.
 public final class Reads {
-    private final NodeParts parts;
+    private final Deadlines deadlines;
+    private final Duration electionTimeout;
     private final RowStorage storage;
     private final Loop loop;
     private final NodeContext context;
@@ -42,19 +45,22 @@ public final class Reads {
 
     /// @param scan     reads a page of keys
     /// @param readLong answers a read in the background
-    public Reads(NodeParts parts, NodeContext context, BiConsumer<Read, PendingRead> scan,
+    public Reads(NodeSettings settings, Loop loop, LocalState state, Lease lease, Slicing slicing,
+            NodeContext context, BiConsumer<Read, PendingRead> scan,
             BiConsumer<Read.Plain, PendingRead> readLong) {
-        this.parts = parts;
-        this.storage = parts.storage();
-        this.loop = parts.loop();
+        var limits = settings.limits();
+        this.deadlines = new Deadlines(loop, limits);
+        this.electionTimeout = settings.cluster().electionTimeout();
+        this.storage = state.storage();
+        this.loop = loop;
         this.context = context;
-        this.lease = parts.replaceable().lease();
-        this.leaseNanos = parts.config().lease().toNanos();
-        this.linearizable = new LinearizableReads(parts.limits());
-        this.readAhead = new ReadAhead(parts, context, this::answerFirst);
-        this.scheduler = new ReadScheduler(parts, readAhead, context,
+        this.lease = lease;
+        this.leaseNanos = settings.cluster().lease().toNanos();
+        this.linearizable = new LinearizableReads(limits);
+        this.readAhead = new ReadAhead(state, loop, limits, context, this::answerFirst);
+        this.scheduler = new ReadScheduler(state, loop, limits, slicing, readAhead, context,
                 new ReadScheduler.Background(scan, readLong));
-        this.afterWrite = new ReadsAfterWrite(parts.limits(), storage, scheduler::add);
+        this.afterWrite = new ReadsAfterWrite(limits, storage, scheduler::add);
     }
 
     private void answerFirst(PendingRead read) {
@@ -83,10 +89,10 @@ public final class Reads {
             Consumer<? super Outcome> reply) {
         switch (consistency) {
             case Consistency.Linearizable _ ->
-                confirmThenAnswer(new PendingRead(read, parts.deadlineNanos(timeout), reply));
+                confirmThenAnswer(new PendingRead(read, deadlines.nanosAfter(timeout), reply));
             case Consistency.Lease _ -> {
                 if (!mayServeByLease()) {
-                    confirmWithoutLease(read, parts.deadlineNanos(timeout), reply);
+                    confirmWithoutLease(read, deadlines.nanosAfter(timeout), reply);
                 } else if (withoutLease.isEmpty()
                         || !waitsForReadWithoutLease(read, timeout, reply)) {
                     answer(read, timeout, reply);
@@ -101,13 +107,13 @@ public final class Reads {
                 }
             }
             case Consistency.AfterWrite floor ->
-                afterWrite.add(core(), read, floor, parts.deadlineNanos(timeout), reply);
+                afterWrite.add(core(), read, floor, deadlines.nanosAfter(timeout), reply);
         }
     }
 
     private void answer(Read read, Duration timeout, Consumer<? super Outcome> reply) {
         if (!(read instanceof Read.Plain plain && scheduler.answeredAtOnce(plain, timeout, reply)))
-            scheduler.add(new PendingRead(read, parts.deadlineNanos(timeout), reply));
+            scheduler.add(new PendingRead(read, deadlines.nanosAfter(timeout), reply));
     }
 
     private Raft core() {
@@ -137,7 +143,7 @@ public final class Reads {
         var connection = connection(reply);
         var earlier = connection == null ? null : withoutLease.get(connection);
         if (earlier == null || earlier.isAnswered()) return false;
-        earlier.nextReads.add(new PendingRead(read, parts.deadlineNanos(timeout), reply));
+        earlier.nextReads.add(new PendingRead(read, deadlines.nanosAfter(timeout), reply));
         return true;
     }
 
@@ -192,7 +198,7 @@ public final class Reads {
         var freshAsOf = freshAsOfNanos();
         if (freshAsOf == null) return "the node has not caught up with a leader since its start";
         // Twice the longest election timeout: load balancers should not drop a node because of a normal failover.
-        long staleMax = parts.config().electionTimeout().toNanos() * 4;
+        long staleMax = electionTimeout.toNanos() * 4;
         long stale = loop.nanoTime() - freshAsOf;
         return stale <= staleMax
                 ? null

@@ -3,14 +3,16 @@ package org.bellwether.node.state;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.node.parts.NodeParts;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.CommitMetadata;
@@ -36,15 +38,16 @@ public final class ClusterTime {
     private final FlushedKeys flushedKeys;
     private long lastAppliedTerm;
 
-    public ClusterTime(NodeParts parts, NodeContext context, StateMaintenance maintenance) {
+    public ClusterTime(NodeSettings settings, Loop loop, LongSupplier wallMillis, LocalState state,
+            NodeContext context, StateMaintenance maintenance) {
         this.flushedKeys = maintenance.flushedKeys();
-        this.storage = parts.storage();
-        this.machine = parts.machine();
+        this.storage = state.storage();
+        this.machine = state.machine();
         this.context = context;
-        this.loop = parts.loop();
-        this.limits = parts.limits();
-        this.announcement = new UpgradeAnnouncement(parts.maintenance());
-        this.clock = new ClusterClock(parts.wallMillis());
+        this.loop = loop;
+        this.limits = settings.limits();
+        this.announcement = new UpgradeAnnouncement(settings.maintenance());
+        this.clock = new ClusterClock(wallMillis);
     }
 
     /// Returns the time now.

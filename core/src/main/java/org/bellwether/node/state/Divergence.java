@@ -1,5 +1,6 @@
 package org.bellwether.node.state;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -7,12 +8,14 @@ import java.util.List;
 import java.util.Set;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.NodeId;
+import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
+import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.log.LogApplier;
-import org.bellwether.node.parts.ChecksumQuorum;
-import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
@@ -37,7 +40,10 @@ import org.jspecify.annotations.Nullable;
 /// A restart forgets all this. The next marker finds the difference again.
 public final class Divergence {
     private final NodeId self;
-    private final NodeParts parts;
+    private final Loop loop;
+    private final Machine machine;
+    private final Duration markerEvery;
+    private final WrongTablesArchive wrongTables;
     private final SnapshotStorage storage;
     private final BackgroundThread background;
     private final NodeContext context;
@@ -78,19 +84,23 @@ public final class Divergence {
     }
 
     /// @param suspected run when the tables turn out to be wrong: callers that wait for them need an answer
-    Divergence(NodeParts parts, BackgroundThread background, NodeContext context, EventLog events,
-            SnapshotFetch fetch, LogApplier applier, Runnable suspected) {
-        this.self = parts.identity().node();
-        this.parts = parts;
-        this.storage = parts.storage();
+    Divergence(NodeSettings settings, Loop loop, LocalState state, RepairParts repair,
+            BackgroundThread background, NodeContext context, EventLog events,
+            SnapshotFetch fetch, Runnable suspected) {
+        this.self = settings.self();
+        this.loop = loop;
+        this.machine = state.machine();
+        this.markerEvery = settings.maintenance().markerEvery();
+        this.wrongTables = repair.archive();
+        this.storage = state.storage();
         this.background = background;
         this.context = context;
         this.events = events;
         this.fetch = fetch;
-        this.applier = applier;
+        this.applier = repair.applier();
         this.suspected = suspected;
-        this.quorum = parts.replaceable().checksumQuorum();
-        this.markedNanos = parts.loop().nanoTime();
+        this.quorum = repair.quorum();
+        this.markedNanos = loop.nanoTime();
     }
 
     /// Returns why the node may not answer from its tables, or null if it may.
@@ -123,7 +133,7 @@ public final class Divergence {
             if (newest != null) quorum.add(self, newest);
         } else if (core.leader() != null) {
             context.send(core.leader(),
-                    new PeerMessage.Report(parts.machine().versionMax(), newest));
+                    new PeerMessage.Report(machine.versionMax(), newest));
         }
     }
 
@@ -160,7 +170,7 @@ public final class Divergence {
     public void becameLeader() {
         quorum.clear();
         withoutChecksum.clear();
-        markedNanos = parts.loop().nanoTime();
+        markedNanos = loop.nanoTime();
         majority = null;
         differingBefore = List.of();
         undecided = false;
@@ -184,8 +194,7 @@ public final class Divergence {
     /// A marker is due if an entry was applied since the last one, or if a node has no checksum for the last
     /// one because it restarted or fetched its state since.
     private boolean isMarkerDue(Raft core, long nowNanos) {
-        var every = parts.maintenance().markerEvery();
-        if (every.isZero() || nowNanos - markedNanos < every.toNanos()) return false;
+        if (markerEvery.isZero() || nowNanos - markedNanos < markerEvery.toNanos()) return false;
         var newest = ownChecksums.peekLast();
         if (newest == null || newest.at().index() < storage.appliedIndex()) return true;
         for (var member : core.membership().members()) {
@@ -290,7 +299,7 @@ public final class Divergence {
                 view.metadata());
         background.run(() -> {
             try (view) {
-                return parts.wrongTables().keep(view, head);
+                return wrongTables.keep(view, head);
             }
         }, where -> archived(why, "the tables as they were are in " + where),
                 failed -> archived(why, "the tables as they were cannot be kept: "

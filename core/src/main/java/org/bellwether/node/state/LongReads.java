@@ -9,7 +9,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.machine.Machine;
-import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.context.LocalState;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.storage.SnapshotStorage;
@@ -45,9 +45,9 @@ final class LongReads {
     /// Reads that were due in the same state, as those of a pipeline are.
     private record SharedView(View view, Deque<Waiting> reads) {}
 
-    LongReads(NodeParts parts, BackgroundThread background, long heapBytes) {
-        this.storage = parts.storage();
-        this.machine = parts.machine();
+    LongReads(LocalState state, BackgroundThread background, long heapBytes) {
+        this.storage = state.storage();
+        this.machine = state.machine();
         this.background = background;
         this.stepsMax = Math.min(Limits.LONG_READ_STEPS_MAX, heapBytes / HEAP_BYTES_PER_STEP);
         this.replyBytesMax = (int) Math.min(Limits.LONG_READ_BYTES_MAX, heapBytes / HEAP_PER_REPLY);

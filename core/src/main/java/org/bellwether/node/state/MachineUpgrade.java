@@ -12,7 +12,6 @@ import org.bellwether.api.Result;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.node.context.NodeContext;
-import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Membership;
@@ -36,12 +35,12 @@ public final class MachineUpgrade {
     /// Whether this leader has announced the new version, or has found an announcement whose day was not over.
     private boolean isAnnounced;
 
-    public MachineUpgrade(NodeParts parts, ClusterTime time, NodeContext context) {
-        this.machine = parts.machine();
+    public MachineUpgrade(NodeId self, Machine machine, ClusterTime time, NodeContext context) {
+        this.machine = machine;
         this.time = time;
         this.announcement = time.announcement();
         this.context = context;
-        knownVersions.put(parts.identity().node(), machine.versionMax());
+        knownVersions.put(self, machine.versionMax());
     }
 
     /// Receives the newest version that a node knows.

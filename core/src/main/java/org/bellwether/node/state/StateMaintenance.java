@@ -17,11 +17,12 @@ import org.bellwether.api.Read;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.keyspace.KeyView;
+import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
+import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
-import org.bellwether.node.log.LogApplier;
+import org.bellwether.node.context.Platform;
 import org.bellwether.node.log.LogWriter;
-import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Raft;
@@ -54,36 +55,38 @@ public final class StateMaintenance {
 
     /// @param suspected run when the tables turn out to be wrong: callers that wait for them need an answer
     /// @param installed told when a snapshot has replaced the tables
-    public StateMaintenance(NodeParts parts, LogWriter logWriter, LogApplier applier,
+    public StateMaintenance(NodeSettings settings, Platform platform, LocalState state,
+            Transport transport, LogWriter logWriter, RepairParts repair,
             NodeContext context, EventLog events, Runnable suspected,
             Consumer<SnapshotHead> installed) {
-        this.self = parts.identity().node();
-        this.storage = parts.storage();
-        this.machine = parts.machine();
-        this.transport = parts.transport();
+        this.self = settings.self();
+        this.storage = state.storage();
+        this.machine = state.machine();
+        this.transport = transport;
         this.context = context;
         this.events = events;
         this.installed = installed;
-        var loop = parts.loop();
-        var background = new BackgroundThread(parts.background(), loop, context);
-        this.source = new SnapshotSource(storage, loop, background, context, parts.maintenance(),
+        var loop = platform.loop();
+        var background = new BackgroundThread(platform.background(), loop, context);
+        this.source = new SnapshotSource(storage, loop, background, context, settings.maintenance(),
                 found -> divergence().suspectDamage(found));
         this.backups = new Backups(background);
         this.comparisons = new TableComparisons(storage, this::keyView, loop, background);
-        this.longReads = new LongReads(parts, background, Runtime.getRuntime().maxMemory());
+        this.longReads = new LongReads(state, background, Runtime.getRuntime().maxMemory());
         this.scans = new KeyScans(this::keyView, background, loop);
-        this.listings = new Listings(this::keyView, parts.storage()::isCongested, background, loop);
-        this.flushedKeys = new FlushedKeys(this::keyView, parts.storage()::isCongested, background,
+        this.listings = new Listings(this::keyView, state.storage()::isCongested, background, loop);
+        this.flushedKeys = new FlushedKeys(this::keyView, state.storage()::isCongested, background,
                 loop);
         this.fetch = new SnapshotFetch(storage, loop, background, context, new FetchOwner(),
-                (long) parts.random().nextInt(Integer.MAX_VALUE) << 31);
-        this.divergence = new Divergence(parts, background, context, events, fetch, applier,
+                platform.firstRequestId());
+        this.divergence = new Divergence(settings, loop, state, repair, background, context, events,
+                fetch,
                 () -> {
                     listings.close();
                     suspected.run();
                 });
         this.checkpointer = new Checkpointer(storage, logWriter, background, context, source,
-                parts.maintenance(), loop.nanoTime());
+                settings.maintenance(), loop.nanoTime());
     }
 
     private KeyView keyView() {

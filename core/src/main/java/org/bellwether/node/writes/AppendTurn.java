@@ -6,7 +6,6 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
-import org.bellwether.node.parts.NodeParts;
 import org.bellwether.node.requests.PendingWrite;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +34,11 @@ final class AppendTurn {
 
     /// @param isAllApplied whether the tables have all entries of the log
     /// @param appendedWork of the writes that are not applied yet
-    AppendTurn(NodeParts parts, WorkEstimator estimator, boolean isAllApplied, long appendedWork) {
+    AppendTurn(long roomBytes, int entryBytesMax, WorkEstimator estimator, boolean isAllApplied,
+            long appendedWork) {
         this.appendedWork = appendedWork;
-        this.roomBytes = parts.storage().roomBytes();
-        this.entryBytesMax = parts.limits().entryBytesMax();
+        this.roomBytes = roomBytes;
+        this.entryBytesMax = entryBytesMax;
         this.estimator = estimator;
         this.isAllApplied = isAllApplied;
     }

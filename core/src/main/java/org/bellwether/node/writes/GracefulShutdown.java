@@ -10,14 +10,15 @@ import org.bellwether.api.Command;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.node.context.NodeContext;
-import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.loop.Loop;
 
 /// Lets a node stop or leave the cluster without losing replies. Other nodes send nothing more to a removed node,
 /// not even the outcomes of its writes. So the node first waits for these, and accepts no new writes meanwhile.
 public final class GracefulShutdown {
     private static final Duration REPLIES_MAX = Duration.ofSeconds(1);
 
-    private final NodeParts parts;
+    private final Loop loop;
+    private final Duration tick;
     private final NodeContext context;
     private final Writes writes;
     private final BooleanSupplier hasOtherWrites;
@@ -28,13 +29,15 @@ public final class GracefulShutdown {
     private boolean wasRemovedAtLastHeartbeat;
 
     /// @param hasOtherWrites whether outcomes that `writes` does not know are on their way to or from this node
-    public GracefulShutdown(NodeParts parts, NodeContext context, Writes writes,
+    public GracefulShutdown(NodeId self, Loop loop, Duration tick, NodeContext context,
+            Writes writes,
             BooleanSupplier hasOtherWrites) {
         this.hasOtherWrites = hasOtherWrites;
-        this.parts = parts;
+        this.loop = loop;
+        this.tick = tick;
         this.context = context;
         this.writes = writes;
-        this.self = parts.identity().node();
+        this.self = self;
     }
 
     /// Whether this node is leaving the cluster and accepts no more writes.
@@ -71,14 +74,13 @@ public final class GracefulShutdown {
 
     /// Runs `done` once all writes sent to this node are answered, or after `timeout`.
     public void awaitWritesAnswered(Duration timeout, Runnable done) {
-        awaitWritesAnswered(parts.loop().nanoTime() + timeout.toNanos(), done);
+        awaitWritesAnswered(loop.nanoTime() + timeout.toNanos(), done);
     }
 
     private void awaitWritesAnswered(long deadlineNanos, Runnable done) {
-        var loop = parts.loop();
         if (context.core() != null && (writes.hasUnanswered() || hasOtherWrites.getAsBoolean())
                 && loop.nanoTime() - deadlineNanos < 0) {
-            loop.schedule(parts.config().tick(), () -> awaitWritesAnswered(deadlineNanos, done));
+            loop.schedule(tick, () -> awaitWritesAnswered(deadlineNanos, done));
         } else {
             done.run();
         }

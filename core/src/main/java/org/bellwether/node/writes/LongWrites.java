@@ -17,10 +17,14 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Upload;
+import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.LongStrings;
-import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingCall;
+import org.bellwether.raft.RandomSource;
+import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /// Writes values above [Limits#valueBytesMax] as an [Upload]: a few pieces at a time, each a write of usual size, and then
@@ -40,7 +44,10 @@ public final class LongWrites {
     /// For checks alone.
     private static final UUID NO_ID = new UUID(0, 0);
 
-    private final NodeParts parts;
+    private final Loop loop;
+    private final RandomSource random;
+    private final Machine machine;
+    private final Storage storage;
     private final Limits limits;
     private final KeyValueStore store;
     private final Writes writes;
@@ -49,9 +56,13 @@ public final class LongWrites {
 
     /// @param store  performs the commands of an upload
     /// @param writes gets all writes without a long value
-    public LongWrites(NodeParts parts, KeyValueStore store, Writes writes) {
-        this.parts = parts;
-        this.limits = parts.limits();
+    public LongWrites(Limits limits, Loop loop, RandomSource random, LocalState state,
+            KeyValueStore store, Writes writes) {
+        this.loop = loop;
+        this.random = random;
+        this.machine = state.machine();
+        this.storage = state.storage();
+        this.limits = limits;
         this.store = store;
         this.writes = writes;
     }
@@ -59,7 +70,7 @@ public final class LongWrites {
     /// Whether the command has a long value, and the rules in effect can store one.
     private boolean isLong(Command command) {
         return limits.hasLongValue(command)
-                && (parts.machine().version() >= Catalog.VERSION || parts.machine().isNew());
+                && (machine.version() >= Catalog.VERSION || machine.isNew());
     }
 
     /// Returns null if the command is valid.
@@ -83,7 +94,7 @@ public final class LongWrites {
     /// Adds a valid write of a client of this node.
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
         Consumer<? super Outcome> caller = ReturningWrite.returnsValue(command)
-                ? new ReturningWrite(store, parts.loop(),
+                ? new ReturningWrite(store, loop,
                         new ReturningWrite.Request(command, ack, deadlineNanos, reply))
                 : reply;
         if (!isLong(command)) {
@@ -95,16 +106,15 @@ public final class LongWrites {
             addLong(command, ack, deadlineNanos, caller);
         } else {
             // The state machine would refuse it in this way, but only after a needless upload.
-            caller.accept(parts.machine().withLongValues(oldBytes));
+            caller.accept(machine.withLongValues(oldBytes));
         }
     }
 
     /// Returns [LongStrings#NONE] also if the row is not in memory.
     private int storedLongBytes(Command command) {
-        var machine = parts.machine();
         int database = command instanceof Command.InDatabase it ? it.database() : 0;
         var key = putIn(command).key();
-        return parts.storage().isInMemory(machine.catalog().rowKey(database, key))
+        return storage.isInMemory(machine.catalog().rowKey(database, key))
                 ? LongStrings.length(machine.stored(database, key))
                 : LongStrings.NONE;
     }
@@ -126,7 +136,7 @@ public final class LongWrites {
         while (running.size() < RUNNING_MAX && !waiting.isEmpty()) {
             var next = waiting.removeFirst();
             running.add(next);
-            parts.loop().execute(next::sendNext);
+            loop.execute(next::sendNext);
         }
     }
 
@@ -150,8 +160,8 @@ public final class LongWrites {
     }
 
     private long randomBits() {
-        return (long) parts.random().nextInt(Integer.MAX_VALUE) << Integer.SIZE
-                | parts.random().nextInt(Integer.MAX_VALUE);
+        return (long) random.nextInt(Integer.MAX_VALUE) << Integer.SIZE
+                | random.nextInt(Integer.MAX_VALUE);
     }
 
     private final class LongWrite extends PendingCall {
@@ -187,7 +197,7 @@ public final class LongWrites {
         }
 
         private Duration timeLeft() {
-            return Duration.ofNanos(deadlineNanos - parts.loop().nanoTime());
+            return Duration.ofNanos(deadlineNanos - loop.nanoTime());
         }
 
         private void sendPiece() {
@@ -219,7 +229,7 @@ public final class LongWrites {
             if (!hasFailed) {
                 sendNext();
             } else if (unanswered == 0) {
-                parts.loop().schedule(RETRY, this::sendAgain);
+                loop.schedule(RETRY, this::sendAgain);
             }
         }
 

@@ -11,7 +11,7 @@ import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.tree.Tree;
-import org.bellwether.node.parts.NodeParts;
+import org.bellwether.node.context.LocalState;
 import org.bellwether.node.requests.CallUse;
 import org.bellwether.node.requests.Growth;
 import org.bellwether.node.requests.PendingWrite;
@@ -57,10 +57,10 @@ final class WorkEstimator {
     private Map<Bytes, Long> olderGrown = new HashMap<>();
     private long olderThrough;
 
-    WorkEstimator(NodeParts parts) {
-        this.machine = parts.machine();
-        this.storage = parts.storage();
-        this.valueBytesMax = parts.limits().valueBytesMax();
+    WorkEstimator(LocalState state, Limits limits) {
+        this.machine = state.machine();
+        this.storage = state.storage();
+        this.valueBytesMax = limits.valueBytesMax();
     }
 
     /// Forgets the writes that are in the tables.

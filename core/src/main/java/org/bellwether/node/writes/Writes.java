@@ -16,21 +16,26 @@ import org.bellwether.log.Recovered;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
+import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.context.Platform;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.membership.Leadership;
-import org.bellwether.node.parts.NodeParts;
-import org.bellwether.node.parts.WriteOrder;
+import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Stamp;
+import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage.Forward;
 import org.bellwether.transport.PeerMessage.ForwardReply;
+import org.bellwether.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
 /// Handles writes from the caller to the outcome. They wait in the [Inbox] until the end of the loop turn. Then the
@@ -42,7 +47,13 @@ public final class Writes {
             "the leader's tables are full, on its disk or in memory; reads still work"));
 
     private final Limits limits;
-    private final NodeParts parts;
+    private final NodeId self;
+    private final Duration electionTimeout;
+    private final Loop loop;
+    private final Deadlines deadlines;
+    private final Machine machine;
+    private final Storage storage;
+    private final Transport transport;
     private final NodeContext context;
     private final ClusterMonitor cluster;
     private final Inbox inbox;
@@ -55,18 +66,25 @@ public final class Writes {
     private boolean turnScheduled;
     private boolean moveRequested;
 
-    public Writes(NodeParts parts, NodeContext context, EventLog events, ClusterMonitor cluster) {
-        this.limits = parts.limits();
-        this.parts = parts;
+    public Writes(NodeSettings settings, Platform platform, LocalState state, Transport transport,
+            WriteOrder order, NodeContext context, EventLog events, ClusterMonitor cluster) {
+        this.limits = settings.limits();
+        this.self = settings.self();
+        this.electionTimeout = settings.cluster().electionTimeout();
+        this.loop = platform.loop();
+        this.deadlines = new Deadlines(loop, limits);
+        this.machine = state.machine();
+        this.storage = state.storage();
+        this.transport = transport;
         this.context = context;
         this.cluster = cluster;
         this.inbox = new Inbox(limits);
         this.leaderOnly = new LeaderOnlyWrites(events);
         this.appended = new AppendedWrites(leaderOnly);
-        this.order = parts.replaceable().writeOrder();
-        this.estimator = new WorkEstimator(parts);
+        this.order = order;
+        this.estimator = new WorkEstimator(state, limits);
         this.forwarded = new ForwardedWrites(limits,
-                (long) parts.random().nextInt(Integer.MAX_VALUE) << 31, order, context::send);
+                platform.firstRequestId(), order, context::send);
     }
 
     /// Whether writes wait for the end of a turn, or for a leader.
@@ -95,12 +113,12 @@ public final class Writes {
     }
 
     public void start(Recovered recovered) {
-        leaderOnly.recover(parts.identity().node(), recovered);
+        leaderOnly.recover(self, recovered);
     }
 
     /// Adds a write of a client of this node.
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
-        var known = parts.machine().inCurrentRules(command);
+        var known = machine.inCurrentRules(command);
         inbox.add(new PendingWrite(CommandCodec.encode(known), known, ack, 0, deadlineNanos,
                 reply));
         context.scheduleTurn();
@@ -109,7 +127,7 @@ public final class Writes {
     /// Receives writes from a node that considers this one the leader.
     public void received(NodeId from, Forward forward) {
         int millis = Math.clamp(forward.timeoutMillis(), 0, limits.timeoutMillisMax());
-        long deadline = parts.loop().nanoTime() + Duration.ofMillis(millis).toNanos();
+        long deadline = loop.nanoTime() + Duration.ofMillis(millis).toNanos();
         boolean isOutdated = isOutdated(forward);
         for (int i = 0; i < forward.commands().size(); i++) {
             int index = i;
@@ -179,19 +197,19 @@ public final class Writes {
         if (inbox.isEmpty()) return;
         var leader = core.leader();
         if (leading != null && core.acceptsProposals()) {
-            boolean hasRoom = context.logHasRoom() && parts.storage().hasRoom();
+            boolean hasRoom = context.logHasRoom() && storage.hasRoom();
             var reserve = hasRoom ? null : new ReservedSpace(context);
             if (reserve != null) reserve.filter(inbox);
-            if (parts.storage().isCongested()) {
+            if (storage.isCongested()) {
                 // Congestion ends when the storage has caught up, so the writes wait. A full disk stays full.
-                if (parts.storage().isFull()) {
+                if (storage.isFull()) {
                     inbox.answerAll(TABLES_FULL);
                 }
             } else if (leading.acceptsWrites(core) && !isBatchFilling()
                     && appended.work() < Limits.APPENDED_WORK_BYTES) {
                 append(core, leading, reserve);
             }
-        } else if (!core.leads() && leader != null && parts.transport().isLinked(leader)
+        } else if (!core.leads() && leader != null && transport.isLinked(leader)
                 && !order.holdsBack(core.term())) {
             forward(core, leader);
         }
@@ -201,11 +219,11 @@ public final class Writes {
     /// its way: until it is large enough, or until the wait would cost more than the sync.
     private boolean isBatchFilling() {
         if (!appended.isWaiting() || inbox.bytes() >= Limits.BATCH_BYTES) return false;
-        long left = lastBatchNanos + Limits.BATCH_WAIT.toNanos() - parts.loop().nanoTime();
+        long left = lastBatchNanos + Limits.BATCH_WAIT.toNanos() - loop.nanoTime();
         if (left <= 0) return false;
         if (!turnScheduled) {
             turnScheduled = true;
-            parts.loop().schedule(Duration.ofNanos(left), () -> {
+            loop.schedule(Duration.ofNanos(left), () -> {
                 turnScheduled = false;
                 context.scheduleTurn();
             });
@@ -217,10 +235,11 @@ public final class Writes {
     private void append(Raft core, LeaderTerm leading, @Nullable ReservedSpace reserve) {
         long last = core.last().index();
         estimator.forgetApplied(last);
-        var turn = new AppendTurn(parts, estimator, parts.storage().appliedIndex() == last,
+        var turn = new AppendTurn(storage.roomBytes(), limits.entryBytesMax(), estimator,
+                storage.appliedIndex() == last,
                 appended.work());
         var stamp = leading.stamp();
-        var programs = new ProgramTurn(parts.machine(), context.programRunner(), turn, stamp,
+        var programs = new ProgramTurn(machine, context.programRunner(), turn, stamp,
                 reserve);
         var taken = order.holdsBack(core.term())
                 ? inbox.takeForwardedWhile(programs::accepts)
@@ -239,7 +258,7 @@ public final class Writes {
 
     private void append(Raft core, Stamp stamp, List<PendingWrite> writes) {
         if (writes.isEmpty()) return;
-        lastBatchNanos = parts.loop().nanoTime();
+        lastBatchNanos = loop.nanoTime();
         var payloads = new ArrayList<byte[]>();
         var callers = new ArrayList<List<PendingWrite>>();
         for (int start = 0, end; start < writes.size(); start = end) {
@@ -267,7 +286,6 @@ public final class Writes {
     }
 
     private void forward(Raft core, NodeId leader) {
-        var machine = parts.machine();
         var accepted = new ArrayList<PendingWrite>();
         for (var write : forwarded.takeFrom(inbox, core.membership().members().size())) {
             // The first release cannot read an upgrade.
@@ -281,7 +299,7 @@ public final class Writes {
             }
         }
         if (accepted.isEmpty()) return;
-        forwarded.forward(core, accepted, parts.loop().nanoTime());
+        forwarded.forward(core, accepted, loop.nanoTime());
         scheduleTurnIfWaiting();
     }
 
@@ -354,8 +372,8 @@ public final class Writes {
     }
 
     private Outcome whyNotAccepted(Raft core) {
-        if (core.leads() && parts.storage().isCongested()) {
-            return parts.storage().isFull()
+        if (core.leads() && storage.isCongested()) {
+            return storage.isFull()
                     ? TABLES_FULL
                     : new Outcome.Overloaded(Busy.FULL,
                             "the leader's tables are congested; reads still work");
@@ -371,14 +389,14 @@ public final class Writes {
         var move = cluster.addressChange(core);
         if (move == null) return;
         moveRequested = true;
-        add(move, Ack.QUORUM, parts.deadlineNanos(MOVE_TIMEOUT),
-                _ -> parts.loop().schedule(MOVE_RETRY, () -> moveRequested = false));
+        add(move, Ack.QUORUM, deadlines.nanosAfter(MOVE_TIMEOUT),
+                _ -> loop.schedule(MOVE_RETRY, () -> moveRequested = false));
     }
 
     private void giveUpFormerLeaders(Raft core) {
         if (core.leader() == null || !forwarded.isWaiting()) return;
         forwarded.giveUpFormerLeaders(core.term(), cluster::silence,
-                parts.config().electionTimeout(), parts.loop().nanoTime());
+                electionTimeout, loop.nanoTime());
         scheduleTurnIfWaiting();
     }
 

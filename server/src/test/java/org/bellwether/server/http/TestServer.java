@@ -37,11 +37,14 @@ import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.Node;
+import org.bellwether.node.NodeParts;
+import org.bellwether.node.ReplaceableParts;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.JoinRecord;
 import org.bellwether.node.config.MaintenanceConfig;
-import org.bellwether.node.parts.NodeParts;
-import org.bellwether.node.parts.ReplaceableParts;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.context.Platform;
 import org.bellwether.raft.Membership;
 import org.bellwether.server.http.exchange.Routes;
 import org.bellwether.server.http.routes.NodeSecurity;
@@ -122,13 +125,15 @@ final class TestServer implements AutoCloseable {
         var loop = new NettyLoop(eventLoop);
         var halted = new CompletableFuture<Throwable>();
         var random = new SplittableRandom();
-        node = new Node(new NodeParts(identity, JoinRecord.of(all.getFirst()),
-                () -> new NodeId(UUID.randomUUID()), ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT,
-                limits, loop, disk::run, new SegmentedLog(folder, LOG, identity), disk::run,
-                tables, new Machine(tables, Machine.VERSION, limits),
-                new MemoryNetwork(limits).transport(SELF, loop), random::nextInt,
-                System::currentTimeMillis, halted::complete, (_, _) -> "nowhere",
+        node = new Node(new NodeParts(
+                new NodeSettings(identity, JoinRecord.of(all.getFirst()), ClusterConfig.DEFAULT,
+                        MaintenanceConfig.DEFAULT, limits),
+                new Platform(loop, disk::run, disk::run, random::nextInt, System::currentTimeMillis,
+                        () -> new NodeId(UUID.randomUUID())),
+                new SegmentedLog(folder, LOG, identity),
+                new LocalState(new Machine(tables, Machine.VERSION, limits), tables),
+                new MemoryNetwork(limits).transport(SELF, loop), halted::complete,
+                (_, _) -> "nowhere",
                 ReplaceableParts.standard()));
         store = new StoreFutures(node, loop, Runnable::run);
         security = new NodeSecurity(new ClusterSecurity(eventLoop, SecurityRecord.NONE, dir),

@@ -21,11 +21,14 @@ import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.Node;
+import org.bellwether.node.NodeParts;
+import org.bellwether.node.ReplaceableParts;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.JoinRecord;
 import org.bellwether.node.config.MaintenanceConfig;
-import org.bellwether.node.parts.NodeParts;
-import org.bellwether.node.parts.ReplaceableParts;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.context.Platform;
 import org.bellwether.raft.Membership;
 import org.bellwether.server.loop.EventLoops;
 import org.bellwether.server.loop.NettyLoop;
@@ -63,12 +66,15 @@ final class RealNode implements AutoCloseable {
         var loop = new NettyLoop(eventLoop);
         var halted = new CompletableFuture<Throwable>();
         var random = new SplittableRandom();
-        node = new Node(new NodeParts(identity, JoinRecord.of(self),
-                () -> new NodeId(UUID.randomUUID()),
-                ClusterConfig.DEFAULT, MaintenanceConfig.DEFAULT, Limits.DEFAULT, loop, disk,
-                new SegmentedLog(folder, LOG, identity), disk, tables, new Machine(tables),
-                new MemoryNetwork(Limits.DEFAULT).transport(SELF, loop), random::nextInt,
-                System::currentTimeMillis, halted::complete, (_, _) -> "nowhere",
+        node = new Node(new NodeParts(
+                new NodeSettings(identity, JoinRecord.of(self), ClusterConfig.DEFAULT,
+                        MaintenanceConfig.DEFAULT, Limits.DEFAULT),
+                new Platform(loop, disk, disk, random::nextInt, System::currentTimeMillis,
+                        () -> new NodeId(UUID.randomUUID())),
+                new SegmentedLog(folder, LOG, identity),
+                new LocalState(new Machine(tables), tables),
+                new MemoryNetwork(Limits.DEFAULT).transport(SELF, loop), halted::complete,
+                (_, _) -> "nowhere",
                 ReplaceableParts.standard()));
         var scripts = new RespScripts(node, ClusterSecurity.alwaysOpen(eventLoop));
         node.runPrograms(scripts);

@@ -96,41 +96,40 @@ class ArchitectureTest {
                     .outside(JDK),
             module("transport").uses("fields", "raft", "storage", "api").outside(JDK, SLF4J),
             module("node.loop").outside(JDK),
-            module("node.config").uses("node.loop", "machine.tree", "raft", "api").outside(JDK),
-            module("node.context").uses("transport", "raft", "api").outside(JDK),
-            module("node.requests").uses("transport", "machine", "machine.keyspace", "api")
+            module("node.config").uses("node.loop", "machine.tree", "log", "raft", "api")
                     .outside(JDK),
-            module("node.parts")
-                    .uses("node.config", "node.loop", "transport", "machine", "storage", "log",
-                            "raft", "api")
-                    .outside(JDK, SLF4J),
-            module("node.log").uses("node.parts", "node.loop", "transport", "machine", "storage",
-                    "log", "disk", "raft", "api").outside(JDK, SLF4J),
+            module("node.context")
+                    .uses("node.loop", "transport", "machine", "storage", "raft", "api")
+                    .outside(JDK),
+            module("node.requests")
+                    .uses("node.loop", "transport", "machine", "machine.keyspace", "api")
+                    .outside(JDK),
+            module("node.log").uses("node.loop", "transport", "machine", "storage", "log", "disk",
+                    "raft", "api").outside(JDK, SLF4J),
             module("node.state")
-                    .uses("node.log", "node.parts", "node.requests", "node.context", "node.config",
-                            "node.loop", "transport", "machine", "machine.keyspace", "storage",
-                            "log", "raft", "api")
+                    .uses("node.log", "node.requests", "node.context", "node.config", "node.loop",
+                            "transport", "machine", "machine.keyspace", "storage", "raft", "api")
                     .outside(JDK, SLF4J),
             module("node.membership")
-                    .uses("node.state", "node.log", "node.parts", "node.requests", "node.context",
-                            "node.config", "node.loop", "transport", "storage", "log", "raft",
-                            "api")
+                    .uses("node.state", "node.log", "node.requests", "node.context", "node.config",
+                            "node.loop", "transport", "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
             module("node.reads")
-                    .uses("node.parts", "node.requests", "node.context", "node.config", "node.loop",
-                            "machine", "machine.keyspace", "machine.tree", "storage", "raft", "api")
+                    .uses("node.requests", "node.context", "node.config", "node.loop", "machine",
+                            "machine.keyspace", "machine.tree", "storage", "raft", "api")
                     .outside(JDK, SLF4J),
             module("node.writes")
-                    .uses("node.membership", "node.parts", "node.requests", "node.context",
-                            "node.config", "node.loop", "transport", "machine", "machine.keyspace",
-                            "machine.tree", "storage", "log", "raft", "api")
+                    .uses("node.membership", "node.requests", "node.context", "node.config",
+                            "node.loop", "transport", "machine", "machine.keyspace", "machine.tree",
+                            "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.waits").uses("node.config", "node.loop", "transport", "machine",
-                    "machine.stream", "machine.call", "machine.keyspace", "machine.tree", "api")
+            module("node.waits")
+                    .uses("node.config", "node.loop", "transport", "machine", "machine.stream",
+                            "machine.call", "machine.keyspace", "machine.tree", "api")
                     .outside(JDK),
             module("node")
                     .uses("node.waits", "node.writes", "node.reads", "node.membership",
-                            "node.state", "node.log", "node.parts", "node.requests", "node.context",
+                            "node.state", "node.log", "node.requests", "node.context",
                             "node.config", "node.loop", "transport", "machine", "machine.keyspace",
                             "machine.tree", "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
@@ -197,7 +196,7 @@ class ArchitectureTest {
                     .outside(JDK, "com.sun.management.."),
             module("server.folder")
                     .uses("server.config", "server.transport", "server.tls", "server.security",
-                            "node.parts", "node.config", "transport", "machine.keyspace",
+                            "node.state", "node.config", "transport", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J, "com.fasterxml.uuid.."),
             module("server.offline")
@@ -209,9 +208,9 @@ class ArchitectureTest {
                     .uses("server.folder", "server.config", "server.transport", "server.metrics",
                             "server.loop", "server.resp", "server.resp.connection", "server.http",
                             "server.http.routes", "server.tls", "server.security",
-                            "server.connections", "node", "node.log", "node.parts", "node.config",
-                            "node.loop", "transport", "machine", "storage.rocksdb", "storage",
-                            "log", "raft", "api")
+                            "server.connections", "node", "node.state", "node.log", "node.context",
+                            "node.config", "node.loop", "transport", "machine", "storage.rocksdb",
+                            "storage", "log", "raft", "api")
                     .outside(JDK, "com.sun.management..", SLF4J, NETTY,
                             "com.fasterxml.uuid.."),
             module("embedded")
@@ -221,9 +220,10 @@ class ArchitectureTest {
             module("simulation.history").outside(JDK),
             module("simulation.collections").uses("simulation.history", "api").outside(JDK),
             module("simulation")
-                    .uses("simulation.collections", "simulation.history", "node", "node.parts",
-                            "node.config", "node.loop", "transport", "machine", "machine.keyspace",
-                            "machine.tree", "storage", "log", "disk", "raft", "api")
+                    .uses("simulation.collections", "simulation.history", "node", "node.writes",
+                            "node.reads", "node.state", "node.context", "node.config", "node.loop",
+                            "transport", "machine", "machine.keyspace", "machine.tree", "storage",
+                            "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J),
             module("cli.terminal").uses("server.config").outside(JDK),
             cliPart("cli.options").uses("server.config", "server.tls", "server.security"),

@@ -1,4 +1,4 @@
-package org.bellwether.node.parts;
+package org.bellwether.node.state;
 
 import java.io.IOException;
 import org.bellwether.storage.View;

@@ -1,4 +1,4 @@
-package org.bellwether.node.parts;
+package org.bellwether.node.state;
 
 import java.util.ArrayList;
 import java.util.HashMap;

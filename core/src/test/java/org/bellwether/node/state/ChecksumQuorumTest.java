@@ -1,4 +1,4 @@
-package org.bellwether.node.parts;
+package org.bellwether.node.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,4 +1,4 @@
-package org.bellwether.node.parts;
+package org.bellwether.node.writes;
 
 import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,4 +1,4 @@
-package org.bellwether.node.parts;
+package org.bellwether.node.writes;
 
 import org.bellwether.transport.PeerMessage.Forward;
 

@@ -1,6 +1,9 @@
-package org.bellwether.node.parts;
+package org.bellwether.node;
 
 import org.bellwether.node.config.Slicing;
+import org.bellwether.node.reads.Lease;
+import org.bellwether.node.state.ChecksumQuorum;
+import org.bellwether.node.writes.WriteOrder;
 
 /// Parts that tests replace, to plant a bug or to reach a rare case. Everything else uses [#standard].
 ///

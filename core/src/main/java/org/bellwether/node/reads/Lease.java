@@ -1,4 +1,4 @@
-package org.bellwether.node.parts;
+package org.bellwether.node.reads;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

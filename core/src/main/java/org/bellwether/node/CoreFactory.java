@@ -1,4 +1,4 @@
-package org.bellwether.node.parts;
+package org.bellwether.node;
 
 import org.bellwether.api.NodeId;
 import org.bellwether.log.Recovered;

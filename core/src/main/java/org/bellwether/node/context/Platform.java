@@ -1,0 +1,29 @@
+package org.bellwether.node.context;
+
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.bellwether.api.NodeId;
+import org.bellwether.node.loop.Loop;
+import org.bellwether.raft.RandomSource;
+
+/// The threads, the wall clock and the randomness of a node. The simulation replaces them all, so
+/// that a seed repeats a run.
+///
+/// @param disk       runs calls of the log one after the other, outside the loop
+/// @param background runs long tasks one after the other, outside the loop: reading and writing
+///                   whole tables
+/// @param wallMillis the wall clock in milliseconds since 1970
+/// @param ids        creates IDs for joining nodes: unique, and sortable by time
+public record Platform(Loop loop, Executor disk, Executor background, RandomSource random,
+        LongSupplier wallMillis, Supplier<NodeId> ids) {
+    public Platform withLoop(Loop other) {
+        return new Platform(other, disk, background, random, wallMillis, ids);
+    }
+
+    /// Returns a random start for a series of request IDs, so that a late reply to a request from
+    /// before a restart matches no new request.
+    public long firstRequestId() {
+        return (long) random.nextInt(Integer.MAX_VALUE) << 31;
+    }
+}
