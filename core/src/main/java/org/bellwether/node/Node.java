@@ -1,38 +1,18 @@
 package org.bellwether.node;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.bellwether.api.Ack;
-import org.bellwether.api.Backup;
-import org.bellwether.api.BlockingCall;
-import org.bellwether.api.Bytes;
-import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.ClusterEvent;
-import org.bellwether.api.ClusterView;
-import org.bellwether.api.Command;
-import org.bellwether.api.Comparison;
-import org.bellwether.api.Consistency;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Listing;
-import org.bellwether.api.Messages;
 import org.bellwether.api.NodeId;
-import org.bellwether.api.NodeView;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.ProgramRunner;
-import org.bellwether.api.Read;
-import org.bellwether.api.ReadCaller;
-import org.bellwether.api.Refusal;
 import org.bellwether.api.RemovedException;
-import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
-import org.bellwether.api.Wait;
 import org.bellwether.log.LogStore.LogSpace;
 import org.bellwether.log.Recovered;
-import org.bellwether.machine.Machine;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
@@ -57,23 +37,22 @@ import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Storage;
-import org.bellwether.storage.StorageException;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.SnapshotHead;
 import org.jspecify.annotations.Nullable;
 
-/// One node of the cluster. It connects its parts and runs them on its [Loop], where nothing may block.
+/// One node of the cluster. It connects its parts, starts and stops them, and gives them their
+/// ticks. They run on its [Loop], where nothing may block.
 ///
-/// Requests, messages, finished syncs and ticks become events for the consensus core ([RaftDriver]).
-public final class Node implements KeyValueStore, Messages, ChangeFeed {
+/// Requests arrive through its [#store]. They, messages, finished syncs and ticks become events for
+/// the consensus core ([RaftDriver]).
+public final class Node {
     private static final Duration DISK_RETRY = Duration.ofSeconds(1);
 
     private final NodeParts parts;
     private final NodeSettings settings;
-    private final Machine machine;
     private final Storage storage;
     private final Loop loop;
-    private final Deadlines deadlines;
     private final Limits limits;
     private final NodeId self;
     private final NodeContext context = new Context();
@@ -92,6 +71,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
     private final EntryApplier applier;
     private final GracefulShutdown shutdown;
     private final Broadcast broadcast;
+    private final NodeStore store;
 
     private State state = State.NEW;
     private @Nullable RaftDriver driver;
@@ -111,10 +91,9 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         this.limits = settings.limits();
         this.self = settings.self();
         this.loop = new GuardedLoop(parts.platform().loop(), this::halt);
-        this.deadlines = new Deadlines(loop, limits);
+        var deadlines = new Deadlines(loop, limits);
         var platform = parts.platform().withLoop(loop);
         var local = parts.state();
-        this.machine = local.machine();
         this.storage = local.storage();
         var transport = parts.transport();
         var replaceable = parts.replaceable();
@@ -132,7 +111,8 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
                 logWriter, maintenance);
         this.writes = new Writes(settings, platform, local, transport, replaceable.writeOrder(),
                 context, events, cluster);
-        this.longWrites = new LongWrites(limits, loop, platform.random(), local, this, writes);
+        this.longWrites = new LongWrites(limits, loop, platform.random(), local, this::store,
+                writes);
         this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),
                 context, maintenance::scan, maintenance::readLong);
         this.terms = new TermChanges(settings, platform, local, context, events, time, cluster,
@@ -140,12 +120,22 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         this.applier = new EntryApplier(local, loop, limits, replaceable.slicing(), context, events,
                 time, cluster, maintenance, writes, reads);
         var waitHost = new NodeWaitHost(self, transport, deadlines, context, terms, writes, cluster,
-                this);
-        this.waits = new Waits(new WaitParts(self, waitHost, loop, machine, settings.cluster(),
-                limits, platform::firstRequestId));
+                this::store);
+        this.waits = new Waits(
+                new WaitParts(self, waitHost, loop, local.machine(), settings.cluster(),
+                        limits, platform::firstRequestId));
         this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
                 () -> waits.hasClaims() || sender.hasWaitingReplies());
         this.broadcast = new Broadcast(self, limits, context);
+        var views = new NodeViews(settings, loop, local, cluster, reads, time, events,
+                () -> driver == null ? null : driver.core(), this::whyNotReady);
+        this.store = new NodeStore(context, deadlines, local, longWrites, shutdown, reads, waits,
+                broadcast, maintenance, views);
+    }
+
+    /// Returns the node's interface for clients.
+    public NodeStore store() {
+        return store;
     }
 
     // Life cycle.
@@ -288,136 +278,6 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         programRunner = runner;
     }
 
-    // Requests.
-
-    @Override
-    public void write(Command command, Ack ack, Duration timeout,
-            Consumer<? super Outcome> reply) {
-        var refusal = longWrites.refusal(command, ack);
-        if (refusal != null) {
-            reply.accept(new Outcome.Refused(refusal));
-        } else if (state == State.RUNNING && shutdown.isRequestedBy(command)) {
-            shutdown.leave(command, ack, deadlines.nanosAfter(timeout), reply);
-        } else if (state != State.RUNNING || shutdown.isLeaving()) {
-            reply.accept(notReady());
-        } else {
-            longWrites.add(command, ack, deadlines.nanosAfter(timeout), reply);
-        }
-    }
-
-    @Override
-    public void read(Read read, Consistency consistency, Duration timeout,
-            Consumer<? super Outcome> reply) {
-        read(read, limits.check(read), consistency, timeout, reply);
-    }
-
-    @Override
-    public void readAll(List<Bytes> keys, Consistency consistency, Duration timeout,
-            ReadCaller reply) {
-        read(new Read.GetMany(keys), limits.checkEach(keys), consistency, timeout, reply);
-    }
-
-    @Override
-    public void readAll(Read.InDatabase getMany, Consistency consistency, Duration timeout,
-            ReadCaller reply) {
-        boolean isValid = getMany.read() instanceof Read.GetMany && getMany.database() >= 0
-                && getMany.database() < Limits.DATABASES;
-        read(getMany, isValid ? limits.checkEach(getMany.keys()) : limits.check(getMany),
-                consistency, timeout, reply);
-    }
-
-    private void read(Read read, @Nullable Refusal refusal, Consistency consistency,
-            Duration timeout, Consumer<? super Outcome> reply) {
-        if (refusal != null) {
-            reply.accept(new Outcome.Refused(refusal));
-        } else if (state != State.RUNNING) {
-            reply.accept(notReady());
-        } else {
-            try {
-                reads.add(read, consistency, timeout, reply);
-            } catch (StorageException broken) {
-                halt(broken);
-                reply.accept(notReady());
-            }
-        }
-    }
-
-    @Override
-    public Wait await(BlockingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
-        if (state == State.RUNNING && !shutdown.isLeaving())
-            return waits.add(call, consistency, reply);
-        reply.accept(notReady());
-        return Wait.ENDED;
-    }
-
-    @Override
-    public void expect(List<Bytes> keys) {
-        if (state == State.RUNNING) storage.prefetch(keys);
-    }
-
-    @Override
-    public void publish(Bytes channel, Bytes message) {
-        broadcast.publish(channel, message);
-    }
-
-    @Override
-    public void listen(Listener listener) {
-        broadcast.listen(listener);
-    }
-
-    @Override
-    public void follow(Follower follower) {
-        machine.follow(follower);
-    }
-
-    @Override
-    public void unfollow(Follower follower) {
-        machine.unfollow(follower);
-    }
-
-    /// When a read can be answered, the tables are as recent as its consistency requires.
-    @Override
-    public void list(Bytes prefix, Consistency consistency, Duration timeout,
-            Consumer<? super Listing> opened, Consumer<? super Outcome> refused) {
-        read(new Read.Size(), consistency, timeout, outcome -> {
-            var listing = outcome instanceof Outcome.Applied ? maintenance.list(prefix) : null;
-            if (listing != null) {
-                opened.accept(listing);
-            } else {
-                refused.accept(outcome instanceof Outcome.Applied
-                        ? new Outcome.Overloaded(Busy.FULL,
-                                Limits.LISTINGS_MAX + " listings of keys are being read")
-                        : outcome);
-            }
-        });
-    }
-
-    @Override
-    public long expiredKeys() {
-        return machine.expiredKeys();
-    }
-
-    @Override
-    public @Nullable Backup backup() {
-        return backupRefusal() == null ? maintenance.backup(raft()) : null;
-    }
-
-    @Override
-    public Outcome.@Nullable Overloaded backupRefusal() {
-        if (state != State.RUNNING || reads.freshAsOfNanos() == null) return notReady();
-        return maintenance.backupRefusal(raft());
-    }
-
-    @Override
-    public void compare(long index, Duration timeout, Consumer<? super Comparison> opened,
-            Consumer<String> refused) {
-        if (state == State.RUNNING) {
-            maintenance.compare(index, timeout, opened, refused);
-        } else {
-            refused.accept(notReady().what());
-        }
-    }
-
     private Outcome.Overloaded notReady() {
         var why = whyNotReady();
         return new Outcome.Overloaded(Busy.NOT_READY, why == null ? "the node is closing" : why);
@@ -489,7 +349,7 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         }
 
         @Override
-        public Outcome notReady() {
+        public Outcome.Overloaded notReady() {
             return Node.this.notReady();
         }
 
@@ -567,58 +427,6 @@ public final class Node implements KeyValueStore, Messages, ChangeFeed {
         cluster.onHeartbeat(raft(), now);
         if (reads.probeFreshness() || writes.isWaiting()) context.scheduleTurn();
         if (raft().leads()) cluster.broadcastStatus(raft(), time.elapsedMillis(), now);
-    }
-
-    // Views.
-
-    @Override
-    public SecurityRecord security() {
-        return cluster.security();
-    }
-
-    @Override
-    public ScriptRecord scripts() {
-        return cluster.scripts();
-    }
-
-    @Override
-    public NodeView node() {
-        if (driver == null) {
-            return new NodeView(settings.joinRecord().self(), false, null, 0, false,
-                    storage.revision(), storage.appliedIndex(), null, whyNotReady());
-        }
-        var core = driver.core();
-        var listed = core.membership().find(self);
-        var leader = core.leader();
-        var freshAsOf = reads.freshAsOfNanos();
-        return new NodeView(listed == null ? settings.joinRecord().self() : listed, core.leads(),
-                leader == null ? null : cluster.find(core, leader), core.term(),
-                leader != null && cluster.leaderServes(core), storage.revision(),
-                storage.appliedIndex(),
-                freshAsOf == null ? null : Duration.ofNanos(loop.nanoTime() - freshAsOf),
-                whyNotReady());
-    }
-
-    @Override
-    public ClusterView cluster() {
-        boolean isNewest = machine.version() >= machine.versionMax();
-        return cluster.view(raft(), reads.freshAsOfNanos()).withRules(new ClusterView.Rules(
-                machine.version(), machine.versionMax(), isNewest ? null : time.upgradeEnd()));
-    }
-
-    @Override
-    public List<ClusterEvent> events(long after) {
-        return events.after(after);
-    }
-
-    @Override
-    public long clusterMillis() {
-        return time.now().clockMillis();
-    }
-
-    @Override
-    public Limits limits() {
-        return limits;
     }
 
     /// Returns the consensus core, for invariants and tests. Only on the loop, and once the node takes part.

@@ -3,6 +3,7 @@ package org.bellwether.node;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Connects the waiting calls with the other parts of a node.
 record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeContext context,
         TermChanges terms, Writes writes,
-        ClusterMonitor cluster, KeyValueStore store) implements WaitHost {
+        ClusterMonitor cluster, Supplier<KeyValueStore> store) implements WaitHost {
     @Override
     public @Nullable KnownLeader leader() {
         var core = context.core();
@@ -83,6 +84,6 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
     @Override
     public void read(Read read, Consistency consistency, Duration timeout,
             Consumer<Outcome> reply) {
-        store.read(read, consistency, timeout, reply);
+        store.get().read(read, consistency, timeout, reply);
     }
 }

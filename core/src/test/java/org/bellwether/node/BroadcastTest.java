@@ -92,12 +92,12 @@ class BroadcastTest {
                 var own = new CopyOnWriteArrayList<String>();
                 received.put(node.self.id(), own);
                 node.loop.execute(() -> node.node
-                        .listen((channel, message) -> own.add(channel + " " + message)));
+                        .store().listen((channel, message) -> own.add(channel + " " + message)));
             }
             for (var node : cluster.nodes()) {
                 for (int i = 0; i < 100; i++) {
                     var message = Bytes.utf8(node.self.name() + "-" + i);
-                    node.loop.execute(() -> node.node.publish(KEY, message));
+                    node.loop.execute(() -> node.node.store().publish(KEY, message));
                 }
             }
             for (var own : received.values()) {
@@ -114,7 +114,7 @@ class BroadcastTest {
             var first = cluster.nodes().getFirst();
             first.loop.execute(() -> {
                 try {
-                    first.node.publish(KEY, Bytes.wrap(new byte[2 << 20]));
+                    first.node.store().publish(KEY, Bytes.wrap(new byte[2 << 20]));
                 } catch (IllegalArgumentException tooLong) {
                     refused.complete(tooLong);
                 }

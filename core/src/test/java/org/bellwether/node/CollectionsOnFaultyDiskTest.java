@@ -172,7 +172,7 @@ class CollectionsOnFaultyDiskTest {
 
     private Result await(String line) {
         var outcome = new CompletableFuture<Outcome>();
-        node.loop.execute(() -> node.node.await(new BlockingCall(0, call(line)),
+        node.loop.execute(() -> node.node.store().await(new BlockingCall(0, call(line)),
                 Consistency.LINEARIZABLE, outcome::complete));
         return outcome.join().orThrow().result();
     }

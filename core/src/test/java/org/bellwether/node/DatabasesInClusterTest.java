@@ -70,7 +70,7 @@ class DatabasesInClusterTest {
             await("only the key and the catalog", () -> second.metadata().keys() == 2);
             assertEquals(List.of(KEPT), keys(second, 0));
             assertEquals(1L, CompletableFuture.supplyAsync(() -> {
-                try (var backup = Objects.requireNonNull(second.node.backup())) {
+                try (var backup = Objects.requireNonNull(second.node.store().backup())) {
                     return backup.keys();
                 }
             }, second.loop).join());

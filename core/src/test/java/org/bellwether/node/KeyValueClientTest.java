@@ -62,7 +62,7 @@ class KeyValueClientTest {
     }
 
     private KeyValueClient client(RunningNode node) {
-        return new StoreFutures(node.node, node.loop, callbacks)
+        return new StoreFutures(node.node.store(), node.loop, callbacks)
                 .with(Consistency.LINEARIZABLE, TIMEOUT);
     }
 
@@ -176,7 +176,7 @@ class KeyValueClientTest {
     @Test
     void futureCompletesEvenIfItsExecutorRejectsTasks() {
         var node = cluster.leader();
-        var client = new StoreFutures(node.node, node.loop, _ -> {
+        var client = new StoreFutures(node.node.store(), node.loop, _ -> {
             throw new RejectedExecutionException("full");
         });
         assertEquals(Optional.empty(), client.get(KEY).join());

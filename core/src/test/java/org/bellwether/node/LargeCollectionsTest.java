@@ -89,7 +89,7 @@ class LargeCollectionsTest {
         var answered = new LinkedBlockingQueue<Class<?>>();
         node.loop.execute(() -> {
             for (int i = 0; i < 70; i++) {
-                node.node.read(query, Consistency.LOCAL, TIMEOUT,
+                node.node.store().read(query, Consistency.LOCAL, TIMEOUT,
                         outcome -> answered.add(outcome.getClass()));
             }
         });
@@ -110,6 +110,7 @@ class LargeCollectionsTest {
         for (int i = 0; i < 5; i++)
             answered.add(new CompletableFuture<>());
         node.loop.execute(() -> answered.forEach(each -> node.node
+                .store()
                 .write(call(RedisCommand.LREM, "list", "0", "absent"), TIMEOUT, each::complete)));
         answered.forEach(each -> assertEquals(":0\r\n", reply(each)));
         assertTrue(node.lastIndex() - before >= answered.size());
@@ -124,7 +125,8 @@ class LargeCollectionsTest {
         var answered = Stream.generate(CompletableFuture<Outcome>::new).limit(30).toList();
 
         node.loop.execute(
-                () -> answered.forEach(each -> node.node.write(draw, TIMEOUT, each::complete)));
+                () -> answered
+                        .forEach(each -> node.node.store().write(draw, TIMEOUT, each::complete)));
 
         answered.forEach(each -> each.join().orThrow());
         assertTrue(node.lastIndex() - before >= answered.size());

@@ -73,7 +73,8 @@ class LargeEditsTest {
             answers.add(new CompletableFuture<>());
         node.loop.execute(() -> {
             for (int i = 0; i < commands.size(); i++)
-                node.node.write(commands.get(i), Ack.QUORUM, TIMEOUT, answers.get(i)::complete);
+                node.node.store().write(commands.get(i), Ack.QUORUM, TIMEOUT,
+                        answers.get(i)::complete);
         });
         return answers.stream().map(CompletableFuture::join).toList();
     }

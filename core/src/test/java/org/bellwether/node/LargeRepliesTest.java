@@ -77,7 +77,8 @@ class LargeRepliesTest {
         var outcomes = commands.stream().map(_ -> new CompletableFuture<Outcome>()).toList();
         replica.loop.execute(() -> {
             for (int i = 0; i < commands.size(); i++)
-                replica.node.write(commands.get(i), ack, TIMEOUT, outcomes.get(i)::complete);
+                replica.node.store().write(commands.get(i), ack, TIMEOUT,
+                        outcomes.get(i)::complete);
         });
         return outcomes.stream().map(CompletableFuture::join).toList();
     }

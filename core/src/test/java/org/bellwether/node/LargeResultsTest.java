@@ -79,7 +79,7 @@ class LargeResultsTest {
         var answers = commands.stream().map(_ -> new CompletableFuture<Outcome>()).toList();
         node.loop.execute(() -> {
             for (int i = 0; i < commands.size(); i++)
-                node.node.write(commands.get(i), TIMEOUT, answers.get(i)::complete);
+                node.node.store().write(commands.get(i), TIMEOUT, answers.get(i)::complete);
         });
         return answers.stream().map(CompletableFuture::join).toList();
     }

@@ -41,7 +41,7 @@ class LeaseReadsTest {
         var alone = new CompletableFuture<Boolean>();
         at.loop.execute(() -> {
             boolean[] answered = {false};
-            at.node.read(new Read.Get(KEY), Consistency.LEASE, TIMEOUT,
+            at.node.store().read(new Read.Get(KEY), Consistency.LEASE, TIMEOUT,
                     outcome -> answered[0] = outcome instanceof Outcome.Applied);
             alone.complete(answered[0]);
         });
@@ -134,10 +134,10 @@ class LeaseReadsTest {
 
                 @Override
                 public void run() {
-                    leader.node.write(new Command.Put(KEY, KEY), TIMEOUT, _ -> {
+                    leader.node.store().write(new Command.Put(KEY, KEY), TIMEOUT, _ -> {
                     });
                     int number = sent++;
-                    leader.node.read(new Read.Get(KEY), Consistency.LEASE, TIMEOUT,
+                    leader.node.store().read(new Read.Get(KEY), Consistency.LEASE, TIMEOUT,
                             new OrderedReader(connection, outcome -> {
                                 if (outcome instanceof Outcome.Applied(var _, var at))
                                     seen.set(number, at);

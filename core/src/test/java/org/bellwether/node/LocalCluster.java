@@ -126,7 +126,7 @@ public final class LocalCluster implements AutoCloseable {
                             transport, halted::complete,
                             (view, head) -> wrongTablesArchive.keep(view, head),
                             ReplaceableParts.standard()));
-            this.store = new StoreFutures(node, loop, Runnable::run);
+            this.store = new StoreFutures(node.store(), loop, Runnable::run);
             node.runPrograms(ProgramsTest::run);
             beforeStart.accept(this);
             var started = new CompletableFuture<Void>();

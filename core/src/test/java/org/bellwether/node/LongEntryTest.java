@@ -98,7 +98,7 @@ class LongEntryTest {
     void theLoopAnswersMeanwhile_withTheStateBeforeTheEntry() {
         var during = betweenSlices(() -> {
             var length = new CompletableFuture<Outcome>();
-            node.node.read(new Read.Query(RedisCall.of(RedisCommand.LLEN, "list"), 0, 0),
+            node.node.store().read(new Read.Query(RedisCall.of(RedisCommand.LLEN, "list"), 0, 0),
                     Consistency.LOCAL, TIMEOUT, length::complete);
             return length;
         });
@@ -113,8 +113,8 @@ class LongEntryTest {
     void aBackupBeginsMeanwhile_withTheStateBeforeTheEntry() {
         var before = node.metadata().revision();
         var during = betweenSlices(() -> {
-            assertNull(node.node.backupRefusal());
-            try (var backup = Objects.requireNonNull(node.node.backup())) {
+            assertNull(node.node.store().backupRefusal());
+            try (var backup = Objects.requireNonNull(node.node.store().backup())) {
                 return backup.revision();
             }
         });
@@ -132,11 +132,11 @@ class LongEntryTest {
             LockSupport.parkNanos(READ_NANOS);
             if (reads.incrementAndGet() != ELEMENTS / 8) return;
             node.loop.execute(
-                    () -> node.node.read(length, Consistency.LOCAL, TIMEOUT, lengths::add));
+                    () -> node.node.store().read(length, Consistency.LOCAL, TIMEOUT, lengths::add));
         };
         var popped = Stream.generate(CompletableFuture<Outcome>::new).limit(ELEMENTS).toList();
         node.loop.execute(() -> popped.forEach(each -> node.node
-                .write(call(RedisCommand.LPOP, "list"), TIMEOUT, each::complete)));
+                .store().write(call(RedisCommand.LPOP, "list"), TIMEOUT, each::complete)));
         popped.forEach(each -> each.join().orThrow());
         assertEquals(":" + (ELEMENTS + 1),
                 reply(CompletableFuture.completedFuture(lengths.remove())));
@@ -162,7 +162,7 @@ class LongEntryTest {
             }
         };
         var followed = betweenSlices(() -> {
-            node.node.follow(follower);
+            node.node.store().follow(follower);
             return true;
         });
         write(REMOVE_ALL).join().orThrow();

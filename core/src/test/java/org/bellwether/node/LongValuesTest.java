@@ -134,8 +134,8 @@ class LongValuesTest {
         var first = new Caller(reserved, new CompletableFuture<>());
         var second = new Caller(reserved, new CompletableFuture<>());
         node.loop.execute(() -> {
-            node.node.read(new Read.Get(KEY), Consistency.LINEARIZABLE, TIMEOUT, first);
-            node.node.read(new Read.Get(SHORT), Consistency.LINEARIZABLE, TIMEOUT, second);
+            node.node.store().read(new Read.Get(KEY), Consistency.LINEARIZABLE, TIMEOUT, first);
+            node.node.store().read(new Read.Get(SHORT), Consistency.LINEARIZABLE, TIMEOUT, second);
         });
         var resume = reserved.join();
         assertEquals(Optional.empty(), node.store.get(SHORT).join());

@@ -359,10 +359,11 @@ class NodeDiskTest {
 
         private void read(RunningNode from, CompletableFuture<String> answer) {
             switch (this) {
-                case SCAN -> from.node.read(new Read.Scan(null, 10), Consistency.LOCAL, TIMEOUT,
-                        outcome -> answer.complete(outcome.toString()));
-                case BACKUP -> rows(Objects.requireNonNull(from.node.backup()), answer);
-                case COMPARISON -> from.node.compare(from.storage.appliedIndex(), TIMEOUT,
+                case SCAN ->
+                    from.node.store().read(new Read.Scan(null, 10), Consistency.LOCAL, TIMEOUT,
+                            outcome -> answer.complete(outcome.toString()));
+                case BACKUP -> rows(Objects.requireNonNull(from.node.store().backup()), answer);
+                case COMPARISON -> from.node.store().compare(from.storage.appliedIndex(), TIMEOUT,
                         opened -> opened.digest(Bytes.EMPTY, null, 10,
                                 range -> answer.complete(range.toString()), answer::complete),
                         answer::complete);
@@ -464,7 +465,7 @@ class NodeDiskTest {
     }
 
     private static long reportedIndex(RunningNode leader, RunningNode replica) {
-        return onLoop(leader, () -> leader.node.cluster().members().stream()
+        return onLoop(leader, () -> leader.node.store().cluster().members().stream()
                 .filter(peer -> peer.member().equals(replica.self)).findFirst().orElseThrow()
                 .appliedIndex());
     }

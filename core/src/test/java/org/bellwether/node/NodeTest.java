@@ -187,9 +187,10 @@ class NodeTest {
                     .orElseThrow().stop();
             var held = leader.holdDisk();
             writer.loop.execute(() -> {
-                writer.node.write(new Command.Put(KEY, Bytes.utf8("a")), Ack.QUORUM,
+                writer.node.store().write(new Command.Put(KEY, Bytes.utf8("a")), Ack.QUORUM,
                         Duration.ofMillis(50), hasty::complete);
-                writer.node.write(new Command.Put(KEY, Bytes.utf8("b")), Ack.QUORUM, TIMEOUT,
+                writer.node.store().write(new Command.Put(KEY, Bytes.utf8("b")), Ack.QUORUM,
+                        TIMEOUT,
                         patient::complete);
             });
             assertInstanceOf(Outcome.Unknown.class, hasty.join());

@@ -162,7 +162,8 @@ class OlderSnapshotTest implements Loop, Transport {
     /// Starts a read, and confirms as leader that entry 5 is committed.
     private AtomicReference<Outcome> read() {
         var answer = new AtomicReference<Outcome>();
-        node.read(new Read.Get(KEY), Consistency.LINEARIZABLE, Duration.ofSeconds(5), answer::set);
+        node.store().read(new Read.Get(KEY), Consistency.LINEARIZABLE, Duration.ofSeconds(5),
+                answer::set);
         turn();
         var request = last(Message.ReadRequest.class);
         receive(SECOND, new Message.ReadReply(2, request.ticket(), 5L));

@@ -204,7 +204,8 @@ class ProgramsTest {
             assertTrue(liveHeapBytes() < heapMax);
             var restarted = cluster.leader();
             assertEquals(scripts,
-                    CompletableFuture.supplyAsync(restarted.node::scripts, restarted.loop).join());
+                    CompletableFuture.supplyAsync(restarted.node.store()::scripts, restarted.loop)
+                            .join());
         }
     }
 
@@ -234,7 +235,7 @@ class ProgramsTest {
             cluster.start(replica.self);
             await("the scripts on every node", () -> cluster.nodes().stream()
                     .allMatch(
-                            at -> CompletableFuture.supplyAsync(at.node::scripts, at.loop)
+                            at -> CompletableFuture.supplyAsync(at.node.store()::scripts, at.loop)
                                     .join().equals(first)));
         }
     }

@@ -31,7 +31,7 @@ class SecurityRecordTest {
 
     private static SecurityRecord security(RunningNode at) {
         var known = new CompletableFuture<SecurityRecord>();
-        at.loop.execute(() -> known.complete(at.node.security()));
+        at.loop.execute(() -> known.complete(at.node.store().security()));
         return known.join();
     }
 

@@ -63,9 +63,9 @@ class SlowDiskTest {
                 outcome -> answers.add(name + " " + values(outcome)));
         node.loop.execute(() -> {
             if (keys.length == 1) {
-                node.node.read(new Read.Get(keys[0]), consistency, timeout, reader);
+                node.node.store().read(new Read.Get(keys[0]), consistency, timeout, reader);
             } else {
-                node.node.readAll(List.of(keys), consistency, timeout, reader);
+                node.node.store().readAll(List.of(keys), consistency, timeout, reader);
             }
         });
     }

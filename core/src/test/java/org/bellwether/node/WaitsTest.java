@@ -72,7 +72,7 @@ class WaitsTest {
 
     private static Waiter begin(RunningNode at, RedisCall call) {
         var outcome = new CompletableFuture<Outcome>();
-        return new Waiter(at, onLoop(at, () -> at.node.await(new BlockingCall(0, call),
+        return new Waiter(at, onLoop(at, () -> at.node.store().await(new BlockingCall(0, call),
                 Consistency.LINEARIZABLE, outcome::complete)), outcome);
     }
 
@@ -341,7 +341,8 @@ class WaitsTest {
     }
 
     private static void changeSecurity(RunningNode leader) {
-        SecurityRecord next = onLoop(leader, leader.node::security).next(Bytes.utf8("users"));
+        SecurityRecord next = onLoop(leader, leader.node.store()::security)
+                .next(Bytes.utf8("users"));
         leader.store.write(new Command.SetSecurity(next), TIMEOUT).join().orThrow();
     }
 

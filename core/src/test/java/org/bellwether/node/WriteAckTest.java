@@ -130,7 +130,8 @@ class WriteAckTest {
                     for (var ack : acks) {
                         var answer = new CompletableFuture<Outcome>();
                         answers.add(answer);
-                        writer.node.write(new Command.Put(KEY, Bytes.utf8("v" + answers.size())),
+                        writer.node.store().write(
+                                new Command.Put(KEY, Bytes.utf8("v" + answers.size())),
                                 ack, TIMEOUT, answer::complete);
                     }
                 });

@@ -26,6 +26,7 @@ import org.bellwether.api.StoreFutures;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.Node;
 import org.bellwether.node.NodeParts;
+import org.bellwether.node.NodeStore;
 import org.bellwether.node.ReplaceableParts;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
@@ -78,6 +79,7 @@ public final class Server implements AutoCloseable {
     private final NettyTransport transport;
     private final ClusterSecurity security;
     private final Node node;
+    private final NodeStore store;
     private final SecurityTasks securityTasks;
     private final HttpServer http;
     private final List<RespServer> resp;
@@ -109,14 +111,15 @@ public final class Server implements AutoCloseable {
                         config.memory().commandBytes()), folder.storage()),
                 transport, why -> onHalt(why, onHalt), new WrongTablesFolder(config.dir()),
                 ReplaceableParts.standard()));
+        this.store = node.store();
         node.onSecurity(security::apply);
         this.securityTasks = new SecurityTasks(security, tls, folder);
-        this.http = new HttpServer(node, loop, BuildVersion.number(), new NodeSecurity(security,
+        this.http = new HttpServer(store, loop, BuildVersion.number(), new NodeSecurity(security,
                 tls, transport::isSecurelyLinked,
                 () -> ports().values().stream().mapToInt(ClientPort::openConnections).sum()));
-        var scripts = new RespScripts(node, security);
+        var scripts = new RespScripts(store, security);
         node.runPrograms(scripts);
-        var backend = new RespServer.Backend(node, node, node, scripts);
+        var backend = new RespServer.Backend(store, store, store, scripts);
         this.resp = config.endpoints().resp().stream()
                 .map(endpoint -> new RespServer(backend, loop, BuildVersion.number(),
                         endpoint.config()))
@@ -326,7 +329,7 @@ public final class Server implements AutoCloseable {
 
     /// Only the leader logs these warnings, and each only once while it lasts.
     private void logWarnings() {
-        var warnings = node.node().leads() ? node.cluster().warnings() : List.<String>of();
+        var warnings = store.node().leads() ? store.cluster().warnings() : List.<String>of();
         for (var warning : warnings) {
             if (!loggedWarnings.contains(warning)) log.warn("{}", warning);
         }
@@ -338,7 +341,7 @@ public final class Server implements AutoCloseable {
     ///
     /// @param callbacks completes the futures
     public StoreFutures client(Executor callbacks) {
-        return new StoreFutures(node, loop, callbacks);
+        return new StoreFutures(store, loop, callbacks);
     }
 
     /// Adds a follower, which is called on the event loop: [ChangeFeed]. Called off the loop; returns
@@ -347,7 +350,7 @@ public final class Server implements AutoCloseable {
     /// @throws IllegalStateException if the node is closed
     public void follow(ChangeFeed.Follower follower) {
         try {
-            CompletableFuture.runAsync(() -> node.follow(follower), loop).join();
+            CompletableFuture.runAsync(() -> store.follow(follower), loop).join();
         } catch (RejectedExecutionException ended) {
             throw new IllegalStateException("the node is closed", ended);
         }
@@ -356,7 +359,7 @@ public final class Server implements AutoCloseable {
     /// Removes a follower.
     public void unfollow(ChangeFeed.Follower follower) {
         try {
-            loop.execute(() -> node.unfollow(follower));
+            loop.execute(() -> store.unfollow(follower));
         } catch (RejectedExecutionException ended) {
             // A closed node reports nothing.
         }

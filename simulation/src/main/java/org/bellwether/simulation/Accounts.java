@@ -132,11 +132,12 @@ final class Accounts {
     }
 
     private void write(Command command, Consumer<Outcome> heard) {
-        ask(heard, (node, reply) -> node.write(command, TIMEOUT, reply));
+        ask(heard, (node, reply) -> node.store().write(command, TIMEOUT, reply));
     }
 
     private void read(Read read, Consumer<Outcome> heard) {
-        ask(heard, (node, reply) -> node.read(read, Consistency.LINEARIZABLE, TIMEOUT, reply));
+        ask(heard,
+                (node, reply) -> node.store().read(read, Consistency.LINEARIZABLE, TIMEOUT, reply));
     }
 
     // The counter.

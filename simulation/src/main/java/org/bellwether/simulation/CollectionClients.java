@@ -192,7 +192,7 @@ final class CollectionClients {
         });
         int process = node.starts();
         node.onLoop(it -> {
-            var wait = it.await(call, Consistency.LINEARIZABLE, reply);
+            var wait = it.store().await(call, Consistency.LINEARIZABLE, reply);
             later(node, process, THINK, () -> hasBlocked[0] = wait.isBlocked());
             if (!hasTimeout) later(node, process, millis * World.MILLI, wait::end);
         });
@@ -215,7 +215,8 @@ final class CollectionClients {
                         new Command.Expire(copy, expiry, Command.Expire.When.ALWAYS, false)));
         var reply = once(node, _ -> {
         });
-        node.onLoop(it -> it.write(new Command.Transaction(List.of(), steps), TIMEOUT, reply));
+        node.onLoop(
+                it -> it.store().write(new Command.Transaction(List.of(), steps), TIMEOUT, reply));
     }
 
     private void send(SimulatedNode node, Step step, Consumer<Outcome> listener) {
@@ -225,8 +226,8 @@ final class CollectionClients {
 
     private void submit(Node node, Step step, Consumer<Outcome> reply) {
         switch (step) {
-            case Command.Plain command -> node.write(command, TIMEOUT, reply);
-            case Read.Plain read -> node.read(read,
+            case Command.Plain command -> node.store().write(command, TIMEOUT, reply);
+            case Read.Plain read -> node.store().read(read,
                     chance.percent(50) ? Consistency.LINEARIZABLE : Consistency.LEASE, TIMEOUT,
                     reply);
         }

@@ -322,7 +322,7 @@ final class FaultInjector {
     }
 
     private void change(Command.Change change) {
-        anyUp().onLoop(node -> node.write(change, Duration.ofSeconds(2), outcome -> {
+        anyUp().onLoop(node -> node.store().write(change, Duration.ofSeconds(2), outcome -> {
         }));
     }
 

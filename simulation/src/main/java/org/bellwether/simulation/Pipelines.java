@@ -98,7 +98,7 @@ final class Pipelines {
         connection.unanswered++;
         var append = new Command.Edit(connection.key,
                 new Amendment.Append(Bytes.utf8(number + " ")));
-        connection.node.onLoop(node -> node.write(append, ack, TIMEOUT, outcome -> {
+        connection.node.onLoop(node -> node.store().write(append, ack, TIMEOUT, outcome -> {
             connection.unanswered--;
             world.note(connection.node.index(), "answers " + connection.key, outcome, number);
             connection.fates.set(number, switch (outcome) {
@@ -120,7 +120,7 @@ final class Pipelines {
             world.after(PAUSE, this::judge);
         } else {
             var all = new Read.GetMany(connections.stream().map(it -> it.key).toList());
-            ready.get(chance.below(ready.size())).onLoop(node -> node.read(all,
+            ready.get(chance.below(ready.size())).onLoop(node -> node.store().read(all,
                     Consistency.LINEARIZABLE, TIMEOUT, this::judge));
         }
     }

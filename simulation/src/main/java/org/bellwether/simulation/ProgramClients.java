@@ -163,14 +163,15 @@ final class ProgramClients {
             Read read = sent.isPlain()
                     ? new Read.Get(key)
                     : new Read.Program(language.encode(program));
-            node.read(read, chance.percent(50) ? Consistency.LINEARIZABLE : Consistency.LEASE,
+            node.store().read(read,
+                    chance.percent(50) ? Consistency.LINEARIZABLE : Consistency.LEASE,
                     TIMEOUT, reply);
         } else {
             Command command = sent.isPlain()
                     ? new Command.Put(key, Bytes.utf8(Integer.toString(program.value())),
                             Condition.ALWAYS, Expiry.NEVER, true)
                     : new Command.Program(language.encode(program));
-            node.write(command, TIMEOUT, reply);
+            node.store().write(command, TIMEOUT, reply);
         }
     }
 

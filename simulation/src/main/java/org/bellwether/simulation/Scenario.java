@@ -325,9 +325,10 @@ final class Scenario {
 
     private void write() {
         if (world.now() / POLL % 10 != 0) return;
-        nodes.get(writer).onLoop(node -> node.write(new Command.Put(KEY, VALUE, Condition.ALWAYS),
-                Duration.ofMillis(500), _ -> {
-                }));
+        nodes.get(writer)
+                .onLoop(node -> node.store().write(new Command.Put(KEY, VALUE, Condition.ALWAYS),
+                        Duration.ofMillis(500), _ -> {
+                        }));
     }
 
     private Raft raft(int node) {

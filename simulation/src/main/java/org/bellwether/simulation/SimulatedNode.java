@@ -201,7 +201,7 @@ final class SimulatedNode {
         var name = "n" + (index + 1) + (wipes == 0 ? "" : "." + wipes);
         var join = new Command.Join(nonce, name, address, new Address(address.host(), 7401));
         boolean[] answered = {false};
-        through.get().onLoop(node -> node.write(join, Duration.ofSeconds(1), outcome -> {
+        through.get().onLoop(node -> node.store().write(join, Duration.ofSeconds(1), outcome -> {
             if (answered[0] || !isOutsider()) return;
             answered[0] = true;
             if (outcome instanceof Outcome.Applied(Result.Joined joined, var _)) {
@@ -353,7 +353,7 @@ final class SimulatedNode {
                                 wiring.leases().get(), wiring.orders().get(),
                                 SimulationPlan.slicingOf(index)))));
         started.node.onEvent(this::countEvent);
-        started.node.runPrograms(wiring.newProgramRunner(started.node));
+        started.node.runPrograms(wiring.newProgramRunner(started.node.store()));
         running = started;
         loop.execute(() -> started.node.start(() -> started.ready = true));
     }

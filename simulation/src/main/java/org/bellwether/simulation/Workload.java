@@ -194,7 +194,7 @@ final class Workload {
         var asked = ask(client, node, parts, consistency.equals(Consistency.LOCAL), null);
         node.onLoop(it -> {
             boolean[] waiting = {false};
-            it.read(new Read.Get(Bytes.utf8(key)), consistency, timeout(), outcome -> {
+            it.store().read(new Read.Get(Bytes.utf8(key)), consistency, timeout(), outcome -> {
                 boolean alone = !waiting[0] && consistency.equals(Consistency.LEASE)
                         && outcome instanceof Outcome.Applied;
                 if (alone) {
@@ -212,7 +212,7 @@ final class Workload {
         var parts = List.of(
                 new Part(accepted.key(), Kind.GET, Operation.ALWAYS, Operation.ABSENT));
         var asked = ask(client, node, parts, true, accepted.write());
-        node.onLoop(it -> it.read(new Read.Get(Bytes.utf8(accepted.key())),
+        node.onLoop(it -> it.store().read(new Read.Get(Bytes.utf8(accepted.key())),
                 new Consistency.Including(accepted.write()), timeout(),
                 outcome -> answered(asked, outcome)));
     }
@@ -286,11 +286,12 @@ final class Workload {
         if (usesPrograms && ack != Ack.LEADER && command instanceof Command.Single single
                 && chance.percent(50)) {
             world.counts().count(FaultCounts.Kind.PROGRAMS);
-            node.onLoop(it -> it.write(CommandPrograms.of(single), ack, timeout(),
+            node.onLoop(it -> it.store().write(CommandPrograms.of(single), ack, timeout(),
                     outcome -> answered(asked, CommandPrograms.outcomeOf(single, outcome))));
         } else {
             node.onLoop(
-                    it -> it.write(command, ack, timeout(), outcome -> answered(asked, outcome)));
+                    it -> it.store().write(command, ack, timeout(),
+                            outcome -> answered(asked, outcome)));
         }
     }
 
@@ -324,7 +325,7 @@ final class Workload {
         int value = ++valuesMade;
         var asked = ask(mix.clients() + node.index(), node,
                 List.of(new Part(key, Kind.PUT, Operation.ALWAYS, value)), false, null);
-        node.onLoop(it -> it.write(new Command.Put(Bytes.utf8(key), valueBytes(value)),
+        node.onLoop(it -> it.store().write(new Command.Put(Bytes.utf8(key), valueBytes(value)),
                 LAST_TIMEOUT, outcome -> {
                     answered(asked, outcome);
                     done.accept(outcome);
@@ -335,7 +336,7 @@ final class Workload {
     void readThrough(SimulatedNode node, String key, Consumer<Outcome> done) {
         var asked = ask(mix.clients() + node.index(), node,
                 List.of(new Part(key, Kind.GET, Operation.ALWAYS, Operation.ABSENT)), false, null);
-        node.onLoop(it -> it.read(new Read.Get(Bytes.utf8(key)), Consistency.LINEARIZABLE,
+        node.onLoop(it -> it.store().read(new Read.Get(Bytes.utf8(key)), Consistency.LINEARIZABLE,
                 LAST_TIMEOUT, outcome -> {
                     answered(asked, outcome);
                     done.accept(outcome);

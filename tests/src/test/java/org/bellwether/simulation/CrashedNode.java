@@ -134,7 +134,7 @@ record CrashedNode(Map<String, byte[]> log, Map<String, byte[]> tables,
             for (int i = 0; i < DELETED_AT_ONCE && known.size() > KEPT; i++) {
                 // From now on the state of this key is unknown.
                 var key = known.pollFirstEntry().getKey();
-                node.onLoop(it -> it.write(new Command.Delete(key), Duration.ofSeconds(1),
+                node.onLoop(it -> it.store().write(new Command.Delete(key), Duration.ofSeconds(1),
                         outcome -> {
                             if (outcome instanceof Outcome.Refused refused)
                                 world.violated("a delete was refused: " + refused.why());
@@ -156,7 +156,7 @@ record CrashedNode(Map<String, byte[]> log, Map<String, byte[]> tables,
             var value = new byte[chance.between(1, VALUE_BYTES)];
             value[0] = (byte) written;
             boolean[] over = {false};
-            node.onLoop(it -> it.write(new Command.Put(key, Bytes.wrap(value)),
+            node.onLoop(it -> it.store().write(new Command.Put(key, Bytes.wrap(value)),
                     Duration.ofSeconds(1), outcome -> {
                         if (over[0]) return;
                         over[0] = true;

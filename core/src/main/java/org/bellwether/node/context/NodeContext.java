@@ -40,7 +40,7 @@ public interface NodeContext {
     ProgramRunner programRunner();
 
     /// The outcome for callers while the node cannot answer from its tables.
-    Outcome notReady();
+    Outcome.Overloaded notReady();
 
     /// Has the node look at waiting requests at the end of this loop turn.
     void scheduleTurn();

@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -49,15 +50,15 @@ public final class LongWrites {
     private final Machine machine;
     private final Storage storage;
     private final Limits limits;
-    private final KeyValueStore store;
+    private final Supplier<KeyValueStore> store;
     private final Writes writes;
     private final Deque<LongWrite> waiting = new ArrayDeque<>();
     private final List<LongWrite> running = new ArrayList<>(RUNNING_MAX);
 
-    /// @param store  performs the commands of an upload
+    /// @param store  returns the store that performs the commands of an upload
     /// @param writes gets all writes without a long value
     public LongWrites(Limits limits, Loop loop, RandomSource random, LocalState state,
-            KeyValueStore store, Writes writes) {
+            Supplier<KeyValueStore> store, Writes writes) {
         this.loop = loop;
         this.random = random;
         this.machine = state.machine();
@@ -94,7 +95,7 @@ public final class LongWrites {
     /// Adds a valid write of a client of this node.
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
         Consumer<? super Outcome> caller = ReturningWrite.returnsValue(command)
-                ? new ReturningWrite(store, loop,
+                ? new ReturningWrite(store.get(), loop,
                         new ReturningWrite.Request(command, ack, deadlineNanos, reply))
                 : reply;
         if (!isLong(command)) {
@@ -190,7 +191,7 @@ public final class LongWrites {
             if (isAnswered() || unanswered > 0 || hasFailed) return;
             if (timeLeft().isPositive()) {
                 unanswered++;
-                store.write(finish, ack, timeLeft(), this::finished);
+                store.get().write(finish, ack, timeLeft(), this::finished);
             } else {
                 answer(whyLate);
             }
@@ -207,7 +208,7 @@ public final class LongWrites {
             var content = Bytes.wrap(Arrays.copyOfRange(value.array(), start, end));
             sent = end;
             unanswered++;
-            store.write(new Upload.Piece(finish.id(), start, content), timeLeft(),
+            store.get().write(new Upload.Piece(finish.id(), start, content), timeLeft(),
                     outcome -> pieceAnswered(start, end, outcome));
         }
 

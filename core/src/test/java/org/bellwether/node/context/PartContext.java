@@ -65,7 +65,7 @@ public class PartContext implements NodeContext {
     }
 
     @Override
-    public final Outcome notReady() {
+    public final Outcome.Overloaded notReady() {
         throw new AssertionError("unexpected answer");
     }
 

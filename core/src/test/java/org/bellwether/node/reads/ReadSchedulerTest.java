@@ -109,7 +109,7 @@ class ReadSchedulerTest {
         void send(Read read, Consistency consistency, Duration timeout) {
             otherTask();
             for (int i = 0; i < count; i++)
-                node.node.read(read, consistency, timeout, new Caller(i));
+                node.node.store().read(read, consistency, timeout, new Caller(i));
         }
 
         /// Also counts the turn in which the reads arrive.
@@ -155,7 +155,8 @@ class ReadSchedulerTest {
             @Override
             public void run() {
                 boolean[] answered = {false};
-                node.node.read(new Read.Count(List.of(Bytes.utf8("absent"))), Consistency.LOCAL,
+                node.node.store().read(new Read.Count(List.of(Bytes.utf8("absent"))),
+                        Consistency.LOCAL,
                         TIMEOUT, _ -> answered[0] = true);
                 if (!answered[0] || --left[0] == 0) {
                     waited.complete(!answered[0]);

@@ -65,12 +65,12 @@ final class NodeSampler {
         var samples = new Samples();
         sampleNode(samples);
         samples.gauge("bellwether_members", "Number of nodes in the membership.",
-                node.cluster().members().size());
+                node.store().cluster().members().size());
         samples.gauge("bellwether_returned_nodes",
                 "Nodes from before a recovery that have dialed this node in the last 15 minutes.",
                 returnedNodes.getAsLong());
         // The others only know what the leader has told them.
-        if (node.node().leads()) sampleCluster(samples, node.cluster());
+        if (node.store().node().leads()) sampleCluster(samples, node.store().cluster());
         sampleQueues(samples);
         ports.forEach((protocol, port) -> samplePort(samples, protocol, port));
         samples.histogram("bellwether_loop_delay_seconds",
@@ -93,7 +93,7 @@ final class NodeSampler {
     }
 
     private void sampleNode(Samples samples) {
-        var view = node.node();
+        var view = node.store().node();
         samples.gauge("bellwether_node_info", "Name and version of this node; always 1.", 1,
                 "node", view.self().name(), "version", version);
         samples.gauge("bellwether_ready", "Whether this node can serve requests.",
@@ -115,7 +115,7 @@ final class NodeSampler {
         var sizes = new ArrayList<Long>();
         for (int database = 0; database < Limits.DATABASES; database++) {
             var size = new Read.InDatabase(database, new Read.Size());
-            node.read(size, Consistency.LOCAL, Duration.ZERO, outcome -> {
+            node.store().read(size, Consistency.LOCAL, Duration.ZERO, outcome -> {
                 if (outcome instanceof Outcome.Applied(Result.Amount(long keys), var _))
                     sizes.add(keys);
             });
@@ -125,7 +125,8 @@ final class NodeSampler {
                     sizes.stream().mapToLong(Long::longValue).sum());
         }
         samples.counter("bellwether_expired_keys_total",
-                "Keys that this node has removed because they had expired.", node.expiredKeys());
+                "Keys that this node has removed because they had expired.",
+                node.store().expiredKeys());
         samples.gauge("bellwether_snapshots_being_sent",
                 "Number of nodes to which this node is sending a snapshot.",
                 node.snapshotsBeingSent());

@@ -135,10 +135,10 @@ final class TestServer implements AutoCloseable {
                 new MemoryNetwork(limits).transport(SELF, loop), halted::complete,
                 (_, _) -> "nowhere",
                 ReplaceableParts.standard()));
-        store = new StoreFutures(node, loop, Runnable::run);
+        store = new StoreFutures(node.store(), loop, Runnable::run);
         security = new NodeSecurity(new ClusterSecurity(eventLoop, SecurityRecord.NONE, dir),
                 new NodeTls(SELF, List.of()), _ -> false, () -> 0);
-        http = new HttpServer(node, eventLoop, "test", security,
+        http = new HttpServer(node.store(), eventLoop, "test", security,
                 new HttpServer.Bounds(setup.patience(), setup.heldBytesMax()));
         http.serveMetrics((_, done) -> {
             done.accept("text/plain", new byte[]{'#'});
@@ -185,7 +185,8 @@ final class TestServer implements AutoCloseable {
     }
 
     void bindAgain(Address to) throws IOException {
-        new HttpServer(node, loops.next(), "test", security).bind(to, loops.serverChannels());
+        new HttpServer(node.store(), loops.next(), "test", security).bind(to,
+                loops.serverChannels());
     }
 
     /// Sets the cluster's users.

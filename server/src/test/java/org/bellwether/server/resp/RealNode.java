@@ -76,9 +76,11 @@ final class RealNode implements AutoCloseable {
                 new MemoryNetwork(Limits.DEFAULT).transport(SELF, loop), halted::complete,
                 (_, _) -> "nowhere",
                 ReplaceableParts.standard()));
-        var scripts = new RespScripts(node, ClusterSecurity.alwaysOpen(eventLoop));
+        var scripts = new RespScripts(node.store(), ClusterSecurity.alwaysOpen(eventLoop));
         node.runPrograms(scripts);
-        server = new RespServer(new RespServer.Backend(node, node, node, scripts), eventLoop,
+        server = new RespServer(
+                new RespServer.Backend(node.store(), node.store(), node.store(), scripts),
+                eventLoop,
                 "test",
                 RespConfig.DEFAULT.withFlush());
         var started = new CompletableFuture<Void>();
@@ -86,7 +88,7 @@ final class RealNode implements AutoCloseable {
         loop.execute(() -> node.start(() -> started.complete(null)));
         started.get(FakeNode.HANG.toSeconds(), TimeUnit.SECONDS);
         address = server.bind(new Address("127.0.0.1", 0), loops.serverChannels());
-        var store = new StoreFutures(node, loop, Runnable::run);
+        var store = new StoreFutures(node.store(), loop, Runnable::run);
         FakeNode.await("a leader that is ready", () -> {
             var view = store.node().join();
             return view.leads() && view.notReady() == null;

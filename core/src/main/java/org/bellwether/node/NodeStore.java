@@ -1,0 +1,247 @@
+package org.bellwether.node;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Backup;
+import org.bellwether.api.BlockingCall;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.ChangeFeed;
+import org.bellwether.api.ClusterEvent;
+import org.bellwether.api.ClusterView;
+import org.bellwether.api.Command;
+import org.bellwether.api.Comparison;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Listing;
+import org.bellwether.api.Messages;
+import org.bellwether.api.NodeView;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.Read;
+import org.bellwether.api.ReadCaller;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.ScriptRecord;
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Wait;
+import org.bellwether.machine.Machine;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.reads.Reads;
+import org.bellwether.node.requests.Deadlines;
+import org.bellwether.node.state.StateMaintenance;
+import org.bellwether.node.waits.Waits;
+import org.bellwether.node.writes.GracefulShutdown;
+import org.bellwether.node.writes.LongWrites;
+import org.bellwether.raft.Raft;
+import org.bellwether.storage.Storage;
+import org.bellwether.storage.StorageException;
+import org.jspecify.annotations.Nullable;
+
+/// A node as its front ends see it. It checks each request against the limits, refuses it while the
+/// node does not run, and passes it to the part that answers it. Used on the loop only.
+public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
+    private final NodeContext context;
+    private final Limits limits;
+    private final Deadlines deadlines;
+    private final Machine machine;
+    private final Storage storage;
+    private final LongWrites longWrites;
+    private final GracefulShutdown shutdown;
+    private final Reads reads;
+    private final Waits waits;
+    private final Broadcast broadcast;
+    private final StateMaintenance maintenance;
+    private final NodeViews views;
+
+    NodeStore(NodeContext context, Deadlines deadlines, LocalState state, LongWrites longWrites,
+            GracefulShutdown shutdown, Reads reads, Waits waits, Broadcast broadcast,
+            StateMaintenance maintenance, NodeViews views) {
+        this.context = context;
+        this.limits = deadlines.limits();
+        this.deadlines = deadlines;
+        this.machine = state.machine();
+        this.storage = state.storage();
+        this.longWrites = longWrites;
+        this.shutdown = shutdown;
+        this.reads = reads;
+        this.waits = waits;
+        this.broadcast = broadcast;
+        this.maintenance = maintenance;
+        this.views = views;
+    }
+
+    private boolean isRunning() {
+        return context.core() != null;
+    }
+
+    private Raft core() {
+        return Objects.requireNonNull(context.core(), "the node does not run");
+    }
+
+    @Override
+    public void write(Command command, Ack ack, Duration timeout,
+            Consumer<? super Outcome> reply) {
+        var refusal = longWrites.refusal(command, ack);
+        if (refusal != null) {
+            reply.accept(new Outcome.Refused(refusal));
+        } else if (isRunning() && shutdown.isRequestedBy(command)) {
+            shutdown.leave(command, ack, deadlines.nanosAfter(timeout), reply);
+        } else if (!isRunning() || shutdown.isLeaving()) {
+            reply.accept(context.notReady());
+        } else {
+            longWrites.add(command, ack, deadlines.nanosAfter(timeout), reply);
+        }
+    }
+
+    @Override
+    public void read(Read read, Consistency consistency, Duration timeout,
+            Consumer<? super Outcome> reply) {
+        read(read, limits.check(read), consistency, timeout, reply);
+    }
+
+    @Override
+    public void readAll(List<Bytes> keys, Consistency consistency, Duration timeout,
+            ReadCaller reply) {
+        read(new Read.GetMany(keys), limits.checkEach(keys), consistency, timeout, reply);
+    }
+
+    @Override
+    public void readAll(Read.InDatabase getMany, Consistency consistency, Duration timeout,
+            ReadCaller reply) {
+        boolean isValid = getMany.read() instanceof Read.GetMany && getMany.database() >= 0
+                && getMany.database() < Limits.DATABASES;
+        read(getMany, isValid ? limits.checkEach(getMany.keys()) : limits.check(getMany),
+                consistency, timeout, reply);
+    }
+
+    private void read(Read read, @Nullable Refusal refusal, Consistency consistency,
+            Duration timeout, Consumer<? super Outcome> reply) {
+        if (refusal != null) {
+            reply.accept(new Outcome.Refused(refusal));
+        } else if (!isRunning()) {
+            reply.accept(context.notReady());
+        } else {
+            try {
+                reads.add(read, consistency, timeout, reply);
+            } catch (StorageException broken) {
+                context.fail(broken);
+                reply.accept(context.notReady());
+            }
+        }
+    }
+
+    @Override
+    public Wait await(BlockingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
+        if (isRunning() && !shutdown.isLeaving())
+            return waits.add(call, consistency, reply);
+        reply.accept(context.notReady());
+        return Wait.ENDED;
+    }
+
+    @Override
+    public void expect(List<Bytes> keys) {
+        if (isRunning()) storage.prefetch(keys);
+    }
+
+    @Override
+    public void publish(Bytes channel, Bytes message) {
+        broadcast.publish(channel, message);
+    }
+
+    @Override
+    public void listen(Listener listener) {
+        broadcast.listen(listener);
+    }
+
+    @Override
+    public void follow(Follower follower) {
+        machine.follow(follower);
+    }
+
+    @Override
+    public void unfollow(Follower follower) {
+        machine.unfollow(follower);
+    }
+
+    /// When a read can be answered, the tables are as recent as its consistency requires.
+    @Override
+    public void list(Bytes prefix, Consistency consistency, Duration timeout,
+            Consumer<? super Listing> opened, Consumer<? super Outcome> refused) {
+        read(new Read.Size(), consistency, timeout, outcome -> {
+            var listing = outcome instanceof Outcome.Applied ? maintenance.list(prefix) : null;
+            if (listing != null) {
+                opened.accept(listing);
+            } else {
+                refused.accept(outcome instanceof Outcome.Applied
+                        ? new Outcome.Overloaded(Busy.FULL,
+                                Limits.LISTINGS_MAX + " listings of keys are being read")
+                        : outcome);
+            }
+        });
+    }
+
+    @Override
+    public long expiredKeys() {
+        return machine.expiredKeys();
+    }
+
+    @Override
+    public @Nullable Backup backup() {
+        return backupRefusal() == null ? maintenance.backup(core()) : null;
+    }
+
+    @Override
+    public Outcome.@Nullable Overloaded backupRefusal() {
+        if (!isRunning() || reads.freshAsOfNanos() == null) return context.notReady();
+        return maintenance.backupRefusal(core());
+    }
+
+    @Override
+    public void compare(long index, Duration timeout, Consumer<? super Comparison> opened,
+            Consumer<String> refused) {
+        if (isRunning()) {
+            maintenance.compare(index, timeout, opened, refused);
+        } else {
+            refused.accept(context.notReady().what());
+        }
+    }
+
+    @Override
+    public SecurityRecord security() {
+        return views.security();
+    }
+
+    @Override
+    public ScriptRecord scripts() {
+        return views.scripts();
+    }
+
+    @Override
+    public NodeView node() {
+        return views.node();
+    }
+
+    @Override
+    public ClusterView cluster() {
+        return views.cluster();
+    }
+
+    @Override
+    public List<ClusterEvent> events(long after) {
+        return views.events(after);
+    }
+
+    @Override
+    public long clusterMillis() {
+        return views.clusterMillis();
+    }
+
+    @Override
+    public Limits limits() {
+        return limits;
+    }
+}

@@ -1,0 +1,99 @@
+package org.bellwether.node;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.bellwether.api.ClusterEvent;
+import org.bellwether.api.ClusterView;
+import org.bellwether.api.Member;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.NodeView;
+import org.bellwether.api.ScriptRecord;
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.machine.Machine;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.EventLog;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.loop.Loop;
+import org.bellwether.node.membership.ClusterMonitor;
+import org.bellwether.node.reads.Reads;
+import org.bellwether.node.state.ClusterTime;
+import org.bellwether.raft.Raft;
+import org.bellwether.storage.Storage;
+import org.jspecify.annotations.Nullable;
+
+/// Describes a node and its cluster to clients and operators, also while the node starts and after
+/// it has stopped.
+final class NodeViews {
+    private final NodeId self;
+    /// This node, until its log lists it.
+    private final Member joined;
+    private final Loop loop;
+    private final Machine machine;
+    private final Storage storage;
+    private final ClusterMonitor cluster;
+    private final Reads reads;
+    private final ClusterTime time;
+    private final EventLog events;
+    private final Supplier<@Nullable Raft> lastCore;
+    private final Supplier<@Nullable String> whyNotReady;
+
+    /// @param lastCore    returns the core, even of a stopped node; null before the node takes part
+    /// @param whyNotReady returns null while the node is ready
+    NodeViews(NodeSettings settings, Loop loop, LocalState state, ClusterMonitor cluster,
+            Reads reads, ClusterTime time, EventLog events, Supplier<@Nullable Raft> lastCore,
+            Supplier<@Nullable String> whyNotReady) {
+        this.self = settings.self();
+        this.joined = settings.joinRecord().self();
+        this.loop = loop;
+        this.machine = state.machine();
+        this.storage = state.storage();
+        this.cluster = cluster;
+        this.reads = reads;
+        this.time = time;
+        this.events = events;
+        this.lastCore = lastCore;
+        this.whyNotReady = whyNotReady;
+    }
+
+    SecurityRecord security() {
+        return cluster.security();
+    }
+
+    ScriptRecord scripts() {
+        return cluster.scripts();
+    }
+
+    NodeView node() {
+        var core = lastCore.get();
+        if (core == null) {
+            return new NodeView(joined, false, null, 0, false,
+                    storage.revision(), storage.appliedIndex(), null, whyNotReady.get());
+        }
+        var listed = core.membership().find(self);
+        var leader = core.leader();
+        var freshAsOf = reads.freshAsOfNanos();
+        return new NodeView(listed == null ? joined : listed, core.leads(),
+                leader == null ? null : cluster.find(core, leader), core.term(),
+                leader != null && cluster.leaderServes(core), storage.revision(),
+                storage.appliedIndex(),
+                freshAsOf == null ? null : Duration.ofNanos(loop.nanoTime() - freshAsOf),
+                whyNotReady.get());
+    }
+
+    ClusterView cluster() {
+        var core = lastCore.get();
+        if (core == null) throw new IllegalStateException("the node has not started yet");
+        boolean isNewest = machine.version() >= machine.versionMax();
+        return cluster.view(core, reads.freshAsOfNanos()).withRules(new ClusterView.Rules(
+                machine.version(), machine.versionMax(), isNewest ? null : time.upgradeEnd()));
+    }
+
+    List<ClusterEvent> events(long after) {
+        return events.after(after);
+    }
+
+    long clusterMillis() {
+        return time.now().clockMillis();
+    }
+}
