@@ -1,16 +1,13 @@
 package org.bellwether.server.loop;
 
-import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
-import io.netty.channel.IoRegistration;
 import org.bellwether.server.connections.RecentMaximum;
 import org.jspecify.annotations.Nullable;
 
 /// Measures the turns of an event loop: the time in which it handles input and then runs tasks, but not the time in
 /// which it waits for input. It reads the clock four times per turn, which takes about 0.1 µs.
-final class TurnTimer implements IoHandler {
-    private final IoHandler handler;
+final class TurnTimer extends ForwardingIoHandler {
     private final RecentMaximum longest = new RecentMaximum(System.nanoTime());
     /// Null until the first turn.
     private @Nullable InputTimer input;
@@ -18,7 +15,7 @@ final class TurnTimer implements IoHandler {
 
     /// @param handler waits for input and handles it
     TurnTimer(IoHandler handler) {
-        this.handler = handler;
+        super(handler);
     }
 
     /// The handler reports here how long it handled input.
@@ -60,7 +57,7 @@ final class TurnTimer implements IoHandler {
             long now = System.nanoTime();
             longest.record(now, timer.nanos[0] + now - tasksBeganNanos);
         }
-        int handled = handler.run(timer);
+        int handled = super.run(timer);
         tasksBeganNanos = System.nanoTime();
         return handled;
     }
@@ -68,35 +65,5 @@ final class TurnTimer implements IoHandler {
     /// Returns the longest turn of the last 30 to 60 seconds. Called on the loop.
     long longestNanos() {
         return longest.nanos();
-    }
-
-    @Override
-    public void initialize() {
-        handler.initialize();
-    }
-
-    @Override
-    public void prepareToDestroy() {
-        handler.prepareToDestroy();
-    }
-
-    @Override
-    public void destroy() {
-        handler.destroy();
-    }
-
-    @Override
-    public IoRegistration register(IoHandle handle) throws Exception {
-        return handler.register(handle);
-    }
-
-    @Override
-    public void wakeup() {
-        handler.wakeup();
-    }
-
-    @Override
-    public boolean isCompatible(Class<? extends IoHandle> handleType) {
-        return handler.isCompatible(handleType);
     }
 }
