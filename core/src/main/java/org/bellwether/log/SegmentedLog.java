@@ -33,9 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// have accepted more before it knew; then the rest of the group waits until there is space.
 ///
 /// Where the file system copies on write, every write needs space, and even a sync may lack it. The
-/// log then deletes the prepared segment and uses its space. Each group is done in steps that can be
-/// repeated. After a failure for lack of space, the log also writes everything again that was written
-/// since the last sync: the kernel may have dropped it, or may count it as written.
+/// log then deletes the prepared segment and uses its space. Each group is done in operations that
+/// can be repeated. After a failure for lack of space, the log also writes everything again that
+/// was written since the last sync: the kernel may have dropped it, or may count it as written.
 public final class SegmentedLog implements LogStore {
     private final Disk disk;
     private final LogConfig config;
@@ -57,9 +57,9 @@ public final class SegmentedLog implements LogStore {
     private long syncedOffset;
     private long commitIndex;
     private @Nullable TornTail tornTail;
-    /// The steps of the current group that remain. On a full disk they wait for space.
-    private final Deque<Step> steps = new ArrayDeque<>();
-    /// Entries to append before the next step.
+    /// The operations of the current group that remain. On a full disk they wait for space.
+    private final Deque<Operation> operations = new ArrayDeque<>();
+    /// Entries to append before the next operation.
     private List<Entry> unwritten = List.of();
     /// Entries appended since the last sync, and where the log ended then.
     private final List<Entry> unsynced = new ArrayList<>();
@@ -72,7 +72,7 @@ public final class SegmentedLog implements LogStore {
     private record End(Position last, int checksum) {}
 
     /// A part of a group that has the same effect if it is repeated after a [DiskFullException].
-    private interface Step {
+    private interface Operation {
         void run() throws IOException;
     }
 
@@ -173,13 +173,13 @@ public final class SegmentedLog implements LogStore {
         recordSyncedOffset();
     }
 
-    /// Runs a step that may need the space of the prepared segment.
-    private void withReserve(Step step) throws IOException {
+    /// Runs an operation that may need the space of the prepared segment.
+    private void withReserve(Operation operation) throws IOException {
         try {
-            step.run();
+            operation.run();
         } catch (DiskFullException full) {
             if (!spare.release()) throw full;
-            step.run();
+            operation.run();
         }
     }
 
@@ -213,11 +213,11 @@ public final class SegmentedLog implements LogStore {
     public boolean write(Persist group) throws IOException {
         requireFinished();
         recovered = null;
-        if (group.ballot() != null) steps.add(() -> writeBallot(group.ballot()));
+        if (group.ballot() != null) operations.add(() -> writeBallot(group.ballot()));
         var from = group.restart();
-        if (from != null) steps.add(() -> beginRestart(from.base(), from.membership()));
-        if (group.truncateFrom() != 0) steps.add(() -> truncate(group.truncateFrom()));
-        steps.add(() -> {
+        if (from != null) operations.add(() -> beginRestart(from.base(), from.membership()));
+        if (group.truncateFrom() != 0) operations.add(() -> truncate(group.truncateFrom()));
+        operations.add(() -> {
             // Only after the truncation: the commit index may be that of an entry of this group. A
             // crash before the truncation must not leave it in the ballot file while the old
             // entries are still there.
@@ -233,14 +233,14 @@ public final class SegmentedLog implements LogStore {
         requireUsable();
         return failingForGood(() -> {
             try {
-                return runSteps();
+                return runOperations();
             } catch (DiskFullException full) {
                 returnToSyncedEnd();
             }
             copiesOnWrite = true;
             if (!spare.release()) return false;
             try {
-                return runSteps();
+                return runOperations();
             } catch (DiskFullException full) {
                 returnToSyncedEnd();
                 return false;
@@ -250,14 +250,14 @@ public final class SegmentedLog implements LogStore {
 
     /// @return false if the disk has no space for another segment
     /// @throws DiskFullException if the disk has no space even for a write into an existing file
-    private boolean runSteps() throws IOException {
+    private boolean runOperations() throws IOException {
         while (append()) {
-            if (steps.isEmpty()) return true;
-            var step = steps.removeFirst();
+            if (operations.isEmpty()) return true;
+            var operation = operations.removeFirst();
             try {
-                step.run();
+                operation.run();
             } catch (DiskFullException full) {
-                steps.addFirst(step);
+                operations.addFirst(operation);
                 throw full;
             }
         }
@@ -365,7 +365,8 @@ public final class SegmentedLog implements LogStore {
             throw new IllegalArgumentException("cannot truncate from %d: the log ends at %s, %d is"
                     .formatted(fromIndex, last, commitIndex) + " committed");
         }
-        // The truncation also records that the rest of the log is synced. Later steps depend on it.
+        // The truncation also records that the rest of the log is synced. Later operations depend
+        // on it.
         syncActive();
         var segment = segments.segmentOf(fromIndex);
         long position;
@@ -384,8 +385,8 @@ public final class SegmentedLog implements LogStore {
         segment.truncate(fromIndex, position);
         memberships.truncateFrom(fromIndex);
         recordEnd();
-        steps.addFirst(() -> finishTruncation(removed, end));
-        steps.addFirst(() -> writeSlot(ballots().ballot(),
+        operations.addFirst(() -> finishTruncation(removed, end));
+        operations.addFirst(() -> writeSlot(ballots().ballot(),
                 new PendingTruncation(fromIndex, syncedOffset)));
     }
 
@@ -426,7 +427,7 @@ public final class SegmentedLog implements LogStore {
         recovered = null;
         failingForGood(() -> {
             beginRestart(at, membership);
-            runSteps();
+            runOperations();
             return at;
         });
     }
@@ -442,7 +443,7 @@ public final class SegmentedLog implements LogStore {
         plan.write(disk);
         segments.close();
         recordEnd();
-        steps.addFirst(() -> finishRestart(plan));
+        operations.addFirst(() -> finishRestart(plan));
     }
 
     private void finishRestart(LogBase plan) throws IOException {
@@ -521,7 +522,7 @@ public final class SegmentedLog implements LogStore {
     @Override
     public void close() throws IOException {
         try {
-            if (failure == null && ballotFile != null && steps.isEmpty()) recordState();
+            if (failure == null && ballotFile != null && operations.isEmpty()) recordState();
         } finally {
             failure = new IllegalStateException("the log was closed");
             spare.close();
@@ -565,7 +566,7 @@ public final class SegmentedLog implements LogStore {
 
     private void requireFinished() throws IOException {
         requireUsable();
-        if (!unwritten.isEmpty() || !steps.isEmpty())
+        if (!unwritten.isEmpty() || !operations.isEmpty())
             throw new IllegalStateException("the last group is not completely written");
     }
 }

@@ -319,8 +319,8 @@ public final class Node {
         }
 
         @Override
-        public void step(Event event) {
-            driver().step(event);
+        public void handle(Event event) {
+            driver().handle(event);
         }
 
         @Override

@@ -44,7 +44,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
     @Override
     public void connected(NodeId peer) {
         context.guard(() -> {
-            driver.step(new Event.Connected(peer));
+            driver.handle(new Event.Connected(peer));
             maintenance.connected(peer);
         });
     }
@@ -55,7 +55,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
             writes.linkClosed(peer);
             waits.linkClosed(peer);
             terms.disconnected(peer);
-            driver.step(new Event.Disconnected(peer));
+            driver.handle(new Event.Disconnected(peer));
         });
     }
 

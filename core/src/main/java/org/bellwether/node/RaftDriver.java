@@ -28,7 +28,8 @@ import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 
-/// Gives events to the consensus core, and performs the [Effects] of each step in their prescribed order.
+/// Gives events to the consensus core, and performs the [Effects] of each in their
+/// prescribed order.
 ///
 /// Writes and linearizable reads first collect until the end of the loop turn: the writes become one log entry, the
 /// reads share one ticket. All messages of a turn leave together at its end.
@@ -84,23 +85,23 @@ final class RaftDriver implements LogWriter.Owner {
         return core;
     }
 
-    void step(Event event) {
+    void handle(Event event) {
         if (isHalting) return;
         long began = loop.nanoTime();
         Effects effects;
         try {
-            effects = core.step(event);
+            effects = core.handle(event);
         } catch (LostEntriesException lost) {
             if (!(event instanceof Event.Received(var leader, var _))) throw lost;
             isHalting = true;
             reportAndHalt(leader, lost, REPORTS_MAX);
             return;
         }
-        reads.stepped(core, began);
+        reads.afterEvent(core, began);
         perform(effects);
         if (writes.isWaiting()) scheduleTurn();
         writes.progressed(core);
-        terms.stepped(core);
+        terms.afterEvent(core);
         if (context.core() != null) cluster.follow(core.membership());
         if (core.hasUnannouncedCommit()) scheduleAnnouncement(core.commitIndex());
     }
@@ -141,7 +142,7 @@ final class RaftDriver implements LogWriter.Owner {
     boolean propose(byte[] payload) {
         boolean accepted = core.acceptsProposals() && !storage.isCongested()
                 && logWriter.hasRoomFor(LogStore.recordBytes(payload.length));
-        if (accepted) step(new Event.Propose(List.of(payload)));
+        if (accepted) handle(new Event.Propose(List.of(payload)));
         return accepted;
     }
 
@@ -152,7 +153,7 @@ final class RaftDriver implements LogWriter.Owner {
         applier.apply(effects);
         for (var fetch : effects.fetch()) {
             logWriter.read(fetch.fromIndex(), fetch.bytesMax(),
-                    entries -> step(new Event.Fetched(fetch.peer(), entries)));
+                    entries -> handle(new Event.Fetched(fetch.peer(), entries)));
         }
         if (effects.snapshotFrom() != null) maintenance.fetchFrom(effects.snapshotFrom());
     }
@@ -163,7 +164,7 @@ final class RaftDriver implements LogWriter.Owner {
         announcementScheduled = true;
         loop.schedule(Limits.COMMIT_NEWS_WAIT, () -> {
             announcementScheduled = false;
-            if (context.core() != null) step(new Event.Announce(committed));
+            if (context.core() != null) handle(new Event.Announce(committed));
         });
     }
 
@@ -186,7 +187,7 @@ final class RaftDriver implements LogWriter.Owner {
         boolean mustDrop = message instanceof Message.Append append && !append.entries().isEmpty()
                 && (!logWriter.hasRoomFor(LogWriter.bytesOf(append.entries()))
                         || storage.isCongested());
-        if (!mustDrop) step(new Event.Received(from, message));
+        if (!mustDrop) handle(new Event.Received(from, message));
     }
 
     private void processPostponed() {
@@ -199,17 +200,17 @@ final class RaftDriver implements LogWriter.Owner {
     void onTick() {
         if (logWriter.hasRoomToLead() != hasRoomToLead) {
             hasRoomToLead = !hasRoomToLead;
-            step(new Event.SpaceToLead(hasRoomToLead));
+            handle(new Event.SpaceToLead(hasRoomToLead));
         }
         applier.onTick();
         processPostponed();
-        step(new Event.Tick());
+        handle(new Event.Tick());
     }
 
     @Override
     public void synced(Synced synced, List<Envelope> promises) {
         release(promises);
-        step(new Event.DiskSynced(synced));
+        handle(new Event.DiskSynced(synced));
     }
 
     @Override

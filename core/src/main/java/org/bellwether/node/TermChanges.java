@@ -55,10 +55,11 @@ final class TermChanges {
         return leading;
     }
 
-    /// Called after each step of the core.
-    void stepped(Raft core) {
+    /// Called after each event that the core has handled.
+    void afterEvent(Raft core) {
         leadership.update(core);
-        // Not within this step, and not as late as the next heartbeat, because writes wait for the upgrade.
+        // Not within this event, and not as late as the next heartbeat, because writes wait for the
+        // upgrade.
         if (leading != null && leading.isUpgradeUrgent())
             platform.loop().execute(this::upgradeMachine);
     }

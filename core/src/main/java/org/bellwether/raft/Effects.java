@@ -4,8 +4,8 @@ import java.util.List;
 import org.bellwether.api.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/// The work that one step of [Raft] requires from the node. A node never promises anything that its
-/// disk may lose: every message that depends on the disk is in `sendWhenSynced`.
+/// The work that one event for [Raft] requires from the node. A node never promises anything that
+/// its disk may lose: every message that depends on the disk is in `sendWhenSynced`.
 ///
 /// @param sendNow        messages that promise nothing about this node's disk: appends, heartbeats,
 ///     refusals

@@ -5,7 +5,7 @@ import java.util.List;
 import org.bellwether.api.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the effects of one step.
+/// Collects the effects of one event.
 final class EffectsBuilder {
     private List<Envelope> now = List.of();
     private List<Envelope> whenSynced = List.of();
@@ -38,7 +38,7 @@ final class EffectsBuilder {
 
     void truncate(long from) {
         if (!entries.isEmpty())
-            throw new IllegalStateException("a truncation after an append in the same step");
+            throw new IllegalStateException("a truncation after an append for the same event");
         truncateFrom = from;
     }
 

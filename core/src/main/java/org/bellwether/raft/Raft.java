@@ -7,7 +7,8 @@ import org.bellwether.api.LostEntriesException;
 import org.bellwether.api.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/// The consensus core of one node: [#step] takes an event and returns the effects that it requires.
+/// The consensus core of one node: [#handle] takes an event and returns the effects that it
+/// requires.
 ///
 /// The algorithm is Raft (Ongaro and Ousterhout 2014) with pre-vote, check-quorum and leadership
 /// transfer (thesis, chapters 3 and 9), and with reads by read index (Raft §8) and by lease
@@ -86,7 +87,7 @@ public class Raft {
         if (electorate.isSole(self)) follower.campaignOnNextTick();
     }
 
-    public final Effects step(Event event) {
+    public final Effects handle(Event event) {
         switch (event) {
             case Event.Tick _ -> tick();
             case Event.Received(var from, var message) -> received(from, message);

@@ -1,4 +1,4 @@
-/// The consensus core. It is pure: [Raft#step] takes an event and returns the effects that it
+/// The consensus core. It is pure: [Raft#handle] takes an event and returns the effects that it
 /// requires. This package has no I/O, clock, threads, randomness or logging, so one thread and one
 /// seed replay any bug. It depends on no other package of the core; the log, the transport and the
 /// node use its types (position, ballot, entry, message).

@@ -38,7 +38,7 @@ class LeaseStartTest {
 
     LeaseStartTest() {
         for (int i = 0; i < 2 * CONFIG.electionTicksMin(); i++)
-            step(new Event.Tick());
+            handle(new Event.Tick());
         received(new Message.VoteReply(1, VoteKind.PRE_VOTE, true));
         received(new Message.VoteReply(1, VoteKind.VOTE, true));
         received(new Message.AppendAck(1, core.last()));
@@ -60,22 +60,22 @@ class LeaseStartTest {
                 List.of(bootstrap));
     }
 
-    private void step(Event event) {
-        var effects = core.step(event);
-        lease.stepped(core, now);
+    private void handle(Event event) {
+        var effects = core.handle(event);
+        lease.afterEvent(core, now);
         if (effects.persist() != null)
-            step(new Event.DiskSynced(new Synced(core.last(), core.ballot())));
+            handle(new Event.DiskSynced(new Synced(core.last(), core.ballot())));
     }
 
     private void received(Message message) {
-        step(new Event.Received(PEER, message));
+        handle(new Event.Received(PEER, message));
     }
 
     /// @return the number of the round
     private long sendRound() {
         long before = core.round();
         while (core.round() == before)
-            step(new Event.Tick());
+            handle(new Event.Tick());
         return core.round();
     }
 
@@ -117,7 +117,7 @@ class LeaseStartTest {
         now = 100;
         long round = sendRound();
         answer(round);
-        step(new Event.Reconfigure(core.membership().withVotersTarget(5)));
+        handle(new Event.Reconfigure(core.membership().withVotersTarget(5)));
         assertFalse(holdsAt(200));
         now = 900;
         received(new Message.AppendAck(1, core.last()));

@@ -184,8 +184,8 @@ final class Core {
 
     // Events.
 
-    Effects step(Event event) {
-        var effects = raft().step(event);
+    Effects handle(Event event) {
+        var effects = raft().handle(event);
         // Checked before any effect is performed, so that the rules see each promise at its time.
         watcher.accept(effects);
         if (effects.persist() != null || !effects.sendWhenSynced().isEmpty())
@@ -205,11 +205,11 @@ final class Core {
     }
 
     Effects receive(Core from, Message message) {
-        return step(new Event.Received(from.id, message));
+        return handle(new Event.Received(from.id, message));
     }
 
     void tick() {
-        step(new Event.Tick());
+        handle(new Event.Tick());
     }
 
     void tick(int times) {
@@ -227,7 +227,7 @@ final class Core {
         kept.subList(0, (int) (index - keptBase.index())).clear();
         keptBase = base;
         keptCommit = Math.max(keptCommit, index);
-        step(new Event.Compacted(base));
+        handle(new Event.Compacted(base));
     }
 
     /// Saves a snapshot, and then installs it.
@@ -239,12 +239,12 @@ final class Core {
         applied.addAll(state);
         var list = state.stream().filter(entry -> entry.kind() == Entry.Kind.MEMBERSHIP).toList()
                 .getLast();
-        step(new Event.Installed(state.getLast().position(), list));
+        handle(new Event.Installed(state.getLast().position(), list));
     }
 
     /// Proposes one entry per text.
     void propose(String... texts) {
-        step(new Event.Propose(List.of(texts).stream().map(Core::bytes).toList()));
+        handle(new Event.Propose(List.of(texts).stream().map(Core::bytes).toList()));
     }
 
     static byte[] bytes(String text) {
@@ -254,7 +254,7 @@ final class Core {
     /// Asks for a linearizable read; see [#mayServe].
     long read() {
         long ticket = ++lastTicket;
-        step(new Event.Read(ticket));
+        handle(new Event.Read(ticket));
         return ticket;
     }
 
@@ -286,7 +286,7 @@ final class Core {
     /// Syncs the oldest `count` groups as one batch.
     void syncGroups(int count) {
         var synced = syncSilently(count);
-        if (synced != null) step(new Event.DiskSynced(synced));
+        if (synced != null) handle(new Event.DiskSynced(synced));
     }
 
     /// The same, but the core is not told yet.
@@ -343,7 +343,7 @@ final class Core {
             if (!entries.isEmpty() && bytes > fetch.bytesMax()) break;
             entries.add(entry);
         }
-        step(new Event.Fetched(fetch.peer(), entries));
+        handle(new Event.Fetched(fetch.peer(), entries));
     }
 
     /// The core's log: the durable entries and those on their way to the disk.

@@ -11,7 +11,7 @@ import org.bellwether.api.NodeId;
 
 /// Several cores and the network between them. Nothing happens by itself: the test advances time,
 /// delivers messages and drops them. Links keep the order of messages. Messages over a partitioned
-/// link are lost. [Rules] check every step.
+/// link are lost. [Rules] check every event.
 ///
 /// By default the random numbers favour the first node: n1 always waits the shortest, so it
 /// campaigns before the others.
@@ -153,8 +153,8 @@ final class Cores {
         for (var other : others(core)) {
             if (!other.isUp() || !linked.add(link(core, other))) continue;
             linked.add(link(other, core));
-            core.step(new Event.Connected(other.id));
-            other.step(new Event.Connected(core.id));
+            core.handle(new Event.Connected(other.id));
+            other.handle(new Event.Connected(core.id));
         }
     }
 
@@ -170,8 +170,8 @@ final class Cores {
         linked.remove(link(other, one));
         wire.removeIf(packet -> packet.from == one && packet.to == other
                 || packet.from == other && packet.to == one);
-        if (one.isUp()) one.step(new Event.Disconnected(other.id));
-        if (other.isUp()) other.step(new Event.Disconnected(one.id));
+        if (one.isUp()) one.handle(new Event.Disconnected(other.id));
+        if (other.isUp()) other.handle(new Event.Disconnected(one.id));
     }
 
     boolean isLinked(Core one, Core other) {

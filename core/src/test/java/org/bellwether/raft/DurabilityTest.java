@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /// "Updated on stable storage before responding to RPCs" — Raft, figure 2: a node promises only
-/// what its disk has synced. ([Rules] check this after every step of every other test as well.)
+/// what its disk has synced. ([Rules] check this after every event of every other test as well.)
 class DurabilityTest {
     private final Cores cores = new Cores(3).link();
 
@@ -219,7 +219,7 @@ class DurabilityTest {
                 List.of(Cores.membership(5, 0).bootstrapEntry(), entry(1, 2), entry(2, 3)));
         follower.receive(five.n(3),
                 new Message.Append(4, new Position(2, 3), List.of(entry(2, 4)), 5));
-        follower.step(new Event.DiskSynced(reportedLate));
+        follower.handle(new Event.DiskSynced(reportedLate));
         assertEquals(3, follower.raft().syncedIndex());
         assertEquals(3, follower.raft().appliedIndex());
         follower.sync();

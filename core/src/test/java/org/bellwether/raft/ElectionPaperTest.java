@@ -276,7 +276,7 @@ class ElectionPaperTest {
         assertEquals(List.of(first, 2 * first, 4 * first, most, most), waits);
 
         voter.receive(cores.n(2), new Message.Heartbeat(5, 1, 0));
-        voter.step(new Event.Disconnected(cores.n(2).id));
+        voter.handle(new Event.Disconnected(cores.n(2).id));
         voter.receive(cores.n(3), vote(6, voter));
         assertEquals(first, ticksUntilItCampaigns(voter), "a leader was heard");
     }

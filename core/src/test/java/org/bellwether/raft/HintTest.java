@@ -53,13 +53,13 @@ class HintTest {
     @Test
     void nodeCampaignsOnlyIfItsLogHasSpace() {
         for (var follower : cores.up()) {
-            if (follower != leader) follower.step(new Event.SpaceToLead(false));
+            if (follower != leader) follower.handle(new Event.SpaceToLead(false));
         }
         cores.crash(leader);
         cores.run(10 * PATIENCE);
         assertTrue(cores.up().stream().noneMatch(core -> core.raft().leads()));
         assertEquals(1, cores.n(2).raft().term());
-        cores.n(2).step(new Event.SpaceToLead(true));
+        cores.n(2).handle(new Event.SpaceToLead(true));
         cores.run(4 * PATIENCE);
         assertTrue(cores.n(2).raft().leads());
     }

@@ -26,8 +26,8 @@ class LeaseTest {
         cores.run(20);
     }
 
-    private void change(UnaryOperator<Membership> step) {
-        leader.step(new Event.Reconfigure(step.apply(leader.raft().membership())));
+    private void change(UnaryOperator<Membership> edit) {
+        leader.handle(new Event.Reconfigure(edit.apply(leader.raft().membership())));
     }
 
     /// Requests a vote in the next term for a candidate with a complete log.
@@ -126,7 +126,7 @@ class LeaseTest {
     void soleVoterDoesNotWait() {
         var alone = new Cores(1);
         var sole = alone.elect(alone.n(1));
-        sole.step(new Event.Reconfigure(sole.raft().membership().withLeaseReads(true)));
+        sole.handle(new Event.Reconfigure(sole.raft().membership().withLeaseReads(true)));
         sole.crash();
         sole.start();
         sole.tick();
@@ -244,7 +244,7 @@ class LeaseTest {
         assertTrue(leader.raft().leaseRound() > 0);
         cores.block(leader, n3);
         leader.propose("a");
-        leader.step(new Event.Transfer(n3.id));
+        leader.handle(new Event.Transfer(n3.id));
         assertTrue(cores.wire.stream()
                 .noneMatch(packet -> packet.message() instanceof Message.TimeoutNow));
         assertEquals(0, leader.raft().leaseRound());
@@ -254,7 +254,7 @@ class LeaseTest {
     @Test
     void failedTransferEndsLeasesForTheRestOfTheTerm() {
         cores.lose(packet -> packet.message() instanceof Message.TimeoutNow);
-        leader.step(new Event.Transfer(n3.id));
+        leader.handle(new Event.Transfer(n3.id));
         cores.run(3 * PATIENCE);
         assertTrue(leader.raft().leads());
         assertFalse(leader.raft().transferring());
@@ -270,7 +270,7 @@ class LeaseTest {
     void transferWithoutTimeoutNowRestoresTheLease() {
         cores.lose(packet -> packet.to() == n3 && packet.isAppend());
         leader.propose("a");
-        leader.step(new Event.Transfer(n3.id));
+        leader.handle(new Event.Transfer(n3.id));
         cores.run(PATIENCE + 2);
         assertFalse(leader.raft().transferring());
         assertEquals(leader.raft().round(), leader.raft().leaseRound());

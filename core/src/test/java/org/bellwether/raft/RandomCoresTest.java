@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class RandomCoresTest {
     /// `-Dcores.seeds=5000` runs more of them.
     private static final int SEEDS = Integer.getInteger("cores.seeds", 200);
-    private static final int STEPS = 15_000;
+    private static final int ACTIONS = 15_000;
     private static final RaftConfig CONFIG = new RaftConfig(2, 10, 3, 4_096, 40, 24, 3);
 
     @Test
@@ -58,7 +58,7 @@ class RandomCoresTest {
         try {
             life.run();
         } catch (RuntimeException | AssertionError broken) {
-            throw new AssertionError("seed " + seed + " at step " + life.step, broken);
+            throw new AssertionError("seed " + seed + " at action " + life.action, broken);
         }
         return life;
     }
@@ -135,7 +135,7 @@ class RandomCoresTest {
     private static final class Run {
         final Random random;
         final Cores cores;
-        int step;
+        int action;
         int crashes;
         int truncations;
         int readsServed;
@@ -170,7 +170,7 @@ class RandomCoresTest {
         }
 
         void run() {
-            for (step = 0; step < STEPS; step++) {
+            for (action = 0; action < ACTIONS; action++) {
                 injectFault();
                 checkReads();
             }
@@ -200,7 +200,7 @@ class RandomCoresTest {
             } else if (dice < 600) {
                 if (!cores.wire.isEmpty()) deliverSome();
             } else if (core.isUp()) {
-                stepRandomly(core, dice);
+                actRandomly(core, dice);
             }
         }
 
@@ -215,7 +215,7 @@ class RandomCoresTest {
             }
         }
 
-        private void stepRandomly(Core core, int dice) {
+        private void actRandomly(Core core, int dice) {
             if (dice < 760) {
                 core.tick();
             } else if (dice < 850) {
@@ -234,7 +234,7 @@ class RandomCoresTest {
                 int floor = cores.up().stream().mapToInt(up -> up.applied.size()).max().orElse(0);
                 reads.add(new Read(core, core.starts, core.read(), floor));
             } else {
-                core.step(new Event.Transfer(random.nextBoolean() ? null : any().id));
+                core.handle(new Event.Transfer(random.nextBoolean() ? null : any().id));
             }
         }
 
@@ -261,7 +261,7 @@ class RandomCoresTest {
                 next = random.nextBoolean() ? now.withVoter(id, false) : now.without(id);
             }
             if (next == null) return;
-            leader.step(new Event.Reconfigure(next));
+            leader.handle(new Event.Reconfigure(next));
             reconfigurations++;
         }
 

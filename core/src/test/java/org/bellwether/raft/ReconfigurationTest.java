@@ -23,8 +23,8 @@ class ReconfigurationTest {
         return Cores.id(number);
     }
 
-    private static void change(Core at, UnaryOperator<Membership> step) {
-        at.step(new Event.Reconfigure(step.apply(at.raft().membership())));
+    private static void change(Core at, UnaryOperator<Membership> edit) {
+        at.handle(new Event.Reconfigure(edit.apply(at.raft().membership())));
     }
 
     /// "Servers always use the latest configuration in their logs … regardless of whether the entry is
@@ -101,7 +101,7 @@ class ReconfigurationTest {
     @Test
     void noChangeDuringATransfer() {
         cores.isolate(cores.n(3));
-        leader.step(new Event.Transfer(id(3)));
+        leader.handle(new Event.Transfer(id(3)));
         assertTrue(leader.raft().transferring());
         assertFalse(leader.raft().acceptsReconfiguration());
     }
@@ -111,7 +111,7 @@ class ReconfigurationTest {
         change(leader, list -> list.withVoter(id(4), true));
         cores.settle();
         assertTrue(leader.raft().membershipIsCommitted());
-        leader.step(new Event.Transfer(id(4)));
+        leader.handle(new Event.Transfer(id(4)));
         cores.settle();
         assertTrue(cores.n(4).raft().leads());
     }

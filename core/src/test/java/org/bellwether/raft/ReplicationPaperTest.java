@@ -43,7 +43,7 @@ class ReplicationPaperTest {
     @Test
     void everyPayloadBecomesOneEntryInOrder() {
         var leader = cores.elect(cores.n(1));
-        leader.step(
+        leader.handle(
                 new Event.Propose(List.of(Core.bytes("a"), Core.bytes("b"), Core.bytes("c"))));
         assertEquals(new Position(1, 5), leader.raft().last());
         cores.settle();
@@ -103,14 +103,14 @@ class ReplicationPaperTest {
         assertFalse(leader.raft().hasUnannouncedCommit(), "the append carried it");
         cores.settle();
         assertTrue(leader.raft().hasUnannouncedCommit());
-        assertEquals(List.of(), leader.step(new Event.Announce(first)).sendNow(),
+        assertEquals(List.of(), leader.handle(new Event.Announce(first)).sendNow(),
                 "they know it already");
-        leader.step(new Event.Announce(leader.raft().commitIndex()));
+        leader.handle(new Event.Announce(leader.raft().commitIndex()));
         assertFalse(leader.raft().hasUnannouncedCommit());
         cores.settle();
         for (var core : cores.all)
             assertEquals(4, core.applied.size());
-        assertEquals(List.of(), leader.step(new Event.Announce(Long.MAX_VALUE)).sendNow());
+        assertEquals(List.of(), leader.handle(new Event.Announce(Long.MAX_VALUE)).sendNow());
     }
 
     /// "A leader never overwrites or deletes entries in its log; it only appends new entries" — figure 3

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.bellwether.api.NodeId;
 
-/// The invariants of Raft (figure 3), checked after every step of every core, and the rule that
+/// The invariants of Raft (figure 3), checked after every event of every core, and the rule that
 /// promises wait for the disk.
 final class Rules {
     private final Map<Long, NodeId> leaders = new HashMap<>();
@@ -20,7 +20,7 @@ final class Rules {
     /// Log Matching.
     private record Made(Position previous, Entry.Kind kind, byte[] payload) {}
 
-    /// @param effects of the last step; not performed yet
+    /// @param effects of the last event; not performed yet
     void check(Core core, Effects effects) {
         checkPromises(core, effects);
         if (effects.persist() != null) checkLogMatching(core, effects.persist());

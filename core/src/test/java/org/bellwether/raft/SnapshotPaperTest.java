@@ -110,7 +110,7 @@ class SnapshotPaperTest {
         deposed.install(next.applied);
         assertEquals(next.raft().base(), deposed.raft().base());
         assertEquals(deposed.raft().base(), deposed.raft().last());
-        deposed.step(new Event.DiskSynced(new Synced(new Position(1, 9), deposed.keptBallot)));
+        deposed.handle(new Event.DiskSynced(new Synced(new Position(1, 9), deposed.keptBallot)));
         assertEquals(next.applied, deposed.applied);
         deposed.diskWaits = false;
         deposed.sync();
@@ -127,7 +127,7 @@ class SnapshotPaperTest {
         cores.run(20);
         var before = behind.raft().last();
         var old = leader.applied.subList(0, 2);
-        behind.step(new Event.Installed(old.getLast().position(), old.getFirst()));
+        behind.handle(new Event.Installed(old.getLast().position(), old.getFirst()));
         assertEquals(before, behind.raft().last());
         assertEquals(Position.NONE, behind.raft().base());
         assertEquals(before.index(), behind.raft().appliedIndex());
@@ -175,7 +175,7 @@ class SnapshotPaperTest {
     @Test
     void newNodeIsOfferedASnapshot() {
         compactBeyondThirdNode();
-        leader.step(new Event.Reconfigure(leader.raft().membership()
+        leader.handle(new Event.Reconfigure(leader.raft().membership()
                 .withLearner(Objects.requireNonNull(Cores.membership(3, 1).find(Cores.id(4))),
                         Cores.id(4).uuid())));
         cores.settle();
@@ -223,7 +223,7 @@ class SnapshotPaperTest {
     @Test
     void undeliveredEntriesMustNotBeCompacted() {
         var beyond = new Position(leader.raft().term(), leader.raft().appliedIndex() + 1);
-        assertThrows(IllegalStateException.class, () -> leader.step(new Event.Compacted(beyond)));
+        assertThrows(IllegalStateException.class, () -> leader.handle(new Event.Compacted(beyond)));
     }
 
     /// A new leader's log may begin later than the previous leader's.
@@ -234,7 +234,7 @@ class SnapshotPaperTest {
         next.compact(next.raft().appliedIndex());
         cores.heal();
         cores.run(5);
-        leader.step(new Event.Transfer(next.id));
+        leader.handle(new Event.Transfer(next.id));
         cores.run(40);
         assertTrue(next.raft().leads());
         assertFalse(leader.raft().leads());

@@ -69,7 +69,7 @@ final class Transcript {
                 Core.Maker.HONEST);
         for (var core : cores.all) {
             states.add(State.of(core.raft()));
-            core.watcher = core.watcher.andThen(effects -> stepped(core, effects));
+            core.watcher = core.watcher.andThen(effects -> afterEvent(core, effects));
             var send = core.network;
             core.network = envelope -> {
                 int before = cores().wire.size();
@@ -121,7 +121,7 @@ final class Transcript {
             case "tick" -> core.tick(rest.isEmpty() ? 1 : Integer.parseInt(rest.getFirst()));
             case "propose" -> core.propose(rest.toArray(String[]::new));
             case "read" -> core.read();
-            case "transfer" -> core.step(new Event.Transfer(
+            case "transfer" -> core.handle(new Event.Transfer(
                     rest.isEmpty() ? null : cores().named(rest.getFirst()).id));
             case "isolate" -> cores().isolate(core);
             case "cut" -> cores().block(core, cores().named(rest.getFirst()));
@@ -156,7 +156,7 @@ final class Transcript {
         out.add("  " + line);
     }
 
-    private void stepped(Core core, Effects effects) {
+    private void afterEvent(Core core, Effects effects) {
         int number = cores().all.indexOf(core);
         var before = states.get(number);
         var now = State.of(core.raft());

@@ -23,7 +23,7 @@ class TransferTest {
     /// "The prior leader sends a TimeoutNow request to the target server" — thesis §3.10
     @Test
     void targetIsElectedWithoutWaitingForATimeout() {
-        leader.step(new Event.Transfer(cores.n(3).id));
+        leader.handle(new Event.Transfer(cores.n(3).id));
         cores.settle();
         assertTrue(cores.n(3).raft().leads());
         assertEquals(2, cores.n(3).raft().term());
@@ -34,7 +34,7 @@ class TransferTest {
     /// "The prior leader stops accepting new client requests." — thesis §3.10
     @Test
     void leaderTakesNoProposalsDuringATransfer() {
-        leader.step(new Event.Transfer(cores.n(3).id));
+        leader.handle(new Event.Transfer(cores.n(3).id));
         assertTrue(leader.raft().transferring());
         assertFalse(leader.raft().acceptsProposals());
         assertThrows(IllegalStateException.class, () -> leader.propose("a"));
@@ -47,7 +47,7 @@ class TransferTest {
         leader.propose("a", "b");
         cores.settle();
         cores.heal();
-        leader.step(new Event.Transfer(cores.n(3).id));
+        leader.handle(new Event.Transfer(cores.n(3).id));
         assertTrue(cores.wire.stream()
                 .noneMatch(packet -> packet.message() instanceof Message.TimeoutNow));
         cores.run(25);
@@ -60,7 +60,7 @@ class TransferTest {
         cores.block(leader, cores.n(2));
         leader.propose("a");
         cores.settle();
-        leader.step(new Event.Transfer(null));
+        leader.handle(new Event.Transfer(null));
         cores.settle();
         assertTrue(cores.n(3).raft().leads());
     }
@@ -69,7 +69,7 @@ class TransferTest {
     /// transfer and resumes accepting client requests" — thesis §3.10
     @Test
     void leaderTakesProposalsAgainWhenTheTargetDies() {
-        leader.step(new Event.Transfer(cores.n(3).id));
+        leader.handle(new Event.Transfer(cores.n(3).id));
         cores.crash(cores.n(3));
         cores.run(Cores.CONFIG.electionTicksMin() + 1);
         assertTrue(leader.raft().acceptsProposals());
@@ -83,20 +83,20 @@ class TransferTest {
         var mixed = new Cores(2, 1, Cores.CONFIG, Core.Maker.HONEST).link();
         var sole = mixed.elect(mixed.n(1));
         mixed.run(20);
-        sole.step(new Event.Transfer(mixed.n(3).id));
+        sole.handle(new Event.Transfer(mixed.n(3).id));
         assertFalse(sole.raft().transferring(), "a learner");
-        sole.step(new Event.Transfer(Cores.id(9)));
+        sole.handle(new Event.Transfer(Cores.id(9)));
         assertFalse(sole.raft().transferring(), "unknown");
-        sole.step(new Event.Transfer(sole.id));
+        sole.handle(new Event.Transfer(sole.id));
         assertFalse(sole.raft().transferring(), "itself");
         mixed.closeLink(sole, mixed.n(2));
-        sole.step(new Event.Transfer(null));
+        sole.handle(new Event.Transfer(null));
         assertFalse(sole.raft().transferring(), "down");
     }
 
     @Test
     void clusterHasALeaderAfterTheTargetLosesItsElection() {
-        leader.step(new Event.Transfer(cores.n(3).id));
+        leader.handle(new Event.Transfer(cores.n(3).id));
         assertTrue(cores.deliverFirst(packet -> packet.message() instanceof Message.TimeoutNow));
         cores.wire.clear();
         var next = cores.elect();
@@ -111,7 +111,7 @@ class TransferTest {
     @Test
     void targetWithASlowDiskWaitsForItsOwnVote() {
         var target = cores.n(3);
-        leader.step(new Event.Transfer(target.id));
+        leader.handle(new Event.Transfer(target.id));
         target.diskWaits = true;
         assertTrue(cores.deliverFirst(packet -> packet.message() instanceof Message.TimeoutNow));
         target.tick(Cores.CONFIG.electionTicksMin());
@@ -138,7 +138,7 @@ class TransferTest {
     private void transferWithSlowDisks(List<Core> slow) {
         for (var core : slow)
             core.diskWaits = true;
-        leader.step(new Event.Transfer(cores.n(3).id));
+        leader.handle(new Event.Transfer(cores.n(3).id));
         cores.run(ALMOST_A_TIMEOUT);
         for (var core : slow) {
             core.diskWaits = false;
@@ -182,7 +182,7 @@ class TransferTest {
     void clusterHasALeaderAlthoughTheDiskOfTheTargetHangs() {
         var target = cores.n(3);
         target.diskWaits = true;
-        leader.step(new Event.Transfer(target.id));
+        leader.handle(new Event.Transfer(target.id));
         cores.run(2 * Cores.CONFIG.electionTicksMin());
         assertTrue(cores.others(target).stream()
                 .anyMatch(core -> core.raft().acceptsProposals()));
@@ -197,7 +197,7 @@ class TransferTest {
 
     /// Returns the target. The votes are on their way to it.
     private Core transferUntilVotesAreGranted() {
-        leader.step(new Event.Transfer(cores.n(3).id));
+        leader.handle(new Event.Transfer(cores.n(3).id));
         cores.settle(packet -> !(packet.message() instanceof Message.VoteReply));
         return cores.n(3);
     }
@@ -210,7 +210,7 @@ class TransferTest {
 
     @Test
     void lateTimeoutNowIsIgnored() {
-        leader.step(new Event.Transfer(cores.n(3).id));
+        leader.handle(new Event.Transfer(cores.n(3).id));
         cores.settle();
         cores.n(2).receive(leader, new Message.TimeoutNow(1));
         assertTrue(cores.wire.isEmpty());
@@ -219,7 +219,7 @@ class TransferTest {
 
     @Test
     void followerIgnoresATransferRequest() {
-        cores.n(2).step(new Event.Transfer(null));
+        cores.n(2).handle(new Event.Transfer(null));
         assertTrue(cores.wire.isEmpty());
         assertNull(cores.n(2).raft().report(leader.id));
     }
@@ -227,7 +227,7 @@ class TransferTest {
     @Test
     void pendingWritesAreNotLost() {
         leader.propose("a", "b");
-        leader.step(new Event.Transfer(null));
+        leader.handle(new Event.Transfer(null));
         cores.run(20);
         var next = cores.elect();
         assertTrue(next != leader);
@@ -239,7 +239,7 @@ class TransferTest {
     void pendingReadsAreServedByTheNextLeader() {
         cores.isolate(cores.n(2));
         long read = leader.read();
-        leader.step(new Event.Transfer(cores.n(3).id));
+        leader.handle(new Event.Transfer(cores.n(3).id));
         cores.settle();
         cores.run(20);
         assertTrue(cores.n(3).raft().leads());

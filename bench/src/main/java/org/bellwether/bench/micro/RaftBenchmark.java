@@ -21,15 +21,15 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.Blackhole;
 
 /// Measures Raft without disk and network. One benchmark proposes an entry and waits until all
-/// three cores have delivered it. The others measure two steps of the leader: the proposal, and the
-/// acknowledgement that commits the entry.
+/// three cores have delivered it. The others measure two events of the leader: the proposal, and
+/// the acknowledgement that commits the entry.
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class RaftBenchmark {
     private static final byte[] PAYLOAD = new byte[150];
     /// Several entries per call, so that the time measurement itself does not count. The leader
     /// must be able to send them all without an acknowledgement.
-    private static final int STEPS = 16;
+    private static final int EVENTS = 16;
 
     @State(Scope.Thread)
     public static class Cluster {
@@ -38,9 +38,9 @@ public class RaftBenchmark {
 
     @Benchmark
     public long round(Cluster cluster) {
-        cluster.cores.step(ThreeCores.LEADER, propose());
+        cluster.cores.handle(ThreeCores.LEADER, propose());
         // The commit index is part of the next message.
-        cluster.cores.step(ThreeCores.LEADER, new Event.Tick());
+        cluster.cores.handle(ThreeCores.LEADER, new Event.Tick());
         return cluster.cores.leader().appliedIndex();
     }
 
@@ -53,12 +53,12 @@ public class RaftBenchmark {
         private final Raft raft = new ThreeCores().leader();
 
         Position propose() {
-            raft.step(RaftBenchmark.propose());
+            raft.handle(RaftBenchmark.propose());
             return raft.last();
         }
 
         void sync() {
-            raft.step(new Event.DiskSynced(new Synced(raft.last(), raft.ballot())));
+            raft.handle(new Event.DiskSynced(new Synced(raft.last(), raft.ballot())));
         }
 
         Event ack(NodeId from, Position matched) {
@@ -69,7 +69,7 @@ public class RaftBenchmark {
         void settle() {
             sync();
             for (var follower : ThreeCores.FOLLOWERS)
-                raft.step(ack(follower, raft.last()));
+                raft.handle(ack(follower, raft.last()));
             if (raft.appliedIndex() != raft.last().index())
                 throw new IllegalStateException("not everything is committed");
         }
@@ -86,10 +86,10 @@ public class RaftBenchmark {
     }
 
     @Benchmark
-    @OperationsPerInvocation(STEPS)
+    @OperationsPerInvocation(EVENTS)
     public void propose(Settled state, Blackhole hole) {
-        for (int i = 0; i < STEPS; i++)
-            hole.consume(state.leader.raft.step(propose()));
+        for (int i = 0; i < EVENTS; i++)
+            hole.consume(state.leader.raft.handle(propose()));
     }
 
     /// Entries that the leader has synced and sent. Each has the acknowledgement of one follower,
@@ -103,16 +103,16 @@ public class RaftBenchmark {
         public void propose() {
             leader.settle();
             acks.clear();
-            for (int i = 0; i < STEPS; i++)
+            for (int i = 0; i < EVENTS; i++)
                 acks.add(leader.ack(ThreeCores.FOLLOWERS.getFirst(), leader.propose()));
             leader.sync();
         }
     }
 
     @Benchmark
-    @OperationsPerInvocation(STEPS)
+    @OperationsPerInvocation(EVENTS)
     public void acknowledge(Proposed state, Blackhole hole) {
         for (var ack : state.acks)
-            hole.consume(state.leader.raft.step(ack));
+            hole.consume(state.leader.raft.handle(ack));
     }
 }

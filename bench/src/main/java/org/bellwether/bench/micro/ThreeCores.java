@@ -49,11 +49,11 @@ final class ThreeCores {
         }
         for (var member : members) {
             for (var other : members) {
-                if (!member.equals(other)) step(member.id(), new Event.Connected(other.id()));
+                if (!member.equals(other)) handle(member.id(), new Event.Connected(other.id()));
             }
         }
         for (int tick = 0; tick < 400 && !leader().leads(); tick++)
-            step(LEADER, new Event.Tick());
+            handle(LEADER, new Event.Tick());
         if (!leader().leads()) throw new IllegalStateException("no leader was elected");
     }
 
@@ -66,7 +66,7 @@ final class ThreeCores {
     }
 
     /// Handles an event on one core, and all events that follow from it on all cores.
-    void step(NodeId at, Event event) {
+    void handle(NodeId at, Event event) {
         perform(at, event);
         while (!inFlight.isEmpty()) {
             var next = inFlight.removeFirst();
@@ -77,7 +77,7 @@ final class ThreeCores {
 
     private void perform(NodeId at, Event event) {
         var core = core(at);
-        Effects effects = core.step(event);
+        Effects effects = core.handle(event);
         send(at, effects.sendNow());
         if (effects.persist() != null)
             perform(at, new Event.DiskSynced(new Synced(core.last(), core.ballot())));

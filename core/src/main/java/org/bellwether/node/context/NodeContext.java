@@ -16,7 +16,7 @@ public interface NodeContext {
     Raft core();
 
     /// Gives an event to the core and performs the effects.
-    void step(Event event);
+    void handle(Event event);
 
     /// Appends an entry that no caller waits for, if this node leads and log and tables have space. Check
     /// [#logHasRoom] first, unless the entry deletes keys: it may use the reserved space.

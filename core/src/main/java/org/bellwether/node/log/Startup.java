@@ -45,7 +45,7 @@ public final class Startup {
         this.started = started;
     }
 
-    /// Returns the current step, for operators.
+    /// Returns the current phase, for operators.
     public String status() {
         if (replaying == null) return "the node is starting";
         return "applying the log: " + storage.appliedIndex() + " of " + replaying.commitIndex()

@@ -47,7 +47,7 @@ public final class Leadership {
         this.changed = changed;
     }
 
-    /// Called after each step of the core.
+    /// Called after each event that the core has handled.
     public void update(Raft core) {
         completeTransfers(core);
         boolean handedOver = transferring;
@@ -109,7 +109,7 @@ public final class Leadership {
     /// @param done called once
     public void handOver(@Nullable NodeId to, long deadlineNanos,
             Consumer<PendingTransfers.End> done) {
-        context.step(new Event.Transfer(to));
+        context.handle(new Event.Transfer(to));
         var core = context.core();
         if (core == null) {
             done.accept(PendingTransfers.End.UNKNOWN);
@@ -126,7 +126,7 @@ public final class Leadership {
     public void onHeartbeat(Raft core, long nowNanos) {
         transfers.expire(nowNanos);
         if (transfers.isEmpty() || !core.leads() || core.transferring()) return;
-        context.step(new Event.Transfer(transfers.firstTarget()));
+        context.handle(new Event.Transfer(transfers.firstTarget()));
     }
 
     /// Answers the callers of running transfers, because the node stops.

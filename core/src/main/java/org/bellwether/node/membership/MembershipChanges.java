@@ -120,10 +120,10 @@ public final class MembershipChanges {
             }
         }
         if (pending.isEmpty() && core.acceptsReconfiguration()) {
-            var step = planner.nextStep(core);
-            if (step == null || !hasRoomFor(step.next())) return;
-            if (step.dead() != null) addVoterDeadEvent(core, step.dead());
-            append(core, step.next(), null);
+            var planned = planner.nextChange(core);
+            if (planned == null || !hasRoomFor(planned.next())) return;
+            if (planned.dead() != null) addVoterDeadEvent(core, planned.dead());
+            append(core, planned.next(), null);
         }
     }
 
@@ -144,7 +144,7 @@ public final class MembershipChanges {
     /// @param caller answered when the change is applied; null if the leader made it by itself
     private void append(Raft core, Membership next, @Nullable PendingWrite caller) {
         if (caller != null) appending.accept(core, caller);
-        context.step(new Event.Reconfigure(next));
+        context.handle(new Event.Reconfigure(next));
     }
 
     private void addVoterDeadEvent(Raft core, Member dead) {

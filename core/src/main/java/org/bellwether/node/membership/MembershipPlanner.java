@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// Finds the membership changes that a leader makes by itself. It promotes learners that have caught up until
 /// the cluster has as many voters as wanted, and replaces voters that have been silent for long.
 ///
-/// After each step a majority of the new voters is alive. A learner is promoted before a voter is removed.
+/// After each change a majority of the new voters is alive. A learner is promoted before a voter is
+/// removed.
 final class MembershipPlanner {
     private final NodeId self;
     private final int silentTicksMax;
@@ -107,11 +108,11 @@ final class MembershipPlanner {
     /// A change that the leader should make.
     ///
     /// @param dead the voter that is removed because it was silent for too long
-    record Step(Membership next, @Nullable Member dead) {}
+    record PlannedChange(Membership next, @Nullable Member dead) {}
 
     /// Returns the next change, or null if there is none.
     @Nullable
-    Step nextStep(Raft core) {
+    PlannedChange nextChange(Raft core) {
         var membership = core.membership();
         int voters = membership.voters().size();
         if (voters > membership.votersTarget()) return withFewerVoters(core, membership);
@@ -123,7 +124,7 @@ final class MembershipPlanner {
     }
 
     /// Removes a dead voter for good. If all are alive, the one that is furthest behind becomes a learner.
-    private @Nullable Step withFewerVoters(Raft core, Membership membership) {
+    private @Nullable PlannedChange withFewerVoters(Raft core, Membership membership) {
         var dead = deadVoter(core, membership);
         var leaving = dead != null ? dead : furthestBehind(core, membership);
         if (leaving == null) return null;
@@ -132,8 +133,8 @@ final class MembershipPlanner {
                 : ifSafe(core, membership.without(leaving), membership.find(dead));
     }
 
-    private @Nullable Step ifSafe(Raft core, Membership next, @Nullable Member dead) {
-        return safety(core, next) == Safety.SAFE ? new Step(next, dead) : null;
+    private @Nullable PlannedChange ifSafe(Raft core, Membership next, @Nullable Member dead) {
+        return safety(core, next) == Safety.SAFE ? new PlannedChange(next, dead) : null;
     }
 
     private @Nullable NodeId deadVoter(Raft core, Membership membership) {

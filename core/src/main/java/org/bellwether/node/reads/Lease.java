@@ -28,10 +28,10 @@ public class Lease {
 
     private record Round(long number, long nanos) {}
 
-    /// Called after each step of the core, before its messages are sent.
+    /// Called after each event that the core has handled, before its messages are sent.
     ///
-    /// @param beganNanos when the step began, which is before its messages were sent
-    public void stepped(Raft core, long beganNanos) {
+    /// @param beganNanos when the core got the event, which is before its messages were sent
+    public void afterEvent(Raft core, long beganNanos) {
         if (term != core.term() || !core.leads()) {
             sent.clear();
             newestRound = 0;
@@ -60,7 +60,7 @@ public class Lease {
         return sentNanos;
     }
 
-    /// Whether a read may be served now. Valid for the state of the core at its last step.
+    /// Whether a read may be served now. Valid for the state of the core after its last event.
     public boolean holds(long nowNanos, long lengthNanos) {
         return confirmedRound > 0 && nowNanos - startNanos < lengthNanos;
     }

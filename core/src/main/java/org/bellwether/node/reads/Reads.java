@@ -154,15 +154,15 @@ public final class Reads {
                 && storage.appliedIndex() >= core().commitIndex();
     }
 
-    /// @param beganNanos when this step of the core began
-    public void stepped(Raft core, long beganNanos) {
-        lease.stepped(core, beganNanos);
+    /// @param beganNanos when the core got the event
+    public void afterEvent(Raft core, long beganNanos) {
+        lease.afterEvent(core, beganNanos);
     }
 
     /// Called at the end of a turn: asks the core to confirm the reads of this turn.
     public void requestConfirmation() {
         long ticket = linearizable.ticketForTurn(loop.nanoTime());
-        if (ticket > 0) context.step(new Event.Read(ticket));
+        if (ticket > 0) context.handle(new Event.Read(ticket));
     }
 
     /// Loads the rows that new entries of the log will need.

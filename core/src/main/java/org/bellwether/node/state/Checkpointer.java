@@ -162,7 +162,7 @@ final class Checkpointer {
                 if (nearlyFull) compactedWhenFull = asked;
                 compactedThrough = Math.max(compactedThrough, asked);
             }
-            context.step(new Event.Compacted(base));
+            context.handle(new Event.Compacted(base));
         });
     }
 }

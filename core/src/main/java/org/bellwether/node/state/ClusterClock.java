@@ -12,9 +12,9 @@ import org.bellwether.storage.Stamp;
 /// and moves towards the wall clock by one part in [#SLEW], so that no key expires much too early after a wall clock was set.
 final class ClusterClock {
     static final int SLEW = 16;
-    /// The date follows larger steps of the leader's wall clock. Smaller ones come from reading two clocks one after the
-    /// other.
-    static final long STEP_MILLIS = 100;
+    /// The date follows larger jumps of the leader's wall clock. Smaller ones come from reading two
+    /// clocks one after the other.
+    static final long JUMP_MILLIS = 100;
 
     private static final long NANOS = 1_000_000;
     /// Larger values do not fit into nanoseconds since 1970.
@@ -91,12 +91,12 @@ final class ClusterClock {
     /// Returns the time for the next entry, with the date of this node's wall clock. Only for the leader.
     Stamp stamp(long nowNanos) {
         var now = now(nowNanos);
-        return now.hasDate() && isStepped(now) ? new Stamp(now.elapsedMillis(), wall()) : now;
+        return now.hasDate() && hasJumped(now) ? new Stamp(now.elapsedMillis(), wall()) : now;
     }
 
     /// Whether the date in the log is not that of this node's wall clock any more.
-    private boolean isStepped(Stamp now) {
-        return Math.abs(wall() - now.dateMillis()) > STEP_MILLIS;
+    private boolean hasJumped(Stamp now) {
+        return Math.abs(wall() - now.dateMillis()) > JUMP_MILLIS;
     }
 
     /// Returns the time for the first entry with a date.

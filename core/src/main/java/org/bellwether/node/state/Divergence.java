@@ -230,7 +230,7 @@ public final class Divergence {
     private void handOver(Raft core, @Nullable MajorityChecksum checksum) {
         if (core.transferring()) return;
         if (checksum == null) {
-            context.step(new Event.Transfer(null));
+            context.handle(new Event.Transfer(null));
             return;
         }
         // Prefer the voter heard last: the link of a dead machine may still be open.
@@ -243,7 +243,7 @@ public final class Divergence {
             next = voter;
             silentTicks = report.silentTicks();
         }
-        if (next != null) context.step(new Event.Transfer(next));
+        if (next != null) context.handle(new Event.Transfer(next));
     }
 
     private void compareWith(MajorityChecksum checksum) {

@@ -279,7 +279,7 @@ final class SnapshotFetch {
             failedSenders.clear();
             reportedSenders.clear();
             failures = 0;
-            context.step(new Event.Installed(head.position(), head.membership()));
+            context.handle(new Event.Installed(head.position(), head.membership()));
         } else {
             retryLater(now, () -> reportInstalled(now, head));
         }

@@ -70,7 +70,7 @@ final class AppendedWrites {
         work += added;
     }
 
-    /// Called after each step of the core: more disks may have the entries.
+    /// Called after each event that the core has handled: more disks may have the entries.
     void progressed(Raft core) {
         if (handedOver) return;
         if (leaderAcksPending > 0) ackSynced(core.syncedIndex());
@@ -128,7 +128,7 @@ final class AppendedWrites {
         switch (write.ack) {
             case LEADER -> {
                 leaderAcksPending--;
-                // One step of the core can report an entry as synced and as committed.
+                // The effects of one event can report an entry as synced and as committed.
                 write.answer(new Outcome.Accepted(tokenOf(at)));
             }
             case QUORUM -> write.answer(outcome);

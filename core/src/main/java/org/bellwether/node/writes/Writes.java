@@ -270,11 +270,12 @@ public final class Writes {
             payloads.add(Payload.of(stamp, commands));
             callers.add(group);
         }
-        // The callers come first: a sole voter with a fast disk may apply the entries before `step` returns.
+        // The callers come first: a sole voter with a fast disk may apply the entries before
+        // `handle` returns.
         long index = core.last().index();
         for (var group : callers)
             appended.appended(new Position(core.term(), ++index), group);
-        context.step(new Event.Propose(payloads));
+        context.handle(new Event.Propose(payloads));
     }
 
     /// Returns the end of the entry that [AppendTurn] has planned.
@@ -313,7 +314,7 @@ public final class Writes {
         appended.appended(new Position(core.term(), core.last().index() + 1), List.of(caller));
     }
 
-    /// Called after each step of the core.
+    /// Called after each event that the core has handled.
     public void progressed(Raft core) {
         appended.progressed(core);
     }

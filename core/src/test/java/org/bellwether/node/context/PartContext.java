@@ -30,8 +30,8 @@ public class PartContext implements NodeContext {
     }
 
     @Override
-    public final void step(Event event) {
-        core.step(event);
+    public final void handle(Event event) {
+        core.handle(event);
     }
 
     @Override

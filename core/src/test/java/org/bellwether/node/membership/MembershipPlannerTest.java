@@ -72,7 +72,7 @@ class MembershipPlannerTest {
         for (var member : membership.members()) {
             if (member.id().equals(A)) continue;
             alive.add(member.id());
-            step(new Event.Connected(member.id()));
+            handle(new Event.Connected(member.id()));
         }
         while (!core.leads())
             tick();
@@ -90,15 +90,15 @@ class MembershipPlannerTest {
     }
 
     private void tick() {
-        step(new Event.Tick());
+        handle(new Event.Tick());
     }
 
-    /// Performs the effects of the step, and answers for the nodes that are alive.
-    private void step(Event event) {
-        var effects = core.step(event);
+    /// Performs the effects of the event, and answers for the nodes that are alive.
+    private void handle(Event event) {
+        var effects = core.handle(event);
         effects.sendNow().forEach(sent -> answer(sent.to(), sent.message()));
         if (effects.persist() != null || !effects.sendWhenSynced().isEmpty()) {
-            step(new Event.DiskSynced(new Synced(core.last(), core.ballot())));
+            handle(new Event.DiskSynced(new Synced(core.last(), core.ballot())));
             effects.sendWhenSynced().forEach(sent -> answer(sent.to(), sent.message()));
         }
     }
@@ -107,11 +107,11 @@ class MembershipPlannerTest {
         if (!alive.contains(peer)) return;
         switch (message) {
             case Message.VoteRequest(long term, var kind, _) ->
-                step(new Event.Received(peer, new Message.VoteReply(term, kind, true)));
-            case Message.Append append -> step(new Event.Received(peer,
+                handle(new Event.Received(peer, new Message.VoteReply(term, kind, true)));
+            case Message.Append append -> handle(new Event.Received(peer,
                     new Message.AppendAck(append.term(), append.last())));
             case Message.Heartbeat(long term, long round, _) ->
-                step(new Event.Received(peer, new Message.HeartbeatReply(term, round, core.last(),
+                handle(new Event.Received(peer, new Message.HeartbeatReply(term, round, core.last(),
                         core.commitIndex())));
             default -> {
             }
@@ -164,7 +164,7 @@ class MembershipPlannerTest {
     void closedLinkMakesTheChangeUnsafe() {
         lead(membership(A, B, C));
         alive.remove(C);
-        step(new Event.Disconnected(C));
+        handle(new Event.Disconnected(C));
         assertEquals(Safety.UNSAFE, planner.safety(core, membership.without(B)));
     }
 
@@ -173,14 +173,14 @@ class MembershipPlannerTest {
     void learnerIsPromotedOnlyOnceItAnswers() {
         lead(membership(A).withLearner(member(B, false), new UUID(0, 9)));
         alive.remove(B);
-        assertNull(planner.nextStep(core));
+        assertNull(planner.nextChange(core));
         run(2 * HEARTBEAT);
-        assertNull(planner.nextStep(core));
+        assertNull(planner.nextChange(core));
         alive.add(B);
         run(HEARTBEAT);
-        var step = planner.nextStep(core);
-        assertNotNull(step);
-        assertEquals(List.of(A, B), step.next().voters());
+        var planned = planner.nextChange(core);
+        assertNotNull(planned);
+        assertEquals(List.of(A, B), planned.next().voters());
     }
 
     @Test
@@ -188,11 +188,11 @@ class MembershipPlannerTest {
         lead(membership(A, B, C, D).withVotersTarget(3));
         alive.remove(D);
         run(DEAD);
-        assertNull(planner.nextStep(core));
+        assertNull(planner.nextChange(core));
         run(HEARTBEAT);
-        var step = planner.nextStep(core);
-        assertNotNull(step);
-        assertEquals(member(D, true), step.dead());
-        assertEquals(List.of(A, B, C), step.next().voters());
+        var planned = planner.nextChange(core);
+        assertNotNull(planned);
+        assertEquals(member(D, true), planned.dead());
+        assertEquals(List.of(A, B, C), planned.next().voters());
     }
 }

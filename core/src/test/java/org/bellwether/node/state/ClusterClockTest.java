@@ -139,7 +139,7 @@ class ClusterClockTest {
         wall.addAndGet(-2 * HOUR);
         assertEquals(new Stamp(START + MINUTE, START + MINUTE - HOUR), stamp());
         wall.addAndGet(HOUR - 50);
-        assertEquals(new Stamp(START + MINUTE, START + MINUTE), stamp(), "no step");
+        assertEquals(new Stamp(START + MINUTE, START + MINUTE), stamp(), "no jump");
     }
 
     @Test

@@ -21,18 +21,18 @@ public final class Renames {
     private record Done(Path from, Path to, @Nullable Path replaced) {}
 
     @FunctionalInterface
-    public interface Steps {
+    public interface Sequence {
         void run(Renames renames) throws IOException;
     }
 
     private Renames() {}
 
-    /// @throws IOException if a step fails; everything is unchanged then, unless the message says
+    /// @throws IOException if a rename fails; everything is unchanged then, unless the message says
     ///                     otherwise
-    public static void run(Steps steps) throws IOException {
+    public static void run(Sequence sequence) throws IOException {
         var renames = new Renames();
         try {
-            steps.run(renames);
+            sequence.run(renames);
         } catch (IOException | RuntimeException failed) {
             renames.undo(failed);
             throw failed;

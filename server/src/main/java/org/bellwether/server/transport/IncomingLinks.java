@@ -144,7 +144,7 @@ final class IncomingLinks {
     void accepted(Hello hello, ChannelHandlerContext handshake, LinkSecurity security) {
         var peer = hello.from();
         var channel = handshake.channel();
-        // Runs later, so that the event does not arrive in the middle of another step.
+        // Runs later, so that the event does not arrive while the node handles another.
         var reader = new Reader(peer, channel, hello.returnAddress(), security);
         channel.closeFuture().addListener(_ -> owner.loop().execute(() -> closed(reader)));
         channel.pipeline().addLast(new FrameDecoder(owner.settings().limits().frameBytesMax()),

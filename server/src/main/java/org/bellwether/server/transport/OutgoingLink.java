@@ -144,8 +144,8 @@ final class OutgoingLink {
         connecting.addListener(done -> {
             if (!done.isSuccess()) reportUnreachable(reasonOf(done.cause()));
         });
-        // Runs later, because the close may happen within a send, in the middle of a step of the
-        // node.
+        // Runs later, because the close may happen within a send, while the node handles an
+        // event.
         dialed.closeFuture().addListener(_ -> owner.loop().execute(() -> onClosed(dialed)));
     }
 
