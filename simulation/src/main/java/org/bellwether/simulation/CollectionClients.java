@@ -24,11 +24,12 @@ import org.bellwether.simulation.collections.CollectionRequest;
 import org.bellwether.simulation.collections.CollectionRequest.Action;
 import org.bellwether.simulation.collections.CollectionRequest.Item;
 import org.bellwether.simulation.collections.DateRange;
-import org.bellwether.simulation.collections.KeySquare;
+import org.bellwether.simulation.collections.CollectionKeys;
 import org.bellwether.simulation.history.Verdict;
 
-/// Clients that use collections of all types and long strings, in several databases. They all work on one [KeySquare], which is replaced
-/// before its history is too hard to check. Some clients only send blocking commands.
+/// Clients that use collections of all types and long strings, in several databases. They all work
+/// on one set of [CollectionKeys], which is replaced before its history is too hard to check. Some
+/// clients only send blocking commands.
 final class CollectionClients {
     private static final int CLIENTS = 3;
     private static final int WAITING_CLIENTS = 3;
@@ -52,7 +53,7 @@ final class CollectionClients {
     private boolean stopped;
 
     /// @param firstEntry the last entry that was applied before the first request
-    private record UsedKeys(KeySquare square, CollectionHistory history,
+    private record UsedKeys(CollectionKeys names, CollectionHistory history,
             CollectionRequests requests, int firstEntry) {}
 
     /// The moment of a call, and the last entry that a node had applied then.
@@ -94,7 +95,7 @@ final class CollectionClients {
     private void readFrom(int place, UsedKeys keys, List<SimulatedNode> members) {
         var request = new CollectionRequest(READ_ALL, place, List.of(new Item(0, 0)), 0);
         var called = calledNow();
-        send(oneOf(members), keys.square.step(request), outcome -> {
+        send(oneOf(members), keys.names.step(request), outcome -> {
             boolean isRead = record(keys, request, called, outcome)
                     || outcome instanceof Outcome.Refused(Refusal.Conflict _);
             if (isRead) unreadKeys--;
@@ -105,7 +106,7 @@ final class CollectionClients {
 
     void checkHistories(BiConsumer<String, Verdict> report) {
         for (var keys : used)
-            report.accept(keys.square.toString(), keys.history.check());
+            report.accept(keys.names.toString(), keys.history.check());
     }
 
     // Choosing requests.
@@ -115,13 +116,13 @@ final class CollectionClients {
         var kind = oneOf(List.of(CollectionKind.values()));
         boolean isAlone = unusedDatabase + 1 < SHARED_DATABASE && chance.percent(50);
         var size = CollectionRequests.pickSize(chance, kind);
-        var square = isAlone
-                ? new KeySquare(kind, size, used.size(), unusedDatabase++, unusedDatabase++)
-                : new KeySquare(kind, size, used.size(), 0, SHARED_DATABASE);
-        var history = new CollectionHistory(square);
-        var requests = new CollectionRequests(chance, square, history,
+        var names = isAlone
+                ? new CollectionKeys(kind, size, used.size(), unusedDatabase++, unusedDatabase++)
+                : new CollectionKeys(kind, size, used.size(), 0, SHARED_DATABASE);
+        var history = new CollectionHistory(names);
+        var requests = new CollectionRequests(chance, names, history,
                 () -> wallClocks.millisOf(chance.below(nodes.size())));
-        used.add(new UsedKeys(square, history, requests, tables.appliedThrough()));
+        used.add(new UsedKeys(names, history, requests, tables.appliedThrough()));
     }
 
     private void thinkThenSend(boolean waits) {
@@ -138,7 +139,7 @@ final class CollectionClients {
             } else if (waits) {
                 await(node, keys, keys.requests.of(oneOf(blocking)));
             } else {
-                if (chance.percent(2)) expireCopy(node, keys.square);
+                if (chance.percent(2)) expireCopy(node, keys.names);
                 perform(node, keys, keys.requests.next());
             }
         });
@@ -156,7 +157,7 @@ final class CollectionClients {
         if (request.action() == Action.REPLACE || request.action() == Action.STORE
                 || request.items().size() >= MANY_ITEMS)
             onLargeWrite.run();
-        send(node, keys.square.step(request), outcome -> {
+        send(node, keys.names.step(request), outcome -> {
             record(keys, request, called, outcome);
             countRareEvents(request, outcome);
             thinkThenSend(false);
@@ -177,7 +178,7 @@ final class CollectionClients {
         var called = calledNow();
         int millis = chance.between(20, 1_200);
         boolean hasTimeout = chance.percent(70);
-        var call = keys.square.blockingCall(request, Duration.ofMillis(hasTimeout ? millis : 0));
+        var call = keys.names.blockingCall(request, Duration.ofMillis(hasTimeout ? millis : 0));
         boolean[] hasBlocked = {false};
         world.note(node.index(), "waits", request, millis);
         var reply = once(node, outcome -> {
@@ -205,13 +206,13 @@ final class CollectionClients {
     }
 
     /// The copy is outside of the histories. The rules for tables and blocks check its removal.
-    private void expireCopy(SimulatedNode node, KeySquare square) {
-        int database = square.firstDatabase();
-        var copy = Bytes.utf8("copy of " + square.key(0));
+    private void expireCopy(SimulatedNode node, CollectionKeys names) {
+        int database = names.firstDatabase();
+        var copy = Bytes.utf8("copy of " + names.key(0));
         var expiry = Expiry.after(Duration.ofMillis(chance.between(1, 500)));
         var steps = List.of(
-                KeySquare.in(database, new Command.Copy(Bytes.utf8(square.key(0)), copy, true)),
-                KeySquare.in(database,
+                CollectionKeys.in(database, new Command.Copy(Bytes.utf8(names.key(0)), copy, true)),
+                CollectionKeys.in(database,
                         new Command.Expire(copy, expiry, Command.Expire.When.ALWAYS, false)));
         var reply = once(node, _ -> {
         });
@@ -268,7 +269,7 @@ final class CollectionClients {
             if (isAnswered) world.counts().count(FaultCounts.Kind.COLLECTION_REQUESTS);
             return isAnswered;
         } catch (IllegalArgumentException wrong) {
-            world.violated(request + " on " + keys.square + " was answered with " + outcome + ": "
+            world.violated(request + " on " + keys.names + " was answered with " + outcome + ": "
                     + wrong.getMessage());
             return false;
         }

@@ -33,9 +33,9 @@ import org.bellwether.simulation.collections.CollectionRequest;
 import org.bellwether.simulation.collections.CollectionRequest.Action;
 import org.bellwether.simulation.collections.CollectionRequest.Item;
 import org.bellwether.simulation.collections.ElementSize;
-import org.bellwether.simulation.collections.KeySquare;
+import org.bellwether.simulation.collections.CollectionKeys;
 
-/// Chooses the requests on one [KeySquare].
+/// Chooses the requests on one set of [CollectionKeys].
 final class CollectionRequests {
     private static final int REQUESTS_MAX = 80;
     /// The same for a string, whose requests move more bytes.
@@ -44,21 +44,21 @@ final class CollectionRequests {
     private static final int VALUES = 100_003;
 
     private final Chance chance;
-    private final KeySquare square;
+    private final CollectionKeys keys;
     private final CollectionHistory history;
     private final LongSupplier wallMillis;
     private final int firstName;
     private int lastName;
     private int requests;
 
-    CollectionRequests(Chance chance, KeySquare square, CollectionHistory history,
+    CollectionRequests(Chance chance, CollectionKeys keys, CollectionHistory history,
             LongSupplier wallMillis) {
         this.chance = chance;
-        this.square = square;
+        this.keys = keys;
         this.history = history;
         this.wallMillis = wallMillis;
-        // Other squares have other names, so an element in the wrong key is noticed.
-        this.firstName = square.number() * 10_000 + 1;
+        // Other sets of keys have other elements, so an element in the wrong key is noticed.
+        this.firstName = keys.number() * 10_000 + 1;
         this.lastName = firstName - 1;
     }
 
@@ -84,7 +84,7 @@ final class CollectionRequests {
     }
 
     List<Action> blockingActions() {
-        return switch (square.kind()) {
+        return switch (keys.kind()) {
             case HASH, SET, STRING -> List.of();
             case LIST -> List.of(AWAIT_TAKE, AWAIT_TAKE, AWAIT_TRANSFER);
             case SORTED_SET -> List.of(AWAIT_TAKE);
@@ -94,7 +94,7 @@ final class CollectionRequests {
 
     /// The first requests only add, so that there is a large collection.
     private boolean isFilling() {
-        return !is(CollectionKind.STRING) && requests < switch (square.size()) {
+        return !is(CollectionKind.STRING) && requests < switch (keys.size()) {
             case MIXED -> 8;
             case SHORT -> 3;
             case LONG -> 14;
@@ -103,14 +103,14 @@ final class CollectionRequests {
 
     private Action pickAction() {
         if (isFilling() || chance.percent(is(CollectionKind.STRING) ? 15 : 30)) return ADD;
-        if (chance.percent(3) && square.firstDatabase() != 0)
+        if (chance.percent(3) && keys.firstDatabase() != 0)
             return oneOf(SWAP_DATABASES, SWAP_DATABASES, FLUSH_DATABASE);
         if (chance.percent(12)) return oneOf(DELETE, RENAME, RENAME, MOVE, COPY, COPY);
         if (chance.percent(35))
             return oneOf(is(CollectionKind.STRING) ? READ_ALL : COUNT, LOOK_UP, READ_ALL);
         // The model must try each member for an `SPOP` with an unknown outcome.
-        var takeMember = square.size() == ElementSize.MIXED ? TAKE : REMOVE;
-        return switch (square.kind()) {
+        var takeMember = keys.size() == ElementSize.MIXED ? TAKE : REMOVE;
+        return switch (keys.kind()) {
             case HASH -> oneOf(TAKE, REMOVE, SET_DATES, SET_DATES);
             case LIST -> oneOf(TAKE, TAKE, REMOVE, PREPEND, TRANSFER, TRIM, STORE);
             case SET -> oneOf(takeMember, takeMember, REMOVE, REMOVE, TRANSFER, TRANSFER, STORE);
@@ -125,7 +125,7 @@ final class CollectionRequests {
         boolean isFilling = action == ADD && isFilling();
         // Waiting clients mostly use the other database, where keys are often empty.
         int usualPlace = action.blocks() ? 2 : 0;
-        int place = chance.percent(55) || isFilling && square.size() != ElementSize.MIXED
+        int place = chance.percent(55) || isFilling && keys.size() != ElementSize.MIXED
                 ? usualPlace
                 : chance.below(4);
         boolean hasDate = is(CollectionKind.HASH) && !isFilling
@@ -141,7 +141,7 @@ final class CollectionRequests {
         long amount = switch (action) {
             case AWAIT_TAKE -> 1;
             case REMOVE -> history.idOf(items.getFirst().name());
-            case TRIM, LOOK_UP -> chance.between(1, square.size() == ElementSize.MIXED ? 20 : 150);
+            case TRIM, LOOK_UP -> chance.between(1, keys.size() == ElementSize.MIXED ? 20 : 150);
             default -> chance.between(1, 3);
         };
         return new CollectionRequest(action, place, items, amount);
@@ -154,7 +154,7 @@ final class CollectionRequests {
                 || action == REMOVE && !is(CollectionKind.LIST);
         if (!takesMany || place != 0 || is(CollectionKind.STREAM) || is(CollectionKind.STRING))
             return 1;
-        return switch (square.size()) {
+        return switch (keys.size()) {
             case MIXED -> chance.between(1, 4);
             case SHORT -> isFilling() || chance.percent(action == REMOVE ? 80 : 15)
                     ? chance.between(100, 300)
@@ -172,7 +172,7 @@ final class CollectionRequests {
     }
 
     private boolean is(CollectionKind kind) {
-        return square.kind() == kind;
+        return keys.kind() == kind;
     }
 
     private Action oneOf(Action... choices) {

@@ -69,7 +69,7 @@ final class Invariants {
         contents.put(bootstrap.position(), new Content(0, bootstrap.payloadCrc()));
         for (int i = 0; i < ids.length; i++) {
             nodes[i] = new WatchedNode();
-            if (i < founders) nodes[i].hasBootstrap();
+            if (i < founders) nodes[i].addBootstrapEntry();
         }
         memberships = new MembershipRules(world, violations, new MembershipContext(), bootstrap);
         tables = new TableRules(violations, new TableContext(), world.counts());
@@ -125,7 +125,7 @@ final class Invariants {
         require(!wipedNodes.containsKey(id),
                 () -> name(node) + " has its former ID again, without its disk");
         ids[node] = id;
-        nodes[node].hasBootstrap();
+        nodes[node].addBootstrapEntry();
     }
 
     /// Whether, without this node, every membership that may be in effect still has a majority of

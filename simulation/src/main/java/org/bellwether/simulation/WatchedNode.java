@@ -29,9 +29,10 @@ final class WatchedNode {
     /// All positions that this process has written and synced, even if they were truncated later.
     final Set<Position> everSynced = new HashSet<>();
     final List<Position> unsynced = new ArrayList<>();
-    /// After an unsynced truncation, it is uncertain which entries survive from this index on.
-    /// After the end of the log if there is none.
+    /// The first index of a truncation that is not synced: a power failure may leave the old or the
+    /// new entries there. `Long.MAX_VALUE` if there is no such truncation.
     long uncertainFrom = Long.MAX_VALUE;
+    /// The candidate that it voted for, by term.
     final Map<Long, NodeId> votes = new HashMap<>();
     long promisedTerm;
     /// The term of the last written ballot, synced or not.
@@ -57,12 +58,12 @@ final class WatchedNode {
     long localRevision;
 
     /// Adds the first entry of every log.
-    void hasBootstrap() {
+    void addBootstrapEntry() {
         written.add(0);
         synced.add(0);
     }
 
-    /// The state that belongs to a copy of the data folder.
+    /// Returns the state of a copy of the data folder, which no process has opened yet.
     WatchedNode copy() {
         var copy = new WatchedNode();
         copy.corrupted = corrupted;
@@ -91,6 +92,7 @@ final class WatchedNode {
         return synced.at(position.index()) == position.term();
     }
 
+    /// The terms of a log's entries, by index.
     static final class Terms {
         private long[] terms = new long[64];
         private int size;

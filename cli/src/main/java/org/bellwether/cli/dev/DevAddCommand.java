@@ -87,7 +87,7 @@ final class DevAddCommand implements Runnable {
     /// Returns the nodes that answer for the folder's cluster. Another cluster may use the same ports,
     /// and would accept a new node, too.
     private List<Integer> runningNodes(DevLayout layout) {
-        var cluster = DevFolder.cluster(dir);
+        var cluster = DevFolder.clusterId(dir);
         var found = new ArrayList<Integer>();
         var reasons = new ArrayList<String>();
         for (int number : layout.numbers()) {
@@ -184,7 +184,7 @@ final class DevAddCommand implements Runnable {
                 }
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }
-            DevFolder.record(dir, larger);
+            DevFolder.saveLayout(dir, larger);
         }
     }
 

@@ -187,7 +187,7 @@ final class DevCluster {
         }
         int number = larger.nodes();
         if (watch.answers(larger.http(number))) {
-            DevFolder.record(dir, larger);
+            DevFolder.saveLayout(dir, larger);
             layout = larger;
             System.out.println(DevLayout.name(number) + " has joined: http://"
                     + larger.http(number));

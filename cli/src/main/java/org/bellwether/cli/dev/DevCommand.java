@@ -64,7 +64,7 @@ public final class DevCommand implements Runnable {
             if (fresh) folder.empty();
             var layout = layout(folder);
             refuseIfRunning(layout);
-            DevFolder.record(dir, layout);
+            DevFolder.saveLayout(dir, layout);
             DevAddCommand.deleteRequest(dir);
             new DevCluster(dir, layout, DevFolder.foreignNodes(dir, layout)).run();
         } catch (StartException refused) {
@@ -82,7 +82,7 @@ public final class DevCommand implements Runnable {
     }
 
     private DevLayout layout(DevFolder folder) throws StartException {
-        var found = DevFolder.found(dir);
+        var found = DevFolder.currentLayout(dir);
         var base = found == null
                 ? new DevLayout(NODES, 7401, 6401, 7501)
                 : found;
@@ -94,7 +94,7 @@ public final class DevCommand implements Runnable {
                 respReads == null ? base.respReads() : respReads);
         if (found == null) {
             refuseTakenPorts(wanted);
-            folder.found(wanted, voters);
+            folder.createCluster(wanted, voters);
         } else if (voters != null) {
             throw new Failure(Exit.USAGE, "--voters is for a new cluster, but " + dir
                     + " contains one; `bell voters N` changes its target");

@@ -145,7 +145,7 @@ public final class DevFolder implements AutoCloseable {
 
     /// Returns the saved layout with all nodes that have joined since. If `bell dev` was killed before it recorded such a
     /// node, the node is still a member, and the cluster may need its vote. A folder without a complete node does not count.
-    static @Nullable DevLayout found(Path dir) throws StartException {
+    static @Nullable DevLayout currentLayout(Path dir) throws StartException {
         var layout = layout(dir);
         while (layout != null && layout.nodes() < DevLayout.NODES_MAX) {
             var next = DevLayout.folder(dir, layout.nodes() + 1);
@@ -156,7 +156,7 @@ public final class DevFolder implements AutoCloseable {
     }
 
     /// Returns the ID of the folder's cluster.
-    static String cluster(Path dir) {
+    static String clusterId(Path dir) {
         var file = dir.resolve(LAYOUT);
         try {
             var line = CLUSTER_LINE.matcher(Files.readString(file));
@@ -176,12 +176,12 @@ public final class DevFolder implements AutoCloseable {
             var cluster = clusterOfNode(dir, number);
             if (cluster != null) clusters.put(number, cluster);
         }
-        if (!clusters.isEmpty() && !clusters.containsValue(cluster(dir))) {
+        if (!clusters.isEmpty() && !clusters.containsValue(clusterId(dir))) {
             var adopted = clusters.firstEntry().getValue();
             edit(dir, saved -> CLUSTER_LINE.matcher(saved)
                     .replaceFirst("#" + CLUSTER.formatted(adopted)));
         }
-        clusters.values().removeIf(cluster(dir)::equals);
+        clusters.values().removeIf(clusterId(dir)::equals);
         return clusters;
     }
 
@@ -197,7 +197,7 @@ public final class DevFolder implements AutoCloseable {
     }
 
     /// Saves the number of nodes and the consistency of reads. The rest never changes.
-    static void record(Path dir, DevLayout layout) {
+    static void saveLayout(Path dir, DevLayout layout) {
         edit(dir, saved -> saved.replaceFirst("(?m)^nodes=.*$", "nodes=" + layout.nodes())
                 .replaceFirst("(?m)^resp-reads=.*$",
                         "resp-reads=" + RespReads.text(layout.respReads())));
@@ -222,14 +222,14 @@ public final class DevFolder implements AutoCloseable {
     }
 
     /// Creates a cluster with the default number of voters.
-    void found(DevLayout layout) throws StartException {
-        found(layout, null);
+    void createCluster(DevLayout layout) throws StartException {
+        createCluster(layout, null);
     }
 
     /// Creates a cluster: writes the same bootstrap record to every node's folder.
     ///
     /// @param voters target number of voters; null for the default
-    void found(DevLayout layout, @Nullable Integer voters) throws StartException {
+    void createCluster(DevLayout layout, @Nullable Integer voters) throws StartException {
         var founders = layout.numbers().stream()
                 .map(i -> new Founder(DevLayout.folder(dir, i), DevLayout.name(i), layout.http(i),
                         layout.peer(i), new RespAddresses(layout.resp(i), layout.respCluster(i))))

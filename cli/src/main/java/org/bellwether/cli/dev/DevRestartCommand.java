@@ -51,7 +51,7 @@ final class DevRestartCommand implements Runnable {
             throw new Failure(Exit.USAGE, node + " is running as process " + running.pid());
         });
         var cluster = DevFolder.clusterOfNode(dir, number);
-        if (cluster != null && !cluster.equals(DevFolder.cluster(dir)))
+        if (cluster != null && !cluster.equals(DevFolder.clusterId(dir)))
             throw new Failure(Exit.USAGE, DevLayout.foreign(dir, number, cluster));
         if (DevFolder.isHeld(dir)) {
             ask(folder);

@@ -32,6 +32,7 @@ final class LeaderRelief {
     void handOver(Raft core, @Nullable NodeId next, long nowNanos) {
         boolean isRare = changes.size() <= CHANGES_MAX
                 || nowNanos - changes.getFirst() >= PERIOD_NANOS;
-        if (next != null && isRare && !core.transferring()) context.handle(new Event.Transfer(next));
+        if (next != null && isRare && !core.transferring())
+            context.handle(new Event.Transfer(next));
     }
 }

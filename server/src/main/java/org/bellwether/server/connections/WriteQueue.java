@@ -18,26 +18,27 @@ import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Upload;
 import org.bellwether.api.WriteCaller;
 
-/// Gives the writes of all clients of one port to the store, but only so many at the same time. The others wait here instead
-/// of being refused, and [ClientWrites] stops their connections. This ends without the clients: the store answers every write,
-/// at its timeout at the latest.
+/// Limits the writes of one port's clients that are in the store at the same time. Further writes
+/// wait here instead of being refused, and [ClientWrites] stops reading their connections. The
+/// queue drains whatever the clients do, because the store answers every write by its timeout.
 ///
-/// Small and large writes have a limit and a queue each, so that a client with small writes does not wait for others that
-/// send megabytes. Writes that return values, such as `GETDEL`, cannot be refused once they are applied. So they start only
-/// when there is memory for the largest values, and small ones of them wait in a queue of their own.
+/// Small and large writes have a limit and a queue each, so that a client with small writes does
+/// not wait for others that send megabytes. Writes that return values, such as `GETDEL`, cannot be
+/// refused once they are applied. So they start only when there is memory for the largest values,
+/// and the small ones among them have a queue of their own.
 ///
-/// Large requests that have arrived in part also take memory. Above a limit, or while complete ones wait, their connections
-/// pause, and then finish their requests a few at a time.
+/// Incomplete large requests also take memory. Above a limit, or while complete ones wait, their
+/// connections pause, and then finish their requests a few at a time.
 public final class WriteQueue {
     private static final int SMALL_BYTES_MAX = 16 * 1024;
     /// Memory of a write beside its bytes.
     private static final int OVERHEAD_BYTES = 256;
-    /// Size of the store's own queue, divided by the limit of each queue here. So all ports of a node together leave half
-    /// of that queue to the writes of other nodes.
-    private static final int QUEUE_PART = 16;
+    /// Each lane may fill a sixteenth of the store's own queue. So all ports of a node together
+    /// leave half of that queue to the writes of other nodes.
+    private static final int LANE_SHARE_DIVISOR = 16;
     private static final long CHECK_INTERVAL_MILLIS = 100;
-    /// Memory of all clients, divided by that of large requests that have arrived in part.
-    private static final int MEMORY_PART = 4;
+    /// Incomplete large requests may take a quarter of the memory for all clients.
+    private static final int INCOMPLETE_SHARE_DIVISOR = 4;
     /// Paused connections that continue at each check. Another one follows each large write.
     private static final int RESUMED_MAX = 4;
 
@@ -50,19 +51,19 @@ public final class WriteQueue {
     /// Writes that the store splits into pieces.
     private final Lane inPieces;
     private final ClientMemory memory;
-    private final long receivedBytesMax;
-    private long receivedBytes;
+    private final long incompleteBytesMax;
+    private long incompleteBytes;
     private final Deque<ClientWrites> paused = new ArrayDeque<>();
     private boolean checkScheduled;
 
     /// @param memory of all clients of the port
     public WriteQueue(KeyValueStore store, EventLoop loop, ClientMemory memory) {
         this.memory = memory;
-        this.receivedBytesMax = memory.bytesMax() / MEMORY_PART;
+        this.incompleteBytesMax = memory.bytesMax() / INCOMPLETE_SHARE_DIVISOR;
         this.store = store;
         this.loop = loop;
         this.timeoutMax = Duration.ofMillis(store.limits().timeoutMillisMax());
-        long bytesMax = store.limits().inboxBytesMax() / QUEUE_PART;
+        long bytesMax = store.limits().inboxBytesMax() / LANE_SHARE_DIVISOR;
         this.small = new Lane(bytesMax);
         this.large = new Lane(bytesMax);
         this.returning = new Lane(bytesMax);
@@ -215,14 +216,14 @@ public final class WriteQueue {
         }
     }
 
-    /// Counts more or fewer bytes of large requests that have arrived in part.
+    /// @param more bytes of incomplete large requests; negative for fewer
     void countReceived(long more) {
-        receivedBytes += more;
+        incompleteBytes += more;
     }
 
     /// @return whether the connection must pause until [ClientWrites#resume]
     boolean pause(ClientWrites client) {
-        if (large.waiting.isEmpty() && receivedBytes <= receivedBytesMax) return false;
+        if (large.waiting.isEmpty() && incompleteBytes <= incompleteBytesMax) return false;
         paused.addLast(client);
         scheduleCheck();
         return true;

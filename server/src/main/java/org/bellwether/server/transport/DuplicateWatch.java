@@ -100,7 +100,7 @@ final class DuplicateWatch {
         if (claim.getMostSignificantBits() == process) return "this is the same process";
         boolean isOlder = !hello.expectedNode().equals(self.node())
                 && claim.getLeastSignificantBits() > uptimeMillis();
-        if (!isOlder) return DuplicateProbe.continues(self, owner.settings().about());
+        if (!isOlder) return DuplicateProbe.continues(self, owner.settings().processInfo());
         // The other process tells more about itself, for the operator of this one.
         ask(hello.returnAddress(), true);
         return DuplicateProbe.stops(self);

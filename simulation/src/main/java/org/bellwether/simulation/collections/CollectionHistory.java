@@ -18,8 +18,9 @@ import org.bellwether.simulation.history.Operation;
 import org.bellwether.simulation.history.Verdict;
 import org.jspecify.annotations.Nullable;
 
-/// The requests on one [KeySquare] with their answers. If it is linearizable and ends with reads of all keys, then no element
-/// was handed out twice, none was lost except to a request with an unknown outcome, and the IDs of each stream have only risen.
+/// The requests on one set of [CollectionKeys] with their answers. If it is linearizable and ends
+/// with reads of all keys, then no element was handed out twice, none was lost except to a request
+/// with an unknown outcome, and the IDs of each stream have only risen.
 public final class CollectionHistory {
     private final CollectionKind kind;
     private final ElementSize size;
@@ -34,9 +35,9 @@ public final class CollectionHistory {
     /// The time of a request, from its call to its answer.
     public record Span(long called, long returned, DateRange dates) {}
 
-    public CollectionHistory(KeySquare square) {
-        this.kind = square.kind();
-        this.size = square.size();
+    public CollectionHistory(CollectionKeys keys) {
+        this.kind = keys.kind();
+        this.size = keys.size();
         this.model = new CollectionModel(kind, size, ids);
     }
 
@@ -139,7 +140,7 @@ public final class CollectionHistory {
                 numbers.add(name);
                 if (id != 0) noteId(name, id);
             } else if (Character.isDigit(first) && dash > 0) {
-                id = (Long.parseLong(line.substring(0, dash)) << KeySquare.SEQUENCE_BITS)
+                id = (Long.parseLong(line.substring(0, dash)) << CollectionKeys.SEQUENCE_BITS)
                         + Long.parseLong(line.substring(dash + 1));
             } else if (first == ':' || Character.isDigit(first)) {
                 numbers.add(Integer.parseInt(line.substring(first == ':' ? 1 : 0)));

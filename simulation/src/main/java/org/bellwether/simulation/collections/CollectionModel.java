@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.bellwether.simulation.collections.CollectionRequest.Action;
 import org.bellwether.simulation.collections.CollectionRequest.Item;
 
-/// A model of Redis's commands on the four keys of a [KeySquare]. A reply is reduced to the numbers in it.
+/// A model of Redis's commands on four [CollectionKeys]. A reply is reduced to its numbers.
 final class CollectionModel {
     static final List<Integer> ERROR = List.of(-1);
     static final List<Contents> EMPTY = Collections.nCopies(4, Contents.ABSENT);
@@ -30,21 +30,28 @@ final class CollectionModel {
     private final Comparator<Item> order;
     private final Map<Integer, Long> ids;
 
-    /// @param isKept whether the key exists also without items
+    /// What a key is while it has no items.
+    enum WhenEmpty {
+        ABSENT,
+        /// A stream exists also without entries.
+        KEPT,
+        /// A hash whose fields have all expired exists until the leader removes it.
+        EXPIRED
+    }
+
     /// @param lastId the last ID of the stream that any reply has shown
-    record Contents(List<Item> items, boolean isKept, boolean hasGroup, long lastId) {
-        static final Contents ABSENT = new Contents(List.of(), false, false, 0);
-        /// A key whose fields have all expired. No stream has its last ID.
-        static final Contents EXPIRED_HASH = new Contents(List.of(), true, false, -1);
+    record Contents(List<Item> items, WhenEmpty whenEmpty, boolean hasGroup, long lastId) {
+        static final Contents ABSENT = new Contents(List.of(), WhenEmpty.ABSENT, false, 0);
+        static final Contents EXPIRED_HASH = new Contents(List.of(), WhenEmpty.EXPIRED, false, 0);
 
         Contents with(List<Item> changed) {
-            return equals(EXPIRED_HASH) && !changed.isEmpty()
+            return whenEmpty == WhenEmpty.EXPIRED && !changed.isEmpty()
                     ? ABSENT.with(changed)
-                    : new Contents(changed, isKept, hasGroup, lastId);
+                    : new Contents(changed, whenEmpty, hasGroup, lastId);
         }
 
         boolean exists() {
-            return isKept || !items.isEmpty();
+            return whenEmpty != WhenEmpty.ABSENT || !items.isEmpty();
         }
 
         int indexOf(int name) {
@@ -99,7 +106,8 @@ final class CollectionModel {
             case AWAIT_ENTRY -> only(state, shown(own.items.subList(0, Math.min(1, size))));
             case CREATE_GROUP -> own.hasGroup
                     ? only(state, ERROR)
-                    : only(with(state, place, new Contents(own.items, true, true, own.lastId)),
+                    : only(with(state, place,
+                            new Contents(own.items, WhenEmpty.KEPT, true, own.lastId)),
                             List.of());
             case READ_PENDING -> only(state, own.hasGroup
                     ? shown(own.items.stream().filter(item -> item.value() == PENDING).toList())
@@ -254,7 +262,8 @@ final class CollectionModel {
         var items = new ArrayList<>(own.items);
         items.add(new Item(request.name(), UNDELIVERED));
         return only(with(state, request.place(),
-                new Contents(items, true, own.hasGroup, id == null ? own.lastId : id)), List.of());
+                new Contents(items, WhenEmpty.KEPT, own.hasGroup, id == null ? own.lastId : id)),
+                List.of());
     }
 
     private List<Transition> deliver(List<Contents> state, CollectionRequest request) {

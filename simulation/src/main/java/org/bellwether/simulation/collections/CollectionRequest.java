@@ -2,7 +2,7 @@ package org.bellwether.simulation.collections;
 
 import java.util.List;
 
-/// A client's request for a [KeySquare], for any type of collection. Elements are numbers here.
+/// A client's request for [CollectionKeys], for any type of collection. Elements are numbers here.
 ///
 /// @param place  the key, from 0 to 3. Bit 0 chooses its name and bit 1 its database
 /// @param items  the elements that the request adds, removes or lets expire. Other requests use at most the first

@@ -1,6 +1,6 @@
 package org.bellwether.simulation.collections;
 
-/// The length of the elements in a [KeySquare].
+/// The length of the elements in [CollectionKeys].
 public enum ElementSize {
     /// A few fill a block, and some are longer than a block.
     MIXED,

@@ -93,7 +93,7 @@ class DevAddTest {
     void addStartsTheNodeItselfIfDevIsNotRunning(@TempDir Path dir)
             throws IOException, StartException {
         try (var folder = DevFolder.claim(dir)) {
-            folder.found(one);
+            folder.createCluster(one);
         }
         var refused = expect(Exit.UNAVAILABLE, 0, "dev", "add", "--dir", dir.toString());
         assertTrue(refused.contains("no node of " + dir + " answers"), refused);
@@ -127,7 +127,7 @@ class DevAddTest {
     void nodeNeverJoinsAnotherCluster(@TempDir Path dir) throws IOException, StartException {
         var ours = dir.resolve("ours");
         try (var folder = DevFolder.claim(ours)) {
-            folder.found(one);
+            folder.createCluster(one);
         }
         try (var other = BellProcess.start("serve", "--new", "--dir",
                 dir.resolve("other").toString(), "--http", one.http(1).toString(), "--peer",
@@ -155,7 +155,7 @@ class DevAddTest {
 
         var full = dir.resolve("full");
         try (var folder = DevFolder.claim(full)) {
-            folder.found(
+            folder.createCluster(
                     new DevLayout(7, ports, ports + 2 * PORTS_PER_KIND, ports + PORTS_PER_KIND));
         }
         var eighth = expect(Exit.USAGE, 0, "dev", "add", "--dir", full.toString());
@@ -164,7 +164,7 @@ class DevAddTest {
 
         var tight = dir.resolve("tight");
         try (var folder = DevFolder.claim(tight)) {
-            folder.found(new DevLayout(3, ports, ports + 3, ports + 6));
+            folder.createCluster(new DevLayout(3, ports, ports + 3, ports + 6));
         }
         var overlap = expect(Exit.USAGE, 0, "dev", "add", "--dir", tight.toString());
         assertTrue(overlap.contains("overlap for 4 nodes"), overlap);

@@ -14,9 +14,12 @@ import org.bellwether.api.RedisCall;
 import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Step;
 
-/// Two key names in two databases, which hold collections of one type. Requests move elements and whole collections between
-/// these four keys, so they have one history together.
-public record KeySquare(CollectionKind kind, ElementSize size, int number, int firstDatabase,
+/// Four keys that hold collections of one type: two names, each in two databases. Requests move
+/// elements and whole collections between them, so they have one history together. A *place* from 0
+/// to 3 selects a key: 0 and 1 are in the first database, and even places have the first name.
+///
+/// @param number makes the names unique within a run
+public record CollectionKeys(CollectionKind kind, ElementSize size, int number, int firstDatabase,
         int secondDatabase) {
     /// The bits of a stream ID's sequence number, when the ID is one number.
     static final int SEQUENCE_BITS = 16;
