@@ -402,25 +402,6 @@
   </build>
 
   <profiles>
-    <!-- The same compiler with the same checks, in a JVM that keeps running between the modules. Maven warns that it ignores
-         the toolchain. A build with other checks, as that of `./bell`, starts javac itself. -->
-    <profile>
-      <id>warm-compiler</id>
-      <activation>
-        <os>
-          <name>linux</name>
-        </os>
-        <file>
-          <exists>/usr/bin/flock</exists>
-        </file>
-        <property>
-          <name>!javac.checks</name>
-        </property>
-      </activation>
-      <properties>
-        <maven.compiler.executable>${maven.multiModuleProjectDirectory}/build/javac</maven.compiler.executable>
-      </properties>
-    </profile>
     <!-- Publishes the libraries for programs that run a node themselves; docs/java.md has the command. -->
     <profile>
       <id>release</id>
