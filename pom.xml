@@ -37,8 +37,13 @@
     <maven.compiler.release>25</maven.compiler.release>
     <jdk.range>[25,26)</jdk.range>
     <!-- Compiler checks in addition to its own lint. `./bell` builds without them, to start faster.
-         The path is relative to a module, because Error Prone would split an absolute one at its blanks. -->
-    <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:OperatorPrecedence:OFF -Xep:AddressSelection:OFF -Xep:ImmutableEnumChecker:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:RemoveUnusedImports:WARN -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF @../build/unused-checks.txt</javac.checks>
+         The path is relative to a module: Error Prone would split an absolute one at its blanks.
+         The checks that are off:
+         OperatorPrecedence    we write `a || b && c` without parentheses
+         MissingSummary        a comment that only explains a parameter or the result is enough
+         ArrayRecordComponent  keys, values and messages are byte arrays, which we do not copy -->
+    <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RemoveUnusedImports:WARN -Xep:FutureReturnValueIgnored:${ignored.futures} -Xep:OperatorPrecedence:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF @../build/unused-checks.txt</javac.checks>
+    <ignored.futures>WARN</ignored.futures>
     <!-- Published libraries change both. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <java.module.name>org.bellwether</java.module.name>

@@ -110,7 +110,7 @@ public final class SetLoad {
                 out.setByte(at, '0' + key % 10);
             if (waits) out.writeBytes(WAIT);
             sent = System.nanoTime();
-            to.writeAndFlush(out, to.voidPromise());
+            var _ = to.writeAndFlush(out, to.voidPromise());
         }
 
         @Override

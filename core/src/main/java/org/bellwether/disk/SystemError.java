@@ -26,6 +26,7 @@ public enum SystemError {
     /// On Linux.
     private final int number;
     private final String english;
+    @SuppressWarnings("ImmutableEnumChecker") // A cache, filled once.
     private @Nullable String translated;
 
     SystemError(int number, String english) {

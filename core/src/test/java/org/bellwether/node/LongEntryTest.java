@@ -95,6 +95,7 @@ class LongEntryTest {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // Both nested futures are awaited.
     void theLoopAnswersMeanwhile_withTheStateBeforeTheEntry() {
         var during = betweenSlices(() -> {
             var length = new CompletableFuture<Outcome>();

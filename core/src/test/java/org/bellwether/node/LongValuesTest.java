@@ -160,7 +160,7 @@ class LongValuesTest {
 
         @Override
         public Object connection() {
-            return reserved;
+            return this;
         }
 
         @Override

@@ -41,8 +41,8 @@ final class RunningNode implements EmbeddedNode {
         server = Server.start(config, halted::complete);
         client = server.client(CALLBACKS);
         // The event loop reports the failure, and cannot close itself.
-        halted.thenAcceptAsync(_ -> close(),
-                task -> Thread.ofPlatform().name("bellwether-stop").start(task));
+        var _ = halted
+                .thenRun(() -> Thread.ofPlatform().name("bellwether-stop").start(this::close));
     }
 
     static boolean exists(NodeConfig config) throws NodeStartException {

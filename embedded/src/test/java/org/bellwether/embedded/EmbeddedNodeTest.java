@@ -151,7 +151,7 @@ class EmbeddedNodeTest {
         var end = new CountDownLatch(1);
         var blocked = new ArrayList<CompletableFuture<Void>>();
         for (int i = 0; i < 100; i++) {
-            client(node).put(KEY, VALUE).thenRun(() -> {
+            var _ = client(node).put(KEY, VALUE).thenRun(() -> {
                 throw new IllegalStateException("a mistake of the program");
             });
             blocked.add(client(node).put(KEY, VALUE).thenAccept(_ -> awaitLatch(end)));

@@ -420,7 +420,7 @@ public final class Server implements AutoCloseable {
             node.close(() -> ended.complete(null));
             http.close();
             resp.forEach(RespServer::close);
-            CompletableFuture
+            var _ = CompletableFuture
                     .allOf(ports().values().stream().map(port -> port.closed(LAST_REPLIES_MAX))
                             .toArray(CompletableFuture[]::new))
                     .thenRun(() -> sent.complete(null));

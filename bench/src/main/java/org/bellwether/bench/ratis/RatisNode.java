@@ -1,6 +1,7 @@
 package org.bellwether.bench.ratis;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,7 +83,9 @@ public final class RatisNode implements BenchFront.Store {
         };
         var node = new RatisNode(number, Path.of(args[1]), Integer.parseInt(args[2]), rpc);
         BenchFront.open(EventLoops.open("front", 1),
-                new InetSocketAddress("127.0.0.1", Integer.parseInt(args[3]) + number), node);
+                new InetSocketAddress(InetAddress.getLoopbackAddress(),
+                        Integer.parseInt(args[3]) + number),
+                node);
     }
 
     @Override

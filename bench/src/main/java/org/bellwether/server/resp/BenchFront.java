@@ -97,7 +97,7 @@ public final class BenchFront {
             var written = puts;
             putters = new ArrayList<>();
             puts = new ArrayList<>();
-            store.put(written).whenComplete((_, failed) -> loop.execute(() -> {
+            var _ = store.put(written).whenComplete((_, failed) -> loop.execute(() -> {
                 for (var each : waiting)
                     each.putDone(failed);
             }));
@@ -105,7 +105,7 @@ public final class BenchFront {
         if (!gets.isEmpty()) {
             var asked = gets;
             gets = new ArrayList<>();
-            store.readable().whenComplete((_, failed) -> loop.execute(() -> {
+            var _ = store.readable().whenComplete((_, failed) -> loop.execute(() -> {
                 for (var each : asked)
                     each.from.getDone(failed, each.key);
             }));
@@ -137,7 +137,7 @@ public final class BenchFront {
                 for (var next = parser.next(in); next != Parsed.Incomplete.INSTANCE; next = parser
                         .next(in)) {
                     if (!(next instanceof Parsed.Request request)) {
-                        from.close();
+                        var _ = from.close();
                         return;
                     }
                     waiting.add(request.arguments());
@@ -196,7 +196,9 @@ public final class BenchFront {
             flushQueued = false;
             if (context == null || writer == null) return;
             var bytes = writer.take();
-            if (bytes != null) context.writeAndFlush(bytes, context.voidPromise());
+            if (bytes != null) {
+                var _ = context.writeAndFlush(bytes, context.voidPromise());
+            }
         }
 
         private void putDone(@Nullable Throwable failed) {
@@ -225,7 +227,7 @@ public final class BenchFront {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext from, Throwable broken) {
-            from.close();
+            var _ = from.close();
         }
     }
 }

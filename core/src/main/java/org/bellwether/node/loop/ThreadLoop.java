@@ -34,7 +34,7 @@ public final class ThreadLoop implements Loop, AutoCloseable {
 
     @Override
     public void schedule(Duration delay, Runnable task) {
-        thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @Override

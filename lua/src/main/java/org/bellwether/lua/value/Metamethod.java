@@ -8,5 +8,6 @@ public enum Metamethod {
 
     CONCAT, EQ, LT, LE, TOSTRING, METATABLE;
 
+    @SuppressWarnings("ImmutableEnumChecker") // The bytes of a string never change.
     final LuaString key = LuaString.of("__" + name().toLowerCase(Locale.ROOT));
 }

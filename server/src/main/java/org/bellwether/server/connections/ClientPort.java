@@ -216,6 +216,8 @@ public final class ClientPort<C extends ClientConnection> {
 
     /// Accepts no more connections; the open ones stay.
     public void stopListening() {
-        if (listening != null) listening.close();
+        if (listening != null) {
+            var _ = listening.close();
+        }
     }
 }

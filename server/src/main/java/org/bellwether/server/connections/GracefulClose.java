@@ -29,7 +29,9 @@ public final class GracefulClose {
     /// @return whether the connection waited only for this, and is closed
     public boolean onInputEnd(Channel channel) {
         inputEnded = true;
-        if (discardingInput) channel.close();
+        if (discardingInput) {
+            var _ = channel.close();
+        }
         return discardingInput;
     }
 
@@ -59,10 +61,10 @@ public final class GracefulClose {
                 && channel instanceof DuplexChannel duplex) {
             discardingInput = true;
             startNanos = System.nanoTime();
-            duplex.shutdownOutput();
+            var _ = duplex.shutdownOutput();
             channel.config().setAutoRead(true);
         } else {
-            channel.close();
+            var _ = channel.close();
         }
     }
 

@@ -49,7 +49,7 @@ public final class SlicedWrites extends ChannelOutboundHandlerAdapter {
             while (bytes.readableBytes() > SLICE_BYTES)
                 queue.add(bytes.readRetainedSlice(SLICE_BYTES), ctx.newPromise());
         } else if (queue.isEmpty()) {
-            ctx.write(message, promise);
+            var _ = ctx.write(message, promise);
             return;
         }
         queue.add(message, promise.unvoid());

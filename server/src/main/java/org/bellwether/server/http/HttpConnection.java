@@ -119,7 +119,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     public void channelActive(ChannelHandlerContext ctx) {
         if (!server.port().add(this)) {
             draining = true;
-            ctx.close();
+            var _ = ctx.close();
         }
     }
 
@@ -175,7 +175,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         if (!continuePending || isBusy()) return;
         continuePending = false;
         decoder.restartTimers();
-        context().writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1,
+        var _ = context().writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1,
                 HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
     }
 
@@ -449,7 +449,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         // The channel may close later. Until then this connection would still count as the largest.
         quota.close();
         draining = true;
-        context().close();
+        var _ = context().close();
     }
 
     /// A draining connection discards what it reads, so that a client that still sends can read the
@@ -491,7 +491,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         if (request.head.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
         }
-        ctx.write(response, ctx.voidPromise());
+        var _ = ctx.write(response, ctx.voidPromise());
     }
 
     /// Sends the body in chunks. For HTTP/1.0, which has none, it lasts until the connection
@@ -503,7 +503,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         if (chunked) headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
         if (draining && !isBusy()) headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         server.addCommonHeaders(response, request);
-        ctx.write(response, ctx.voidPromise());
+        var _ = ctx.write(response, ctx.voidPromise());
         streamedBody = new StreamedBody(ctx, stream, () -> {
             streamedBody = null;
             sendReady(ctx);
@@ -546,7 +546,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         server.port().logFailure(ctx.channel(), cause);
         draining = true;
-        ctx.close();
+        var _ = ctx.close();
     }
 
     /// Closes the connection if it is unused, and refuses a request that takes too long. Called
@@ -554,8 +554,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     void closeIfStale(long nowNanos, HttpTimeouts timeouts) {
         if (closing.isDiscardingInput()) {
             if (closing.isTimedOut(nowNanos, decoder.lastBytesNanos(), timeouts.linger(),
-                    timeouts.request()))
-                context().close();
+                    timeouts.request())) {
+                var _ = context().close();
+            }
             return;
         }
         long silence = nowNanos - decoder.lastBytesNanos();
@@ -565,7 +566,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         var idleMax = login.isStranger() ? timeouts.head() : timeouts.idle();
         if (Math.min(silence, sinceWritable) > idleMax.toNanos() && !waitsForNode
                 && !bodyAwaitsLogin) {
-            context().close();
+            var _ = context().close();
         } else if (!draining && !continuePending && decoder.isReceivingRequest()
                 && channel().config().isAutoRead()
                 && timeouts.isLate(head != null, nowNanos - decoder.requestStartNanos(), silence)) {

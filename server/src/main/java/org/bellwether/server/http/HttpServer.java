@@ -208,7 +208,7 @@ public final class HttpServer implements AutoCloseable {
                     protected void initChannel(Channel channel) {
                         if (!(channel.remoteAddress() instanceof InetSocketAddress from)) {
                             // The client has gone already.
-                            channel.close();
+                            var _ = channel.close();
                             return;
                         }
                         TlsDetector.addTo(channel, security.tls(), PLAIN_REFUSED);

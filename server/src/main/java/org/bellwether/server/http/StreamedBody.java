@@ -29,7 +29,7 @@ final class StreamedBody {
         isWaitingForPiece = true;
         stream.next(this::send, why -> {
             close();
-            context.close();
+            var _ = context.close();
         });
     }
 
@@ -38,11 +38,11 @@ final class StreamedBody {
         if (isClosed) return;
         if (bytes == null) {
             close();
-            context.write(LastHttpContent.EMPTY_LAST_CONTENT, context.voidPromise());
+            var _ = context.write(LastHttpContent.EMPTY_LAST_CONTENT, context.voidPromise());
             context.flush();
             onEnd.run();
         } else {
-            context.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes)),
+            var _ = context.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes)),
                     context.voidPromise());
             // Runs later, because a stream that answers at once would recurse with every piece.
             context.executor().execute(this::sendNext);

@@ -80,7 +80,9 @@ public final class TlsDetector extends ByteToMessageDecoder {
     private void refuse(ChannelHandlerContext context) {
         isRefused = true;
         context.writeAndFlush(Unpooled.wrappedBuffer(refusal))
-                .addListener(_ -> ((DuplexChannel) context.channel()).shutdownOutput());
+                .addListener(_ -> {
+                    var _ = ((DuplexChannel) context.channel()).shutdownOutput();
+                });
     }
 
     /// Returns null if this node has no certificate.

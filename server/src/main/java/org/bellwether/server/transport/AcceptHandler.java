@@ -28,12 +28,12 @@ final class AcceptHandler extends ByteToMessageDecoder {
         if (!links.beginHandshake()) {
             isDone = true;
             links.logRefusal(context.channel(), "too many handshakes at once");
-            context.close();
+            var _ = context.close();
             return;
         }
         timer = context.executor().schedule(() -> {
             links.logRefusal(context.channel(), "no handshake in time");
-            context.close();
+            var _ = context.close();
         }, links.handshakeMax().toMillis(), TimeUnit.MILLISECONDS);
         super.channelActive(context);
     }
@@ -85,7 +85,7 @@ final class AcceptHandler extends ByteToMessageDecoder {
 
     private void welcome(ChannelHandlerContext context, Hello hello, LinkSecurity security) {
         finish();
-        context.writeAndFlush(Unpooled.wrappedBuffer(HandshakeReply.welcome().encode()));
+        var _ = context.writeAndFlush(Unpooled.wrappedBuffer(HandshakeReply.welcome().encode()));
         links.accepted(hello, context, security);
     }
 
@@ -114,7 +114,7 @@ final class AcceptHandler extends ByteToMessageDecoder {
             links.logRefusal(context.channel(), LogSanitizer.describeTls(root));
         else if (!(root instanceof IOException))
             links.logRefusal(context.channel(), LogSanitizer.describe(root));
-        context.close();
+        var _ = context.close();
     }
 
     private void finish() {

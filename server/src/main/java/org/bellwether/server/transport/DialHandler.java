@@ -32,10 +32,10 @@ final class DialHandler extends ByteToMessageDecoder {
         var self = owner.settings().self();
         var hello = new Hello(Hello.PROTOCOL, Hello.FORMAT, self.cluster(), self.node(),
                 link.peer().id(), owner.address());
-        context.writeAndFlush(Unpooled.wrappedBuffer(hello.encode()));
+        var _ = context.writeAndFlush(Unpooled.wrappedBuffer(hello.encode()));
         timer = context.executor().schedule(() -> {
             link.reportError("it does not answer");
-            context.close();
+            var _ = context.close();
         }, owner.handshakeMax().toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -71,10 +71,10 @@ final class DialHandler extends ByteToMessageDecoder {
         var successor = reply.successor();
         if (successor != null) {
             onSuccessor(successor, security);
-            context.close();
+            var _ = context.close();
         } else if (distrust != null) {
             link.reportError(distrust);
-            context.close();
+            var _ = context.close();
         } else if (refusal == null) {
             owner.duplicates().accepted(link.peer().id());
             link.onWelcome(context.channel(), security);
@@ -82,7 +82,7 @@ final class DialHandler extends ByteToMessageDecoder {
             link.reportError("it refuses us: " + LogSanitizer.printable(refusal));
             if (reply.isRemoval()) owner.expelled(link.peer().id());
             owner.duplicates().refused(link.peer().id(), refusal);
-            context.close();
+            var _ = context.close();
         }
     }
 
@@ -122,7 +122,7 @@ final class DialHandler extends ByteToMessageDecoder {
             link.reportError("it refuses our certificate: " + LogSanitizer.describeTls(root));
         isDone = true;
         if (!(root instanceof IOException)) link.reportError(LogSanitizer.describe(root));
-        context.close();
+        var _ = context.close();
     }
 
     private void stopTimer() {

@@ -45,7 +45,9 @@ final class IncomingLinks {
         reportedFormerMembers.retainAll(members);
         for (var link : new ArrayList<>(links.entrySet())) {
             boolean hasLeft = !members.contains(link.getKey()) && before.contains(link.getKey());
-            if (hasLeft || removed.contains(link.getKey())) link.getValue().channel.close();
+            if (hasLeft || removed.contains(link.getKey())) {
+                var _ = link.getValue().channel.close();
+            }
         }
     }
 
@@ -56,7 +58,9 @@ final class IncomingLinks {
     /// Closes the links that the security settings do not allow any more.
     void closeRefused() {
         for (var link : links.values())
-            if (link.security.fit() == LinkFit.REFUSED) link.channel.close();
+            if (link.security.fit() == LinkFit.REFUSED) {
+                var _ = link.channel.close();
+            }
     }
 
     boolean isCurrent(NodeId peer) {
@@ -151,7 +155,9 @@ final class IncomingLinks {
                 reader);
         channel.pipeline().remove(handshake.handler());
         var older = links.put(peer, reader);
-        if (older != null) older.channel.close();
+        if (older != null) {
+            var _ = older.channel.close();
+        }
         if (members.contains(peer)) {
             owner.updateAddress(peer, hello.returnAddress());
         } else {
@@ -192,7 +198,7 @@ final class IncomingLinks {
             var root = LogSanitizer.unwrap(cause);
             if (!(root instanceof IOException))
                 owner.warn("Link from node " + peer + " is closed: " + LogSanitizer.describe(root));
-            context.close();
+            var _ = context.close();
         }
     }
 }

@@ -177,7 +177,9 @@ final class OutgoingLink {
     void renew() {
         renewals = Math.min(renewals + 1, RENEWAL_DOUBLINGS_MAX);
         state = State.CLOSING;
-        if (channel != null) channel.close();
+        if (channel != null) {
+            var _ = channel.close();
+        }
     }
 
     private static String reasonOf(Throwable cause) {
@@ -272,7 +274,9 @@ final class OutgoingLink {
     private void abort(String reason) {
         state = State.CLOSING;
         owner.warn("Link to node " + peer.name() + " is closed: " + reason);
-        if (channel != null) channel.close();
+        if (channel != null) {
+            var _ = channel.close();
+        }
     }
 
     /// Closes the link for good. Reports lost messages, as after any other end of a connection.
@@ -282,7 +286,9 @@ final class OutgoingLink {
         if (timer != null) timer.cancel(false);
         if (sendBuffer != null) sendBuffer.drop();
         sendBuffer = null;
-        if (channel != null) channel.close();
+        if (channel != null) {
+            var _ = channel.close();
+        }
         channel = null;
         if (wasUp) owner.loop().execute(() -> owner.undelivered(peer.id()));
     }

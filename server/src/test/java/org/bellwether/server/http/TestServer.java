@@ -149,7 +149,7 @@ final class TestServer implements AutoCloseable {
                 System.currentTimeMillis()));
         loop.execute(() -> node.onSecurity(security.cluster()::apply));
         var started = new CompletableFuture<Void>();
-        halted.thenAccept(started::completeExceptionally);
+        var _ = halted.thenAccept(started::completeExceptionally);
         loop.execute(() -> node.start(() -> started.complete(null)));
         started.get(HANG.toSeconds(), TimeUnit.SECONDS);
         address = http.bind(new Address("127.0.0.1", 0), loops.serverChannels());
@@ -264,7 +264,7 @@ final class TestServer implements AutoCloseable {
         var closed = new CompletableFuture<Void>();
         loops.next().execute(() -> node.close(() -> {
             http.close();
-            http.port().closed(Duration.ZERO).thenRun(() -> closed.complete(null));
+            var _ = http.port().closed(Duration.ZERO).thenRun(() -> closed.complete(null));
         }));
         closed.get(HANG.toSeconds(), TimeUnit.SECONDS);
         loops.close();

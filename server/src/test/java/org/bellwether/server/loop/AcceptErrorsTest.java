@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.BufferedReader;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ class AcceptErrorsTest {
         try (var out = process.inputReader()) {
             int port = Integer.parseInt(out.readLine());
             for (int i = 0; i < CLIENTS; i++)
-                clients.add(new Socket("127.0.0.1", port));
+                clients.add(new Socket(InetAddress.getLoopbackAddress(), port));
             for (int i = 0; i < FewDescriptors.FREE; i++)
                 assertEquals(FewDescriptors.GREETING, clients.get(i).getInputStream().read());
             long gap = millisBetweenTries(process, out);

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import java.io.FileInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -35,7 +36,8 @@ final class FewDescriptors {
                         channel.pipeline().addLast(new Greeter());
                     }
                 });
-        var listening = bootstrap.bind(new InetSocketAddress("127.0.0.1", 0)).sync().channel();
+        var listening = bootstrap.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .sync().channel();
         // Without free descriptors no class can be loaded.
         listening.eventLoop().submit(() -> listening.pipeline()
                 .fireExceptionCaught(new IOException("Too many open files"))).get();
@@ -50,7 +52,7 @@ final class FewDescriptors {
         listening.eventLoop().submit(() -> listening.pipeline()
                 .fireExceptionCaught(new IOException("nothing"))).get();
         int port = ((InetSocketAddress) listening.localAddress()).getPort();
-        try (var first = new Socket("127.0.0.1", port)) {
+        try (var first = new Socket(InetAddress.getLoopbackAddress(), port)) {
             first.getInputStream().read();
         }
         takeAllBut(FREE);
@@ -86,7 +88,7 @@ final class FewDescriptors {
     private static final class Greeter extends ChannelInboundHandlerAdapter {
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
-            ctx.writeAndFlush(ctx.alloc().buffer(1).writeByte(GREETING));
+            var _ = ctx.writeAndFlush(ctx.alloc().buffer(1).writeByte(GREETING));
         }
     }
 }

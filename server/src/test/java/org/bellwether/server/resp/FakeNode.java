@@ -264,6 +264,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // Both nested futures are awaited.
     public void close() throws Exception {
         loop.submit(() -> {
             server.close();

@@ -84,7 +84,7 @@ final class RealNode implements AutoCloseable {
                 "test",
                 RespConfig.DEFAULT.withFlush());
         var started = new CompletableFuture<Void>();
-        halted.thenAccept(started::completeExceptionally);
+        var _ = halted.thenAccept(started::completeExceptionally);
         loop.execute(() -> node.start(() -> started.complete(null)));
         started.get(FakeNode.HANG.toSeconds(), TimeUnit.SECONDS);
         address = server.bind(new Address("127.0.0.1", 0), loops.serverChannels());

@@ -354,7 +354,8 @@ public final class TestCluster implements AutoCloseable {
 
     /// Sends a request without waiting for the answer.
     public void begin(int node, String method, String target) {
-        http.sendAsync(request(node, method, target, new byte[0]), BodyHandlers.discarding());
+        var _ = http.sendAsync(request(node, method, target, new byte[0]),
+                BodyHandlers.discarding());
     }
 
     private HttpRequest request(int node, String method, String target, byte[] body) {

@@ -118,6 +118,6 @@ final class HttpSurface implements AutoCloseable {
     @Override
     public void close() {
         client.shutdownNow();
-        loops.shutdownGracefully();
+        var _ = loops.shutdownGracefully();
     }
 }

@@ -113,7 +113,7 @@ final class ReplySender {
         } else if (replies != null && replies.readableBytes() > RECOUNTED_BYTES) {
             ctx.writeAndFlush(replies).addListener(_ -> connection.activate());
         } else if (replies != null) {
-            ctx.writeAndFlush(replies, ctx.voidPromise());
+            var _ = ctx.writeAndFlush(replies, ctx.voidPromise());
         }
     }
 

@@ -384,7 +384,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         blocking.onClientGone();
         quota.close();
         writes.close();
-        channel().close();
+        var _ = channel().close();
     }
 
     /// Closes the connection after the replies to all requests received so far.

@@ -27,7 +27,7 @@ class TurnLimitTest {
             limit.begin(System.nanoTime() - Limits.TURN_REQUEST_TIME.toNanos());
             start(limit);
             answers.add(limit.isReached());
-            loop.schedule(() -> {
+            var _ = loop.schedule(() -> {
                 answers.add(limit.isReached());
                 reached.complete(answers);
             }, 1, TimeUnit.MILLISECONDS);
