@@ -158,9 +158,12 @@ final class Pipeline {
             var command = answered.get(i);
             var their = i < theirs.replies.size() ? theirs.replies.get(i) : "nothing";
             var our = i < ours.replies.size() ? ours.replies.get(i) : "nothing";
-            if (!Likeness.alike(command, client.queued(), their, our))
-                return told(command, their, our);
-            client.heard(command, our);
+            if (!Likeness.alike(command, client.queued(), their, our)) {
+                return client.missedSwapBack(command, new RespPair.Replies(their, our))
+                        ? null
+                        : told(command, their, our);
+            }
+            client.heard(command, our, List.of(client));
         }
         if (theirs.replies.size() != count || ours.replies.size() != count)
             return told(List.of("all"), theirs.replies, ours.replies);

@@ -2,10 +2,8 @@ package org.bellwether.server.resp;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 
 /// A client that sends the same commands to a real Redis and to a node, and tracks the state of both sessions.
 final class RespPair implements AutoCloseable {
@@ -13,7 +11,8 @@ final class RespPair implements AutoCloseable {
     final RespClient theirs;
     final RespClient ours;
     private final List<List<String>> queued = new ArrayList<>();
-    private final Set<String> watched = new HashSet<>();
+    private final WatchedKeys watched = new WatchedKeys();
+    private int database;
     private boolean transacting;
 
     RespPair(String name, RespClient theirs, RespClient ours) {
@@ -42,7 +41,9 @@ final class RespPair implements AutoCloseable {
     }
 
     /// Updates the state of the session after equal replies.
-    void heard(List<String> command, Object reply) {
+    ///
+    /// @param clients all that may watch keys, with this one
+    void heard(List<String> command, Object reply, List<RespPair> clients) {
         if ("+QUEUED".equals(reply)) {
             queued.add(command);
             return;
@@ -50,17 +51,31 @@ final class RespPair implements AutoCloseable {
         boolean ok = "+OK".equals(reply);
         switch (command.getFirst().toLowerCase(Locale.ROOT)) {
             case "multi" -> transacting |= ok;
+            case "select" -> {
+                if (ok) database = Integer.parseInt(command.get(1));
+            }
+            case "swapdb" -> {
+                if (!ok) return;
+                clients.forEach(client -> client.watched.swapped(Integer.parseInt(command.get(1)),
+                        Integer.parseInt(command.get(2))));
+            }
             case "watch" -> {
-                if (ok) watched.addAll(command.subList(1, command.size()));
+                if (ok) watched.add(database, command.subList(1, command.size()));
             }
             case "unwatch" -> {
                 if (ok) watched.clear();
             }
             case "exec", "discard" -> {
+                if (reply instanceof List<?> replies) {
+                    for (int i = 0; i < replies.size(); i++)
+                        heard(queued.get(i), replies.get(i), clients);
+                }
                 if (ok || !String.valueOf(reply).startsWith("-ERR")) end();
             }
             case "reset" -> {
-                if ("+RESET".equals(reply)) end();
+                if (!"+RESET".equals(reply)) return;
+                end();
+                database = 0;
             }
             default -> {
             }
@@ -73,16 +88,20 @@ final class RespPair implements AutoCloseable {
         watched.clear();
     }
 
-    /// If a missing watched key is created and deleted again, a node runs the transaction, but Redis does not.
-    boolean sawKeyComeAndGo(List<String> command, Object theirReply) throws IOException {
-        if (!command.getFirst().equalsIgnoreCase("exec") || !"null array".equals(theirReply)
-                && !"null".equals(theirReply)) {
-            return false;
-        }
-        for (var key : watched) {
-            if (theirs.send("EXISTS", key).read().equals(0L)) return true;
-        }
-        return false;
+    /// Whether only the node has run a transaction, after the database of a watched key was swapped
+    /// away and back. Afterwards the two servers differ, so the conversation must end.
+    boolean missedSwapBack(List<String> command, Replies replies) {
+        return onlyNodeRan(command, replies) && watched.isAnySwappedBack();
+    }
+
+    /// Like [#missedSwapBack], for a watched key that may have been created and deleted again.
+    boolean missedKeyThatCameAndWent(List<String> command, Replies replies) throws IOException {
+        return onlyNodeRan(command, replies) && watched.isAnyAbsent(theirs);
+    }
+
+    private static boolean onlyNodeRan(List<String> command, Replies replies) {
+        return command.getFirst().equalsIgnoreCase("exec") && replies.ours instanceof List
+                && ("null array".equals(replies.theirs) || "null".equals(replies.theirs));
     }
 
     @Override

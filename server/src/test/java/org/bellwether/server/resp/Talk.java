@@ -68,7 +68,7 @@ final class Talk {
         for (var line : lines) {
             var command = List.of(line.split(" "));
             for (var client : speakers)
-                client.heard(command, client.say(command).ours());
+                client.heard(command, client.say(command).ours(), speakers);
         }
     }
 
@@ -95,10 +95,12 @@ final class Talk {
     private @Nullable String compare(RespPair client, List<String> command) throws IOException {
         var replies = say(client, command);
         if (Likeness.alike(command, client.queued(), replies.theirs(), replies.ours())) {
-            client.heard(command, replies.ours());
+            client.heard(command, replies.ours(), speakers);
             return null;
         }
-        return client.sawKeyComeAndGo(command, replies.theirs()) ? "" : difference(replies);
+        boolean isKnown = client.missedSwapBack(command, replies)
+                || client.missedKeyThatCameAndWent(command, replies);
+        return isKnown ? "" : difference(replies);
     }
 
     private static String difference(RespPair.Replies replies) {

@@ -21,6 +21,9 @@ class StreamDifferentialTest extends CollectionDifferential {
     /// Idle times in these tests are near 0 or near a multiple of this.
     private static final long LONG_MILLIS = 1_000_000;
 
+    /// Whether this conversation has tried to set the highest deleted ID of a stream.
+    private boolean setsDeletedId;
+
     @Override
     boolean includes(DocumentedCommand command) {
         return command.group().equals("stream");
@@ -28,6 +31,7 @@ class StreamDifferentialTest extends CollectionDifferential {
 
     @Override
     List<String> setUp() {
+        setsDeletedId = false;
         return List.of("XADD k1 1-0 a 1", "XADD k1 1-1 b 2 c 3", "XADD k1 2-0 a 4",
                 "XADD k1 3-1 a 5", "XADD k1 4-0 a 6", "XGROUP CREATE k1 g 0",
                 "XGROUP CREATE k1 h 2", "XREADGROUP GROUP g c COUNT 2 STREAMS k1 >",
@@ -66,6 +70,12 @@ class StreamDifferentialTest extends CollectionDifferential {
     List<String> adjusted(List<String> request) {
         // An empty key would refuse the whole transaction in which these commands are sent.
         if (request.getFirst().startsWith("xread") && request.lastIndexOf("") > 3) return null;
+        setsDeletedId |= request.contains("MAXDELETEDID");
+        // A node takes the highest deleted ID for that of an entry, and `MINID ~` stops before it.
+        // Redis knows whether such an entry existed.
+        if (setsDeletedId && request.contains("MINID") && request.contains("~")
+                && !info(request.get(1)).contains("max-deleted-entry-id, 0-0"))
+            request.replaceAll(word -> word.equals("~") ? "=" : word);
         if (!request.getFirst().equals("xadd")) return request;
         // An ID from the clock would differ.
         if (request.contains("*") && !isAheadOfClock(request.get(1))) {
@@ -75,9 +85,12 @@ class StreamDifferentialTest extends CollectionDifferential {
     }
 
     private boolean isAheadOfClock(String key) {
+        return info(key).contains("last-generated-id, " + FUTURE);
+    }
+
+    private String info(String key) {
         try {
-            return theirs.call("XINFO", "STREAM", key).toString()
-                    .contains("last-generated-id, " + FUTURE);
+            return theirs.call("XINFO", "STREAM", key).toString();
         } catch (IOException failed) {
             throw new IllegalStateException(failed);
         }
@@ -145,6 +158,15 @@ class StreamDifferentialTest extends CollectionDifferential {
         assertSameLines("XTRIM s MAXLEN ~ 351", "XTRIM s MAXLEN ~ 0 LIMIT 99",
                 "XTRIM s MAXLEN ~ 0 LIMIT 199", "XADD s MINID ~ 201 451 f v",
                 "XTRIM s MAXLEN ~ 1", "XTRIM s MAXLEN ~ 0", "XINFO STREAM s");
+    }
+
+    @Test
+    void approximateTrimmingStopsBeforeTheHighestDeletedId() throws IOException {
+        reset(2);
+        assertSameLines("XADD s 1 f v", "XADD s 5 f v", "XDEL s 5", "XTRIM s MINID ~ 3",
+                "XTRIM s MINID ~ 6", "XADD s 7 f v", "XSETID s 9 MAXDELETEDID 9");
+        assertEquals(1L, theirs.say("XTRIM s MINID ~ 8"));
+        assertEquals(0L, ours.say("XTRIM s MINID ~ 8"));
     }
 
     @Test
