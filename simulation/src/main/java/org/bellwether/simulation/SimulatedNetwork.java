@@ -28,6 +28,7 @@ final class SimulatedNetwork {
     private final @Nullable SimulatedTransport[] endpoints;
     private final @Nullable Link[][] links;
     private final boolean[][] blocked;
+    private final SnapshotProgress snapshots = new SnapshotProgress();
     private Interception interception = Interception.NONE;
     private boolean faultless;
 
@@ -306,6 +307,11 @@ final class SimulatedNetwork {
         interception = Interception.NONE;
     }
 
+    /// Returns when a snapshot last made progress after [#stopFaults]; 0 if none has.
+    long snapshotProgressNanos() {
+        return snapshots.lastNanos();
+    }
+
     // Messages.
 
     void send(SimulatedTransport from, int to, PeerMessage message) {
@@ -384,6 +390,7 @@ final class SimulatedNetwork {
         try {
             var message = PeerCodec.decode(ByteBuffer.wrap(parcel.bytes()));
             world.note(to, "← n" + (from + 1), message, parcel.crc());
+            if (faultless) snapshots.delivered(to, message, world.now());
             link.to.tell(receiver -> receiver.received(link.from.id(), message));
         } catch (BadFrameException unreadable) {
             world.violated("an unchanged frame cannot be decoded: "

@@ -257,7 +257,7 @@ public final class Simulation {
     private void repeatUntilApplied(SimulatedNode node,
             BiConsumer<SimulatedNode, Consumer<Outcome>> request, boolean[] applied,
             long deadline) {
-        if (world.now() > deadline || !mustMakeProgress(node)) return;
+        if (world.now() > extended(deadline) || !mustMakeProgress(node)) return;
         if (!node.isUp() || node.isStopped()) {
             world.after(20 * World.MILLI,
                     () -> repeatUntilApplied(node, request, applied, deadline));
@@ -289,9 +289,14 @@ public final class Simulation {
         return true;
     }
 
+    /// The time to recover begins again as long as a snapshot makes progress.
+    private long extended(long deadline) {
+        return Math.max(deadline, network.snapshotProgressNanos() + HEALING_MAX);
+    }
+
     private void await(long deadline, String what, BooleanSupplier holds) {
         while (world.violation() == null && !holds.getAsBoolean()) {
-            if (world.now() >= deadline) {
+            if (world.now() >= extended(deadline)) {
                 world.violated("no progress: %d s after all faults ended it is not true that %s; %s"
                         .formatted(HEALING_MAX / World.SECOND, what, describeNodes()));
                 return;
