@@ -26,7 +26,7 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- For the tests of other modules: the storage contract's tests, and free ports. -->
+      <!-- For the tests of other modules: the contracts' tests, a network in memory, free ports. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -38,7 +38,7 @@
             <configuration>
               <includes>
                 <include>org/bellwether/storage/**</include>
-                <include>org/bellwether/transport/Ports.class</include>
+                <include>org/bellwether/transport/**</include>
               </includes>
             </configuration>
           </execution>

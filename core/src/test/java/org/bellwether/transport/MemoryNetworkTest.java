@@ -1,5 +1,8 @@
 package org.bellwether.transport;
 
+import static org.bellwether.transport.TestPeer.LIMITS;
+import static org.bellwether.transport.TestPeer.id;
+import static org.bellwether.transport.TestPeer.say;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,7 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -17,21 +20,22 @@ import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
+import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.raft.Message;
 import org.junit.jupiter.api.Test;
 
-/// The contract of [Transport]. `NettyTransportTest` checks the same over sockets.
-class MemoryNetworkTest {
-    private static final Limits SMALL = new Limits(1024, 2048, 16, 4096, 60_000, 100, 4096, 100,
-            100,
-            2, 8192, 16_384, 16_384, 1024, 8, 128 * 1024, 256 * 1024, 8, 8, 4096, 8);
-
+/// Checks the contract with a thread for each node, and exact orders of events with one for all.
+class MemoryNetworkTest extends TransportContract {
     private final ArrayDeque<Runnable> loop = new ArrayDeque<>();
-    private final MemoryNetwork network = new MemoryNetwork(SMALL);
+    private final MemoryNetwork network = new MemoryNetwork(LIMITS);
     private final List<Member> members = List.of(member(1), member(2), member(3));
+
+    @Override
+    protected TestPeer start(int number) {
+        return new ThreadPeer(number);
+    }
 
     @Test
     void nodesAreConnectedIfOneNamesTheOther() {
@@ -150,7 +154,7 @@ class MemoryNetworkTest {
         run();
         assertTrue(a.seen.contains("undelivered 2"), a.seen::toString);
         int received = (int) b.seen.stream().filter("1 forwards"::equals).count();
-        assertEquals(SMALL.peerBufferBytesMax() / (60 * 1024), received);
+        assertEquals(LIMITS.peerBufferBytesMax() / (60 * 1024), received);
         assertTrue(b.seen.indexOf("disconnected 1") < b.seen.lastIndexOf("connected 1"));
         a.send(2, 9);
         a.transport.flush();
@@ -181,7 +185,7 @@ class MemoryNetworkTest {
         var b = connected(2);
         run();
         a.transport.send(id(2), new PeerMessage.Forward(1, 1, 1000, Ack.QUORUM,
-                List.of(new byte[SMALL.frameBytesMax()])));
+                List.of(new byte[LIMITS.frameBytesMax()])));
         a.transport.flush();
         run();
         assertTrue(a.seen.contains("undelivered 2"), a.seen::toString);
@@ -251,17 +255,9 @@ class MemoryNetworkTest {
         return place;
     }
 
-    private static NodeId id(int number) {
-        return new NodeId(new UUID(0, number));
-    }
-
     private static Member member(int number) {
         var nowhere = new Address("127.0.0.1", 0);
         return new Member(id(number), "n" + number, true, nowhere, nowhere);
-    }
-
-    private static PeerMessage say(int number) {
-        return new PeerMessage.Consensus(new Message.ReadRequest(1, number));
     }
 
     private static long number(PeerMessage message) {
@@ -308,6 +304,37 @@ class MemoryNetworkTest {
         @Override
         public void outgoingClosed(NodeId peer) {
             seen.add("undelivered " + peer.uuid().getLeastSignificantBits());
+        }
+    }
+
+    private final class ThreadPeer extends TestPeer {
+        private final ThreadLoop thread = new ThreadLoop("peer");
+        private final Transport transport = network.transport(id, thread);
+
+        ThreadPeer(int number) {
+            super(id(number));
+            onLoop(() -> transport.start(this));
+        }
+
+        @Override
+        public Transport transport() {
+            return transport;
+        }
+
+        @Override
+        public Address address() {
+            return new Address("127.0.0.1", 0);
+        }
+
+        @Override
+        public void onLoop(Runnable task) {
+            CompletableFuture.runAsync(task, thread).join();
+        }
+
+        @Override
+        public void close() {
+            onLoop(transport::close);
+            thread.close();
         }
     }
 

@@ -1,7 +1,6 @@
 package org.bellwether.server.transport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -24,6 +23,8 @@ import org.bellwether.api.Limits;
 import org.bellwether.log.Identity;
 import org.bellwether.server.loop.EventLoops;
 import org.bellwether.transport.PeerMessage;
+import org.bellwether.transport.TestPeer;
+import org.bellwether.transport.TransportContract;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,12 +33,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Checks the promises of [org.bellwether.transport.Transport] over sockets, between nodes.
 ///
 /// [PeerPortTest] checks connections from anything else.
-class NettyTransportTest {
+class NettyTransportTest extends TransportContract {
     private static final EventLoops loops = EventLoops.open("peers", 3);
 
     @AfterAll
     static void close() {
         loops.close();
+    }
+
+    @Override
+    protected TestPeer start(int number) throws IOException {
+        return new TestNode(loops, number);
     }
 
     @ParameterizedTest
@@ -107,25 +113,6 @@ class NettyTransportTest {
     }
 
     @Test
-    void messagesWaitForFlush_andThoseToUnknownNodesAreDropped() throws IOException {
-        try (var a = new TestNode(loops, 1); var b = new TestNode(loops, 2)) {
-            a.connect(a, b);
-            b.connect(a, b);
-            a.untilLinkedTo(b);
-            a.onLoop(() -> {
-                a.transport.send(b.id, TestNode.say(1));
-                a.transport.send(TestNode.id(9), TestNode.say(1));
-                a.transport.send(a.id, TestNode.say(1));
-            });
-            // A later message in the other direction proves that time has passed.
-            b.untilLinkedTo(a);
-            assertFalse(b.seen().contains("1 says 1"));
-            a.onLoop(a.transport::flush);
-            b.await("1 says 1");
-        }
-    }
-
-    @Test
     void aClosedNodeIsReportedAtOnce_andReconnectsOnItsPort() throws IOException {
         try (var a = new TestNode(loops, 1)) {
             int port;
@@ -147,21 +134,6 @@ class NettyTransportTest {
                 again.untilLinkedTo(a);
                 assertEquals(0, a.count("disconnected 2"));
             }
-        }
-    }
-
-    @Test
-    void aClosedTransportReportsNoEvents() throws IOException {
-        var a = new TestNode(loops, 1);
-        try (var b = new TestNode(loops, 2)) {
-            a.connect(a, b);
-            b.connect(a, b);
-            a.untilLinkedTo(b);
-            b.untilLinkedTo(a);
-            a.close();
-            b.await("disconnected 1");
-            assertEquals(0, a.count("disconnected 2"));
-            assertEquals(0, a.count("undelivered 2"));
         }
     }
 

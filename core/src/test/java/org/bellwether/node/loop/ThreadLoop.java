@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// A loop on a plain thread, to embed a node without Netty. Tasks that were submitted during one
+/// A loop on a plain thread, for a node without Netty. Tasks that were submitted during one
 /// task count as the same turn.
 public final class ThreadLoop implements Loop, AutoCloseable {
     private final ScheduledThreadPoolExecutor thread;

@@ -6,8 +6,8 @@ import java.util.concurrent.Executor;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 
-/// Connects nodes within one process without sockets, for programs that embed a whole cluster and for tests. Every
-/// message is encoded by [PeerCodec], as on a real network.
+/// Connects nodes within one process without sockets. Every message is encoded by [PeerCodec], as
+/// on a real network.
 ///
 /// There is a connection from one node to another while both are started, one of them names the other in
 /// [Transport#connect], and neither has removed the other. It is opened and closed by tasks on the two event loops,
