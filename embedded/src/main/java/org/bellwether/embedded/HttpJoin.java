@@ -3,15 +3,12 @@ package org.bellwether.embedded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.UnknownHostException;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -29,6 +26,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.server.client.NodeHttp;
 import org.bellwether.server.json.JsonValues;
 import org.bellwether.server.security.JoinToken;
 import org.bellwether.server.tls.ClientTls;
@@ -36,9 +34,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Asks a node in another process to add a new node to its cluster.
 final class HttpJoin implements JoinRequest, AutoCloseable {
+    /// Limit for an answer with its body. [#TIMEOUT] is that for its headers.
+    private static final Duration ANSWER_MAX = TIMEOUT.multipliedBy(2);
+
     private final Address member;
     private final @Nullable JoinToken token;
-    private final HttpClient client;
+    private final NodeHttp http;
     private SecurityRecord security = SecurityRecord.NONE;
 
     /// @param member where that node listens for HTTP clients
@@ -46,10 +47,8 @@ final class HttpJoin implements JoinRequest, AutoCloseable {
     HttpJoin(Address member, @Nullable JoinToken token) {
         this.member = member;
         this.token = token;
-        var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(TIMEOUT);
-        if (token != null) ClientTls.recognising(token.fingerprint()).configure(builder);
-        this.client = builder.build();
+        this.http = NodeHttp.of(token == null ? null : ClientTls.recognising(token.fingerprint()),
+                TIMEOUT);
     }
 
     @Override
@@ -65,12 +64,12 @@ final class HttpJoin implements JoinRequest, AutoCloseable {
     @Override
     public Outcome send(Command.Join join) throws InterruptedException {
         try {
-            var request = HttpRequest.newBuilder(URI.create(origin() + "/v1/cluster/join?nonce="
+            var request = HttpRequest.newBuilder(http.uri(member, "/v1/cluster/join?nonce="
                     + join.nonce() + "&name=" + escape(join.name()) + "&peer=" + escape(join.peer())
                     + "&http=" + escape(join.http()))).timeout(TIMEOUT)
                     .POST(BodyPublishers.noBody());
             if (token != null) request.header("Authorization", token.authorization());
-            return outcome(client.send(request.build(), BodyHandlers.ofString()));
+            return outcome(http.send(request.build(), BodyHandlers.ofString(), ANSWER_MAX));
         } catch (SSLHandshakeException untrusted) {
             return new Outcome.Refused(new Refusal.Conflict(
                     member + " is not a node of the cluster that has made the token"));
@@ -83,17 +82,9 @@ final class HttpJoin implements JoinRequest, AutoCloseable {
         }
     }
 
-    /// [ClientTls] needs an IP address.
-    private String origin() throws UnknownHostException {
-        return token == null
-                ? "http://" + member
-                : "https://" + new Address(InetAddress.getByName(member.host()).getHostAddress(),
-                        member.port());
-    }
-
     @Override
     public void close() {
-        client.close();
+        http.close();
     }
 
     private static String escape(Object text) {

@@ -50,7 +50,7 @@ public final class NodeClient {
     private final Duration streamTimeout;
     /// Added to the error if no node answers.
     private final Supplier<String> hint;
-    private final NodeHttp http;
+    private final AuthenticatedHttp http;
 
     /// Creates a client for nodes of an open cluster.
     ///
@@ -70,7 +70,7 @@ public final class NodeClient {
         this.timeout = timeout;
         this.streamTimeout = timeout.compareTo(STREAM_MIN) < 0 ? STREAM_MIN : timeout;
         this.hint = hint;
-        this.http = new NodeHttp(credentials, timeout.plus(GRACE));
+        this.http = new AuthenticatedHttp(credentials, timeout.plus(GRACE));
     }
 
     /// @param streamTimeout how long a stream may pause
@@ -79,7 +79,7 @@ public final class NodeClient {
         this.timeout = timeout;
         this.streamTimeout = streamTimeout;
         this.hint = () -> "";
-        this.http = new NodeHttp(Credentials.NONE, timeout.plus(GRACE));
+        this.http = new AuthenticatedHttp(Credentials.NONE, timeout.plus(GRACE));
     }
 
     /// The answer of a node, or of another program at its address.
@@ -168,7 +168,8 @@ public final class NodeClient {
                             + reason(broken) + DOUBT);
                 }
                 maybeDone |= !unreached;
-                isWrongUse |= NodeHttp.isUntrusted(broken) || NodeHttp.isWithoutTls(broken);
+                isWrongUse |= AuthenticatedHttp.isUntrusted(broken)
+                        || AuthenticatedHttp.isWithoutTls(broken);
                 tried.add(node + " " + reason(broken));
             }
         }
@@ -180,15 +181,15 @@ public final class NodeClient {
     /// Whether the connection failed, so that nothing was sent.
     private static boolean isUnreached(IOException broken) {
         return broken instanceof ConnectException || broken instanceof HttpConnectTimeoutException
-                || NodeHttp.isUntrusted(broken) || NodeHttp.isWithoutTls(broken);
+                || AuthenticatedHttp.isUntrusted(broken) || AuthenticatedHttp.isWithoutTls(broken);
     }
 
     /// Describes why there is no answer. The messages of the HTTP client are about its parser.
     private static String reason(IOException broken) {
-        if (NodeHttp.isWithoutTls(broken))
+        if (AuthenticatedHttp.isWithoutTls(broken))
             return "does not use TLS, so it is not of this cluster; nothing was sent."
                     + " An open cluster is asked with --node http://HOST:PORT, and without a login";
-        if (NodeHttp.isUntrusted(broken))
+        if (AuthenticatedHttp.isUntrusted(broken))
             return "cannot prove that it is of this cluster: " + broken.getMessage()
                     + "; --ca FILE names the cluster's ca.pem";
         if (isUnreached(broken)) return "cannot be reached";

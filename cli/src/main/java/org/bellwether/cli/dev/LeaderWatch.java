@@ -1,7 +1,6 @@
 package org.bellwether.cli.dev;
 
-import java.net.URI;
-import java.net.http.HttpClient;
+import java.net.UnknownHostException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -13,14 +12,14 @@ import org.bellwether.api.Address;
 import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.NodeClient.Answer;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.client.NodeHttp;
 import org.jspecify.annotations.Nullable;
 
 /// Asks several nodes in parallel which node leads.
 final class LeaderWatch {
     private static final Duration TIMEOUT = Duration.ofMillis(500);
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(TIMEOUT).build();
+    private final NodeHttp http = NodeHttp.of(null, TIMEOUT);
 
     /// The combined answer of the nodes.
     ///
@@ -50,10 +49,13 @@ final class LeaderWatch {
     }
 
     private CompletableFuture<@Nullable ClusterStatus> ask(Address node) {
-        var request = HttpRequest.newBuilder(URI.create("http://" + node + "/v1/cluster"))
-                .timeout(TIMEOUT).build();
-        return http.sendAsync(request, BodyHandlers.ofByteArray())
-                .handle((response, failure) -> failure == null ? parse(node, response) : null);
+        try {
+            var request = HttpRequest.newBuilder(http.uri(node, "/v1/cluster")).timeout(TIMEOUT);
+            return http.sendAsync(request.build(), BodyHandlers.ofByteArray())
+                    .handle((response, failure) -> failure == null ? parse(node, response) : null);
+        } catch (UnknownHostException unknown) {
+            return CompletableFuture.completedFuture(null);
+        }
     }
 
     private static @Nullable ClusterStatus parse(Address node, HttpResponse<byte[]> response) {

@@ -87,8 +87,10 @@ class UnresponsiveNodeTest {
 
     @Test
     void longTimeoutAlsoExtendsTheTimeToConnect() {
-        assertEquals(Duration.ofSeconds(2), NodeHttp.connectTimeout(Duration.ofSeconds(7)));
-        assertEquals(Duration.ofSeconds(15), NodeHttp.connectTimeout(Duration.ofSeconds(60)));
+        assertEquals(Duration.ofSeconds(2),
+                AuthenticatedHttp.connectTimeout(Duration.ofSeconds(7)));
+        assertEquals(Duration.ofSeconds(15),
+                AuthenticatedHttp.connectTimeout(Duration.ofSeconds(60)));
     }
 
     @Test

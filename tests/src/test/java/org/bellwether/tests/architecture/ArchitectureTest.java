@@ -143,11 +143,12 @@ class ArchitectureTest {
             module("server.text").outside(JDK),
             module("server.tls").uses("server.text", "server.security", "api")
                     .outside(JDK, JDK_SECURITY, NETTY, SLF4J, "org.bouncycastle.."),
+            module("server.client").uses("server.tls", "api").outside(JDK),
             module("server.http.exchange").uses("server.connections", "server.security", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
             module("server.http.routes")
-                    .uses("server.http.exchange", "server.connections", "server.security",
-                            "server.tls", "api")
+                    .uses("server.http.exchange", "server.client", "server.tls", "server.security",
+                            "server.connections", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
             module("server.http")
                     .uses("server.http.routes", "server.http.exchange", "server.connections",
@@ -214,8 +215,8 @@ class ArchitectureTest {
                     .outside(JDK, "com.sun.management..", SLF4J, NETTY,
                             "com.fasterxml.uuid.."),
             module("embedded")
-                    .uses("server", "server.folder", "server.config", "server.tls", "server.json",
-                            "server.security", "api")
+                    .uses("server", "server.folder", "server.config", "server.client", "server.tls",
+                            "server.json", "server.security", "api")
                     .outside(JDK, JDK_SECURITY),
             module("simulation.history").outside(JDK),
             module("simulation.collections").uses("simulation.history", "api").outside(JDK),
@@ -228,10 +229,11 @@ class ArchitectureTest {
             module("cli.terminal").uses("server.config").outside(JDK),
             cliPart("cli.options").uses("server.config", "server.tls", "server.security"),
             cliPart("cli.client")
-                    .uses("server.folder", "server.tls", "server.json", "server.security")
+                    .uses("server.folder", "server.client", "server.tls", "server.json",
+                            "server.security")
                     .outside(JDK_SECURITY, "io.avaje.."),
             cliPart("cli.dev").uses("cli.client", "cli.options", "server.folder", "server.config",
-                    "disk"),
+                    "server.client", "server.tls", "disk"),
             cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server.folder",
                     "server.tls"),
             commands("cli.serve").uses("server", "server.folder", "server.config", "server.tls",

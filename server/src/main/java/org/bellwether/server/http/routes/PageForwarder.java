@@ -2,23 +2,19 @@ package org.bellwether.server.http.routes;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
-import java.net.InetAddress;
-import java.net.URI;
-import java.net.UnknownHostException;
-import java.net.http.HttpClient;
+import java.io.IOException;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.bellwether.api.Address;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
+import org.bellwether.server.client.NodeHttp;
 import org.bellwether.server.http.exchange.Exchange;
 import org.bellwether.server.http.exchange.ProblemResponse;
 import org.bellwether.server.http.exchange.Reply;
@@ -44,7 +40,7 @@ public final class PageForwarder {
     private final long answerBytesMax;
     private final NodeSecurity security;
     /// Created when it is first needed, because it has a thread.
-    private @Nullable HttpClient client;
+    private @Nullable NodeHttp client;
     /// With which the client was created.
     private @Nullable TlsContexts clientTls;
     private int requests;
@@ -84,13 +80,11 @@ public final class PageForwarder {
     }
 
     /// @param tls null for a client without TLS
-    private synchronized HttpClient client(@Nullable TlsContexts tls) {
+    private synchronized NodeHttp client(@Nullable TlsContexts tls) {
         var made = client;
         if (made != null && Objects.equals(tls, clientTls)) return made;
         if (made != null) made.shutdown();
-        var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_MAX).proxy(HttpClient.Builder.NO_PROXY);
-        made = (tls == null ? builder : ClientTls.ofNode(tls).configure(builder)).build();
+        made = NodeHttp.withoutProxy(tls == null ? null : ClientTls.ofNode(tls), CONNECT_MAX);
         client = made;
         clientTls = tls;
         return made;
@@ -101,27 +95,22 @@ public final class PageForwarder {
         try {
             var tls = security.tls().current();
             var settings = security.cluster().settings();
-            // Host names may contain an underscore, which a URI does not allow.
-            var resolved = new Address(InetAddress.getByName(to.http().host()).getHostAddress(),
-                    to.http().port());
-            var request = HttpRequest.newBuilder(URI.create((tls == null ? "http://" : "https://")
-                    + resolved + "/v1/kv?" + query + "&timeout=" + Math.max(1, timeout.toMillis())
-                    + "ms")).header(FORWARDED.toString(), "1");
+            var http = client(tls);
+            var uri = http.uri(NodeHttp.resolved(to.http()),
+                    "/v1/kv?" + query + "&timeout=" + Math.max(1, timeout.toMillis()) + "ms");
+            var request = HttpRequest.newBuilder(uri).header(FORWARDED.toString(), "1");
             if (tls != null && settings != null) {
                 request.header("Authorization", "Bearer " + ClusterSecurity.NODE_USER + "."
                         + ClusterSecurity.nodeToken(settings.authority()));
             }
-            var coming = client(tls).sendAsync(request.build(),
-                    BodyHandlers.limiting(BodyHandlers.ofByteArray(), answerBytesMax));
-            try {
-                return reply(to, coming.get(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS));
-            } finally {
-                coming.cancel(true);
-            }
-        } catch (TimeoutException late) {
-            return unavailable(to, "did not answer in time");
-        } catch (UnknownHostException | ExecutionException | IllegalArgumentException failed) {
-            return unavailable(to, "cannot be reached at " + to.http());
+            return reply(to, http.send(request.build(),
+                    BodyHandlers.limiting(BodyHandlers.ofByteArray(), answerBytesMax),
+                    timeout.plus(GRACE)));
+        } catch (IOException | IllegalArgumentException failed) {
+            boolean isLate = failed instanceof HttpTimeoutException
+                    && !(failed instanceof HttpConnectTimeoutException);
+            return unavailable(to,
+                    isLate ? "did not answer in time" : "cannot be reached at " + to.http());
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
             return unavailable(to, "was not asked: this node is closing");

@@ -6,48 +6,42 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.bellwether.api.Address;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.client.NodeHttp;
 
-/// Sends one request to one node, with TLS and a login if there are [Credentials].
-final class NodeHttp {
+/// Sends one request to one node with the [Credentials] of `bell`: it tries their logins in turn,
+/// and falls back to plain HTTP where they allow it.
+final class AuthenticatedHttp {
     private static final Duration CONNECT_MIN = Duration.ofSeconds(2);
     private static final int CONNECT_PART = 4;
     private static final int UNAUTHORIZED = 401;
 
     private final Credentials credentials;
     private final Duration timeout;
-    private final HttpClient client;
+    private final NodeHttp http;
     /// Nodes that do not use TLS.
     private final Set<Address> open = ConcurrentHashMap.newKeySet();
     /// Index of the first authorization that no node has refused.
     private final AtomicInteger acceptedLogin = new AtomicInteger();
 
     /// @param timeout limit for a whole answer, or for the start of a stream
-    NodeHttp(Credentials credentials, Duration timeout) {
+    AuthenticatedHttp(Credentials credentials, Duration timeout) {
         this.credentials = credentials;
         this.timeout = timeout;
-        var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(connectTimeout(timeout));
-        if (credentials.tls() != null) credentials.tls().configure(builder);
-        this.client = builder.build();
+        this.http = NodeHttp.of(credentials.tls(), connectTimeout(timeout));
     }
 
     /// Returns the limit for a connection with its TLS handshake, which can take seconds on a busy machine. It is only a
@@ -69,11 +63,8 @@ final class NodeHttp {
     <T> HttpResponse<T> send(Address node, String target, HttpRequest.Builder request,
             BodyHandler<T> body) throws IOException {
         if (credentials.tls() == null || open.contains(node))
-            return await(request.uri(uri("http", node, target)).build(), body);
-        // Refuses a malformed address, before it is taken for an unknown host.
-        var named = uri("https", node, target);
-        var secured = request.copy()
-                .uri(credentials.checksNames() ? named : uri("https", resolved(node), target));
+            return await(request.uri(uri(node, target, true)).build(), body);
+        var secured = request.copy().uri(uri(node, target, false));
         var logins = credentials.authorizations();
         int login = acceptedLogin.get();
         if (!logins.isEmpty()) secured.header("Authorization", logins.get(login));
@@ -118,47 +109,27 @@ final class NodeHttp {
         }
     }
 
-    /// The timeout of [HttpRequest] would cover only the headers.
     private <T> HttpResponse<T> await(HttpRequest request, BodyHandler<T> body)
             throws IOException {
-        var coming = client.sendAsync(request, body);
         try {
-            return coming.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException late) {
-            coming.cancel(true);
-            throw new HttpTimeoutException("no answer in time");
-        } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof IOException broken) throw broken;
-            throw new IOException(failed.getCause());
+            return http.send(request, body, timeout);
         } catch (InterruptedException ended) {
-            coming.cancel(true);
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", ended);
         }
     }
 
-    private static URI uri(String scheme, Address node, String target) throws ConnectException {
+    /// Refuses a malformed address, before it is taken for an unknown host.
+    private URI uri(Address node, String target, boolean isPlain) throws ConnectException {
         try {
-            var uri = URI.create(scheme + "://" + dialed(node) + target);
-            if (uri.getHost() != null) return uri;
+            var plain = NodeHttp.plainUri(node, target);
+            if (plain.getHost() != null) return isPlain ? plain : http.uri(node, target);
+        } catch (UnknownHostException unknown) {
+            throw new ConnectException("no such host");
         } catch (IllegalArgumentException malformed) {
             // Reported below.
         }
         throw new Failure(Exit.USAGE, "not a node address: '" + node
                 + "'; expected HOST:PORT, as in 127.0.0.1:7401");
-    }
-
-    /// Java's URIs accept no host name with an underscore, as containers often have, so its address is
-    /// used.
-    private static Address dialed(Address node) throws ConnectException {
-        return node.host().indexOf('_') < 0 ? node : resolved(node);
-    }
-
-    private static Address resolved(Address node) throws ConnectException {
-        try {
-            return new Address(InetAddress.getByName(node.host()).getHostAddress(), node.port());
-        } catch (UnknownHostException unknown) {
-            throw new ConnectException("no such host");
-        }
     }
 }

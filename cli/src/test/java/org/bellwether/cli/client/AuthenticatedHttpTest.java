@@ -12,11 +12,11 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.server.tls.ClientTls;
 import org.junit.jupiter.api.Test;
 
-class NodeHttpTest {
+class AuthenticatedHttpTest {
     /// `bell` finds such credentials by itself if a secure node with the same port runs on this machine.
     @Test
     void aMalformedAddressIsAUsageErrorWithCredentialsToo() {
-        var http = new NodeHttp(
+        var http = new AuthenticatedHttp(
                 Credentials.withoutLogin(ClientTls.recognising("0".repeat(64)))
                         .allowing(Credentials.Plaintext.ON_LOOPBACK),
                 Duration.ofSeconds(30));
