@@ -8,8 +8,6 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -29,14 +27,12 @@ import org.bellwether.server.connections.ClientQuota;
 import org.bellwether.server.connections.ClientWrites;
 import org.bellwether.server.connections.GracefulClose;
 import org.bellwether.server.connections.LongValueQuota;
-import org.bellwether.server.connections.SlicedWrites;
 import org.bellwether.server.connections.UnreadReplies;
 import org.bellwether.server.http.exchange.BadRequest;
 import org.bellwether.server.http.exchange.ConnectionLogin;
 import org.bellwether.server.http.exchange.Exchange;
 import org.bellwether.server.http.exchange.ProblemResponse;
 import org.bellwether.server.http.exchange.Reply;
-import org.bellwether.server.http.exchange.Reply.Stream;
 import org.bellwether.server.http.exchange.ReplyMemory;
 import org.bellwether.server.http.exchange.RouteAccess;
 import org.bellwether.server.http.exchange.Target;
@@ -82,11 +78,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     private int runningRequests;
     private boolean runningAreWrites;
     private boolean isStarting;
-
-    /// True from the first read of a loop turn to the last. The replies are flushed together after
-    /// it.
-    private boolean isReading;
-    private boolean flushScheduled;
+    private final ResponseWriter responses;
 
     /// No request is accepted after those in the queues.
     private boolean draining;
@@ -94,8 +86,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     private final UnreadReplies unreadReplies;
     /// When the connection last became writable, or stopped being writable.
     private long lastWritableNanos = System.nanoTime();
-    /// A reply that is sent in pieces. The replies after it wait.
-    private @Nullable StreamedBody streamedBody;
 
     /// @param from the client's address
     HttpConnection(HttpServer server, RequestDecoder decoder, InetAddress from) {
@@ -106,6 +96,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         this.writes = new ClientWrites(server.writes(), this::startLater);
         this.longValues = new LongValueQuota(server.port().memory(), this);
         this.body = new BodyBuffer(server.limits(), longValues);
+        this.responses = new ResponseWriter(server, this::closeGracefully, this::onStreamEnd);
         this.unreadReplies = new UnreadReplies(server.port().memory(), this,
                 () -> resumeReading(channel()));
     }
@@ -130,7 +121,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         quota.close();
         writes.close();
         longValues.close();
-        if (streamedBody != null) streamedBody.close();
+        responses.close();
         // Closes the backups that wait behind the one that is being sent.
         for (var request : started)
             if (request.reply != null && request.reply.stream != null) request.reply.stream.close();
@@ -141,7 +132,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        isReading = true;
+        responses.onRead();
         try {
             if (draining) return;
             if (message instanceof HttpRequest request) onHead(request);
@@ -153,8 +144,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        isReading = false;
-        ctx.flush();
+        responses.onReadComplete(ctx);
     }
 
     private void onHead(HttpRequest request) {
@@ -270,7 +260,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     // Start requests.
 
     private boolean isBusy() {
-        return !waiting.isEmpty() || !started.isEmpty() || streamedBody != null;
+        return !waiting.isEmpty() || !started.isEmpty() || responses.isStreaming();
     }
 
     private int pendingRequests() {
@@ -380,7 +370,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         if (request.endsAtClose(request.reply)) closeAfter(request);
         var ctx = context();
         sendReady(ctx);
-        flushLater(ctx);
+        responses.flushSoon(ctx, isBusy());
         if (!waiting.isEmpty() && !isStarting) ctx.executor().execute(this::startReady);
         resumeReading(ctx.channel());
     }
@@ -422,14 +412,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void sendReady(ChannelHandlerContext ctx) {
-        while (!started.isEmpty() && streamedBody == null && ctx.channel().isWritable()) {
+        while (!started.isEmpty() && !responses.isStreaming() && ctx.channel().isWritable()) {
             var first = started.getFirst();
             if (first.reply == null) break;
             started.removeFirst();
             requestBytes -= first.bytes;
             quota.replyWritten(first.replyBytes);
             if (first.reservation != null) longValues.releaseAfterReply(first.reservation);
-            send(ctx, first, first.reply);
+            responses.write(ctx, first, first.reply, draining && !isBusy());
         }
         longValues.onRepliesWritten();
         sendPendingContinue();
@@ -460,61 +450,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         channel.config().setAutoRead(true);
     }
 
-    /// Flushes once for all replies of this loop turn, or at once if no other reply can follow.
-    private void flushLater(ChannelHandlerContext ctx) {
-        if (isReading || flushScheduled) return;
-        if (!isBusy()) {
+    private void onStreamEnd() {
+        var ctx = context();
+        sendReady(ctx);
+        if (draining && !isBusy()) {
+            ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(this::closeGracefully);
+        } else {
             ctx.flush();
-            return;
+            resumeReading(ctx.channel());
         }
-        flushScheduled = true;
-        ctx.executor().execute(() -> {
-            flushScheduled = false;
-            ctx.flush();
-        });
-    }
-
-    private void send(ChannelHandlerContext ctx, HttpCall request, Reply reply) {
-        if (reply.stream != null && !request.wantsHeadersOnly()) {
-            stream(ctx, request, reply, reply.stream);
-            return;
-        }
-        if (reply.body.length > SlicedWrites.WHOLE_BYTES_MAX) SlicedWrites.addTo(channel());
-        boolean last = draining && !isBusy();
-        var response = reply.response(request.wantsHeadersOnly());
-        server.addCommonHeaders(response, request);
-        if (last) {
-            response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-            ctx.write(response).addListener(this::closeGracefully);
-            return;
-        }
-        if (request.head.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
-            response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
-        }
-        var _ = ctx.write(response, ctx.voidPromise());
-    }
-
-    /// Sends the body in chunks. For HTTP/1.0, which has none, it lasts until the connection
-    /// closes.
-    private void stream(ChannelHandlerContext ctx, HttpCall request, Reply reply, Stream stream) {
-        boolean chunked = !request.endsAtClose(reply);
-        var response = reply.streamedResponse();
-        var headers = response.headers();
-        if (chunked) headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
-        if (draining && !isBusy()) headers.set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-        server.addCommonHeaders(response, request);
-        var _ = ctx.write(response, ctx.voidPromise());
-        streamedBody = new StreamedBody(ctx, stream, () -> {
-            streamedBody = null;
-            sendReady(ctx);
-            if (draining && !isBusy()) {
-                ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(this::closeGracefully);
-            } else {
-                ctx.flush();
-                resumeReading(ctx.channel());
-            }
-        });
-        streamedBody.sendNext();
     }
 
     private void closeGracefully(Future<?> lastReply) {
@@ -535,7 +479,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     private void onWritable() {
         var ctx = context();
         if (!ctx.channel().isOpen()) return;
-        if (streamedBody != null) streamedBody.sendNext();
+        responses.onWritable();
         sendReady(ctx);
         ctx.flush();
         if (!isStarting) startReady();
