@@ -7,18 +7,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.bellwether.api.Address;
-import org.bellwether.api.ClusterEvent;
-import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.ClusterId;
-import org.bellwether.api.ClusterView.Trouble;
-import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
-import org.bellwether.api.Outcome;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.Result;
 import org.bellwether.log.Identity;
@@ -26,14 +19,9 @@ import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.Node;
-import org.bellwether.node.NodeParts;
-import org.bellwether.node.ReplaceableParts;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.JoinRecord;
 import org.bellwether.node.config.MaintenanceConfig;
-import org.bellwether.node.config.NodeSettings;
-import org.bellwether.node.context.LocalState;
-import org.bellwether.node.context.Platform;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
@@ -41,8 +29,7 @@ import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
-/// A machine with a disk and a clock, and the node process that starts and stops on it. All code of
-/// the node is the real one.
+/// A machine with disks and a clock, on which one [NodeProcess] after the other starts and ends.
 final class SimulatedNode {
     /// Shorter than an election timeout.
     private static final long STARVED_PERIOD = 150 * World.MILLI;
@@ -51,60 +38,28 @@ final class SimulatedNode {
     private final int index;
     private final ClusterId cluster;
     private @Nullable JoinRecord joinRecord;
-    private @Nullable UUID nonce;
+    private final JoinRequests joinRequests;
     private boolean removed;
     private int wipes;
     private final Chance chance;
-    private final Disks disks;
+    private final NodeDisks disks;
     private final SimulatedDisk disk;
     private final SimulatedLoop.Clock clock;
     private final List<Runnable> onDeath = new ArrayList<>();
     private Runnable afterDeath = () -> {
     };
-    private @Nullable RunningNode running;
+    private @Nullable NodeProcess running;
     private int starts;
     private boolean isFounder;
 
     /// Shared by all nodes of a run.
     record Environment(World world, SimulatedNetwork network, Invariants invariants, Wiring wiring,
             ClusterConfig config, MaintenanceConfig maintenance, Limits limits, LogConfig logConfig,
-            Supplier<NodeId> ids) {}
-
-    /// The two folders of one machine: the log and the tables.
-    record Disks(SimulatedDisk log, SimulatedDisk tables) {
-        boolean haveFailed() {
-            return log.hasFailed() || tables.hasFailed();
-        }
-
-        void losePower() {
-            log.losePower();
-            tables.losePower();
-        }
-
-        void processDied() {
-            log.processDied();
-            tables.processDied();
-        }
-
-        void wipe() {
-            log.wipe();
-            tables.wipe();
-        }
-
-        /// [SimulatedDisk#fill]
-        void fill(boolean unannounced, boolean copiesOnWrite) {
-            log.fill(unannounced, copiesOnWrite);
-            tables.fill(unannounced, copiesOnWrite);
-        }
-
-        void makeRoom() {
-            log.makeRoom();
-            tables.makeRoom();
-        }
-
-        void heal() {
-            log.heal();
-            tables.heal();
+            Supplier<NodeId> ids) {
+        /// Whether the rules are upgraded in this run.
+        boolean upgrades() {
+            var standard = MaintenanceConfig.DEFAULT.upgradeAfter();
+            return maintenance.upgradeAfter().compareTo(standard) < 0;
         }
     }
 
@@ -112,41 +67,17 @@ final class SimulatedNode {
     record Copy(NodeId node, Map<String, byte[]> log, Map<String, byte[]> tables,
             WatchedNode known) {}
 
-    /// One process, from its start to its end.
-    private static final class RunningNode {
-        final SimulatedLoop loop;
-        final DiskThread diskThread;
-        final DiskThread background;
-        final SimulatedTransport transport;
-        final SlowStorage storage;
-        final CorruptibleStorage corruptible;
-        final Node node;
-        boolean ready;
-        /// Whether a fault was injected that may rightly cause a timeout of its disk.
-        boolean mayTimeOut;
-
-        RunningNode(SimulatedLoop loop, DiskThread diskThread, DiskThread background,
-                SimulatedTransport transport, SlowStorage storage, CorruptibleStorage spoilable,
-                Node node) {
-            this.loop = loop;
-            this.diskThread = diskThread;
-            this.background = background;
-            this.transport = transport;
-            this.storage = storage;
-            this.corruptible = spoilable;
-            this.node = node;
-        }
-    }
-
-    SimulatedNode(Environment site, int index, ClusterId cluster, Chance chance, Disks disks,
+    SimulatedNode(Environment site, int index, ClusterId cluster, Chance chance, NodeDisks disks,
             SimulatedLoop.Clock clock) {
         this.environment = site;
         this.index = index;
         this.cluster = cluster;
         this.chance = chance;
         this.disks = disks;
-        this.disk = disks.log;
+        this.disk = disks.log();
         this.clock = clock;
+        this.joinRequests = new JoinRequests(site.world(), chance, index, this::isOutsider,
+                this::joined);
     }
 
     /// Makes this machine a founding node of the cluster.
@@ -187,36 +118,9 @@ final class SimulatedNode {
         return joinRecord == null ? null : joinRecord.self().id();
     }
 
-    /// Sends join requests through the given nodes until one is granted. Repeated requests have the
-    /// same nonce.
+    /// Sends join requests through the given nodes until one is granted.
     void join(Supplier<SimulatedNode> through) {
-        if (joinRecord != null) return;
-        var world = environment.world();
-        if (nonce == null)
-            nonce = new UUID(chance.number(), index);
-        else
-            world.counts().count(FaultCounts.Kind.JOINS_REPEATED);
-        var address = new Address("10.0.0." + (index + 1), 7501);
-        // Its former name may still be in the membership.
-        var name = "n" + (index + 1) + (wipes == 0 ? "" : "." + wipes);
-        var join = new Command.Join(nonce, name, address, new Address(address.host(), 7401));
-        boolean[] answered = {false};
-        through.get().onLoop(node -> node.store().write(join, Duration.ofSeconds(1), outcome -> {
-            if (answered[0] || !isOutsider()) return;
-            answered[0] = true;
-            if (outcome instanceof Outcome.Applied(Result.Joined joined, var _)) {
-                joined(joined);
-            } else {
-                world.after(100 * World.MILLI, () -> join(through));
-            }
-        }));
-        // The node that got the request may have died.
-        world.after(2 * World.SECOND, () -> {
-            if (!answered[0] && isOutsider()) {
-                answered[0] = true;
-                join(through);
-            }
-        });
+        joinRequests.send(through);
     }
 
     private void joined(Result.Joined joined) {
@@ -246,7 +150,7 @@ final class SimulatedNode {
         }
     }
 
-    Disks disks() {
+    NodeDisks disks() {
         return disks;
     }
 
@@ -268,7 +172,7 @@ final class SimulatedNode {
             world.note(index, "is nobody", refused, 0);
         }
         joinRecord = null;
-        nonce = null;
+        joinRequests.forgetIdentity(wipes);
         environment.invariants().wiped(index);
     }
 
@@ -277,7 +181,7 @@ final class SimulatedNode {
     Copy copyDisks() {
         var id = id();
         if (id == null || !isMember()) return null;
-        return new Copy(id, disks.log.copy(), disks.tables.copy(),
+        return new Copy(id, disks.log().copy(), disks.tables().copy(),
                 environment.invariants().copyOf(index));
     }
 
@@ -289,8 +193,8 @@ final class SimulatedNode {
         var world = environment.world();
         world.note(index, "has old disks", copy.node(), copy.known().synced.last());
         world.counts().count(FaultCounts.Kind.RESTORED_DISKS);
-        disks.log.restore(copy.log());
-        disks.tables.restore(copy.tables());
+        disks.log().restore(copy.log());
+        disks.tables().restore(copy.tables());
         environment.invariants().restored(index, copy.known());
     }
 
@@ -299,7 +203,7 @@ final class SimulatedNode {
     }
 
     boolean isReady() {
-        return running != null && running.ready;
+        return running != null && running.isReady();
     }
 
     /// Numbers the processes of this machine. A request to an earlier process gets no answer.
@@ -310,7 +214,6 @@ final class SimulatedNode {
     void start() {
         var record = joinRecord;
         if (running != null || record == null || removed) return;
-        var identity = identity(record);
         var world = environment.world();
         var tables = openTables();
         if (tables == null) return;
@@ -319,78 +222,18 @@ final class SimulatedNode {
             world.counts().count(FaultCounts.Kind.RESTARTS);
             clock.processRestarts();
         }
-        var loop = new SimulatedLoop(world, chance.split(), clock, this::afterTurn);
-        var diskThread = new DiskThread(world, chance.split(), disk, loop);
-        var background = new DiskThread(world, chance.split(), disks.tables, loop);
-        var transport = new SimulatedTransport(environment.network(), loop,
-                environment.invariants(), index);
-        var log = environment.wiring().logs().around(index,
-                new ObservedLog(index,
-                        new SegmentedLog(disk, environment.logConfig(), identity),
-                        environment.invariants(),
-                        world));
-        var spoilable = new CorruptibleStorage(tables, () -> {
-            world.note(index, "applies something wrongly", null, tables.appliedIndex());
-            world.counts().count(FaultCounts.Kind.CORRUPTED_TABLES);
-            environment.invariants().corrupted(index);
-        });
-        var observed = environment.wiring().storages().around(index,
-                new ObservedStorage(index, spoilable, environment.invariants(), world));
-        var dice = chance.split();
-        var storage = new SlowStorage(observed, world, chance.split(), loop);
-        var wiring = environment.wiring();
-        var started = new RunningNode(loop, diskThread, background, transport, storage, spoilable,
-                new Node(new NodeParts(
-                        new NodeSettings(identity, record, environment.config(),
-                                environment.maintenance(), environment.limits()),
-                        new Platform(loop, diskThread, background, dice::below, clock::wallMillis,
-                                environment.ids()),
-                        log,
-                        new LocalState(new Machine(storage, machineVersion(), environment.limits()),
-                                storage),
-                        transport, this::halted, (_, _) -> "nowhere",
-                        new ReplaceableParts(wiring.cores(), wiring.checksumQuorums().get(),
-                                wiring.leases().get(), wiring.orders().get(),
-                                SimulationPlan.slicingOf(index)))));
-        started.node.onEvent(this::countEvent);
-        started.node.runPrograms(wiring.newProgramRunner(started.node.store()));
-        running = started;
-        loop.execute(() -> started.node.start(() -> started.ready = true));
+        var process = new NodeProcess(environment,
+                new NodeProcess.Host(index, chance, disks, clock),
+                new NodeProcess.Start(identity(record), record, tables, machineVersion()),
+                new NodeProcess.Listeners(this::afterTurn, this::halted));
+        running = process;
+        process.start();
     }
 
     /// In some runs, founding nodes start with the previous program, and get the new one at their first restart.
     private int machineVersion() {
-        boolean isOld = isUpgradedInThisRun() && isFounder && starts == 1;
+        boolean isOld = environment.upgrades() && isFounder && starts == 1;
         return isOld ? Machine.VERSION - 1 : Machine.VERSION;
-    }
-
-    private boolean isUpgradedInThisRun() {
-        var standard = MaintenanceConfig.DEFAULT.upgradeAfter();
-        return environment.maintenance().upgradeAfter().compareTo(standard) < 0;
-    }
-
-    private void countEvent(ClusterEvent event) {
-        if (event.kind() == Kind.STATE_MACHINE_RAISED
-                && isUpgradedInThisRun()
-                && event.text().endsWith("version " + Machine.VERSION))
-            environment.world().counts().count(FaultCounts.Kind.UPGRADES);
-        if (event.kind() == Kind.NODE_TROUBLED
-                && event.text().endsWith(Trouble.SLOW_PROCESSOR.text()))
-            environment.world().counts().count(FaultCounts.Kind.SLOW_PROCESSORS);
-        if (event.kind() == Kind.STATE_REPAIRED)
-            environment.world().counts().count(FaultCounts.Kind.REPAIRS);
-        if (event.kind() == Kind.ENTRIES_FORGOTTEN)
-            environment.world().counts().count(FaultCounts.Kind.LOST_ACKNOWLEDGED);
-        if (event.kind() == Kind.SNAPSHOT_REFUSED)
-            environment.world().counts().count(FaultCounts.Kind.SNAPSHOTS_REFUSED);
-        if (event.kind() == Kind.VOTER_DEAD)
-            environment.world().counts().count(FaultCounts.Kind.DEAD_REPLACED);
-        if (event.kind() == Kind.STATE_UNDECIDED)
-            environment.world().counts().count(FaultCounts.Kind.UNDECIDED);
-        if (event.kind() == Kind.STATE_DIVERGED && event.node() != null
-                && event.node().equals(id())) {
-            environment.invariants().suspectsItself(index);
-        }
     }
 
     /// Makes the node apply its next entry wrongly.
@@ -421,12 +264,12 @@ final class SimulatedNode {
     /// If the tables cannot be read, the process ends and is started again later.
     private @Nullable MemoryStorage openTables() {
         try {
-            var tables = new MemoryStorage(disks.tables);
+            var tables = new MemoryStorage(disks.tables());
             environment.invariants().tablesFound(index, tables);
             return tables;
         } catch (StorageException refused) {
             var world = environment.world();
-            if (!disks.tables.hasFailed())
+            if (!disks.tables().hasFailed())
                 world.violated("n" + (index + 1) + " cannot read its tables: "
                         + FailureText.describe(refused));
             disks.losePower();
@@ -437,7 +280,7 @@ final class SimulatedNode {
 
     private void afterTurn() {
         if (running == null) return;
-        var raft = running.ready ? running.node.raft() : null;
+        var raft = running.isReady() ? running.node.raft() : null;
         environment.invariants().check(index, raft);
         if (raft != null) {
             environment.world().note(index, "turn", null, raft.term() * 31 + raft.commitIndex() * 7
@@ -461,7 +304,7 @@ final class SimulatedNode {
                 && String.valueOf(why.getMessage()).contains("has not answered");
         // A log restart needs a new file at once, and a start may have to write the log's end again.
         // No other operation may fail because of a full disk.
-        boolean noRoom = disks.log.threwWhileFull(why)
+        boolean noRoom = disks.log().threwWhileFull(why)
                 && Arrays.stream(why.getStackTrace()).map(StackTraceElement::getMethodName)
                         .anyMatch(Set.of("restart", "open")::contains);
         if (!disks.haveFailed() && !impatient && !noRoom)
@@ -493,10 +336,7 @@ final class SimulatedNode {
         world.counts().count(power ? FaultCounts.Kind.POWER_LOSSES : FaultCounts.Kind.CRASHES);
         running = null;
         clock.processEnded();
-        ended.loop.die();
-        ended.transport.end(power);
-        ended.diskThread.die();
-        ended.background.die();
+        ended.end(power);
         if (power)
             disks.losePower();
         else

@@ -102,7 +102,7 @@ public final class Simulation {
                     machine.between(0, 1000 * World.SECOND));
             var tables = new SimulatedDisk(world, machine.split(), i, plan.diskMicros());
             var node = new SimulatedNode(site, i, cluster, machine,
-                    new SimulatedNode.Disks(disk, tables), clock);
+                    new NodeDisks(disk, tables), clock);
             if (i < plan.nodes()) node.bootstrap(JoinRecord.of(members.get(i)), bootstrap);
             nodes.add(node);
             clocks.add(clock);

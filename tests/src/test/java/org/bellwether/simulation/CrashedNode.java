@@ -95,7 +95,7 @@ record CrashedNode(Map<String, byte[]> log, Map<String, byte[]> tables,
             for (int i = 0; i < count; i++) {
                 var clock = new SimulatedLoop.Clock(world, 1000, World.SECOND);
                 var node = new SimulatedNode(site, i, cluster, chance.split(),
-                        new SimulatedNode.Disks(new SimulatedDisk(world, chance.split(), i, 100),
+                        new NodeDisks(new SimulatedDisk(world, chance.split(), i, 100),
                                 new SimulatedDisk(world, chance.split(), i, 100)),
                         clock);
                 node.bootstrap(JoinRecord.of(members.get(i)), founding);
