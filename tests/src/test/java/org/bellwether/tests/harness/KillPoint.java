@@ -11,12 +11,12 @@ public enum KillPoint {
     LOG_WRITTEN_NOT_SYNCED(Scenario.WRITING, Role.FOLLOWER, "log.SegmentedLog.sync", "",
             "a batch is in the log file, but not synced"),
 
-    LEADER_SYNCED_NOT_REPORTED(Scenario.WRITING, Role.LEADER, "node.parts.LogWriter.batchSynced",
+    LEADER_SYNCED_NOT_REPORTED(Scenario.WRITING, Role.LEADER, "node.log.LogWriter.batchSynced",
             "",
             "a batch is synced on the leader, but its Raft core does not know it yet"),
 
     FOLLOWER_SYNCED_NOT_ACKNOWLEDGED(Scenario.WRITING, Role.FOLLOWER,
-            "node.parts.LogWriter.batchSynced", "",
+            "node.log.LogWriter.batchSynced", "",
             "a batch is synced on a follower, but not acknowledged to the leader"),
 
     LEADER_COMMITS(Scenario.WRITING, Role.LEADER, "raft.Raft.commitThrough",
@@ -105,15 +105,18 @@ public enum KillPoint {
             "log.Compaction.run",
             "the log has its new base, but the old segments are not deleted"),
 
-    NEW_NODE_ADDED_NOT_STORED(Scenario.JOINING, Role.NEWCOMER, "server.Bootstrap.createJoiningNode",
+    NEW_NODE_ADDED_NOT_STORED(Scenario.JOINING, Role.NEWCOMER,
+            "server.folder.Bootstrap.createJoiningNode",
             "",
             "the cluster has added the node, but the node has stored only its nonce"),
 
-    NEW_NODE_WITHOUT_LOG(Scenario.JOINING, Role.NEWCOMER, "server.NewLogFolder.withBootstrap",
-            "server.Bootstrap.createJoiningNode",
+    NEW_NODE_WITHOUT_LOG(Scenario.JOINING, Role.NEWCOMER,
+            "server.folder.NewLogFolder.withBootstrap",
+            "server.folder.Bootstrap.createJoiningNode",
             "the node has stored its ID, but has no log"),
 
-    NEW_NODE_LOG_NOT_RENAMED(Scenario.JOINING, Role.NEWCOMER, "server.NewLogFolder.putInPlace", "",
+    NEW_NODE_LOG_NOT_RENAMED(Scenario.JOINING, Role.NEWCOMER,
+            "server.folder.NewLogFolder.putInPlace", "",
             "the log of the node is complete, but not renamed"),
 
     SNAPSHOT_PART_LEAVES(Scenario.SNAPSHOT, Role.LEADER, "node.state.SnapshotSource.send", "", 3,
