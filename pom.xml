@@ -20,6 +20,7 @@
     <module>api</module>
     <module>lua</module>
     <module>core</module>
+    <module>redis</module>
     <module>storage-rocksdb</module>
     <module>server</module>
     <module>embedded</module>
@@ -189,6 +190,11 @@
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-redis</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bellwether</groupId>

@@ -39,6 +39,10 @@
               <includes>
                 <include>org/bellwether/storage/**</include>
                 <include>org/bellwether/transport/**</include>
+                <include>org/bellwether/machine/call/NoCalls.class</include>
+                <include>org/bellwether/node/LocalCluster*.class</include>
+                <include>org/bellwether/node/Faulty*.class</include>
+                <include>org/bellwether/node/OrderedReader*.class</include>
               </includes>
             </configuration>
           </execution>

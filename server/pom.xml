@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-redis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
       <artifactId>bellwether-storage-rocksdb</artifactId>
     </dependency>
     <dependency>

@@ -20,6 +20,10 @@
       <artifactId>bellwether-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-redis</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -20,25 +20,25 @@ public record BlockingCall(int database, RedisCall call) {
     /// @throws IllegalArgumentException unless the call [may wait][#mayWait]
     public BlockingCall {
         if (!mayWait(call))
-            throw new IllegalArgumentException("this " + call.command() + " never waits");
+            throw new IllegalArgumentException("this " + call.signature().name() + " never waits");
     }
 
     /// Whether the call waits if it finds nothing.
     public static boolean mayWait(RedisCall call) {
-        return switch (call.command()) {
-            case BLPOP, BRPOP, BZPOPMIN, BZPOPMAX, BLMOVE, BRPOPLPUSH -> true;
-            case BLMPOP, BZMPOP -> !call.keys().isEmpty();
-            case XREAD -> readsStreamsBlocking(call);
-            case XREADGROUP -> readsStreamsBlocking(call) && option(call, "group") != null
+        return switch (call.signature().waitForm()) {
+            case POP, MOVE -> true;
+            case MULTI_POP -> !call.keys().isEmpty();
+            case STREAM_READ -> readsStreamsBlocking(call);
+            case GROUP_READ -> readsStreamsBlocking(call) && option(call, "group") != null
                     && ids(call).stream().allMatch(NEW_ENTRIES::equals);
-            default -> false;
+            case NONE -> false;
         };
     }
 
     private static boolean readsStreamsBlocking(RedisCall call) {
         int keys = call.keys().size();
-        return keys > 0 && option(call, "block") != null && KeyLayout
-                .isWord(call.arguments().get(call.arguments().size() - 2 * keys - 1), "streams");
+        return keys > 0 && option(call, "block") != null
+                && call.arguments().get(call.arguments().size() - 2 * keys - 1).isWord("streams");
     }
 
     /// Returns the first value of an option of `XREAD` or `XREADGROUP`. If the option is repeated, the last one counts.
@@ -46,10 +46,10 @@ public record BlockingCall(int database, RedisCall call) {
         var arguments = call.arguments();
         Bytes value = null;
         int at = 0;
-        while (at + 1 < arguments.size() && !KeyLayout.isWord(arguments.get(at), "streams")) {
+        while (at + 1 < arguments.size() && !arguments.get(at).isWord("streams")) {
             var option = arguments.get(at);
-            if (KeyLayout.isWord(option, word)) value = arguments.get(at + 1);
-            at += KeyLayout.isWord(option, "group") ? 3 : KeyLayout.isWord(option, "noack") ? 1 : 2;
+            if (option.isWord(word)) value = arguments.get(at + 1);
+            at += option.isWord("group") ? 3 : option.isWord("noack") ? 1 : 2;
         }
         return value;
     }
@@ -61,7 +61,7 @@ public record BlockingCall(int database, RedisCall call) {
 
     /// Whether the call puts its element into another list.
     public boolean moves() {
-        return call.command().effect == KeyEffect.MOVES;
+        return call.signature().waitForm() == WaitForm.MOVE;
     }
 
     /// Returns the keys whose data the call waits for.
@@ -71,7 +71,7 @@ public record BlockingCall(int database, RedisCall call) {
 
     /// Returns the consumer group of `XREADGROUP`; null for other commands.
     public @Nullable Bytes group() {
-        return call.command() == RedisCommand.XREADGROUP ? option(call, "group") : null;
+        return call.signature().waitForm() == WaitForm.GROUP_READ ? option(call, "group") : null;
     }
 
     /// Returns the ID that `XREAD` gives for each key.
@@ -90,10 +90,10 @@ public record BlockingCall(int database, RedisCall call) {
     /// Returns how long the call waits; zero for no limit.
     public Duration timeout() {
         var arguments = call.arguments();
-        double millis = switch (call.command()) {
-            case XREAD, XREADGROUP -> number(option(call, "block"));
-            case BLMPOP, BZMPOP -> 1_000 * number(arguments.getFirst());
-            default -> 1_000 * number(arguments.getLast());
+        double millis = switch (call.signature().waitForm()) {
+            case STREAM_READ, GROUP_READ -> number(option(call, "block"));
+            case MULTI_POP -> 1_000 * number(arguments.getFirst());
+            case POP, MOVE, NONE -> 1_000 * number(arguments.getLast());
         };
         return Duration.ofMillis(Math.max(0, (long) Math.ceil(millis)));
     }
@@ -101,12 +101,12 @@ public record BlockingCall(int database, RedisCall call) {
     /// Returns how many elements the call takes at most.
     public int count() {
         var arguments = call.arguments();
-        int count = switch (call.command()) {
-            case XREAD, XREADGROUP -> (int) number(option(call, "count"));
+        int count = switch (call.signature().waitForm()) {
+            case STREAM_READ, GROUP_READ -> (int) number(option(call, "count"));
             // The timeout, the number of keys and the side are the other three.
-            case BLMPOP, BZMPOP ->
+            case MULTI_POP ->
                 arguments.size() > call.keys().size() + 3 ? (int) number(arguments.getLast()) : 1;
-            default -> 1;
+            case POP, MOVE, NONE -> 1;
         };
         return count > 0 ? count : Integer.MAX_VALUE;
     }
@@ -132,19 +132,19 @@ public record BlockingCall(int database, RedisCall call) {
         var arguments = call.arguments();
         var kept = filter(keys, isKept);
         var changed = new ArrayList<Bytes>();
-        switch (call.command()) {
-            case XREAD, XREADGROUP -> {
+        switch (call.signature().waitForm()) {
+            case STREAM_READ, GROUP_READ -> {
                 changed.addAll(arguments.subList(0, arguments.size() - 2 * keys.size()));
                 changed.addAll(kept);
                 changed.addAll(filter(ids(), isKept));
             }
-            case BLMPOP, BZMPOP -> {
+            case MULTI_POP -> {
                 changed.add(arguments.getFirst());
                 changed.add(Bytes.utf8(Integer.toString(kept.size())));
                 changed.addAll(kept);
                 changed.addAll(arguments.subList(2 + keys.size(), arguments.size()));
             }
-            default -> {
+            case POP, MOVE, NONE -> {
                 changed.addAll(kept);
                 changed.add(arguments.getLast());
             }
@@ -161,7 +161,8 @@ public record BlockingCall(int database, RedisCall call) {
     }
 
     private BlockingCall withArguments(List<Bytes> arguments) {
-        return new BlockingCall(database, new RedisCall(call.command(), arguments, call.isResp3()));
+        return new BlockingCall(database,
+                new RedisCall(call.signature(), arguments, call.isResp3()));
     }
 
     /// Returns the command that tries this call once.
@@ -188,6 +189,6 @@ public record BlockingCall(int database, RedisCall call) {
         int keys = awaitedKeys().size();
         if (keys > Limits.WAIT_KEYS_MAX)
             return new Refusal.OverLimit("blocking command", keys, Limits.WAIT_KEYS_MAX, "keys");
-        return call.command().writes() ? limits.check(asCommand()) : limits.check(asRead());
+        return call.signature().writes() ? limits.check(asCommand()) : limits.check(asRead());
     }
 }

@@ -1,5 +1,6 @@
 package org.bellwether.api;
 
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -338,8 +339,8 @@ public sealed interface Command extends StoreRequest
     /// Performs a command of Redis, such as one for hashes or lists. [RedisCall] defines the response.
     record Call(RedisCall call) implements Plain {
         public Call {
-            if (!call.command().writes())
-                throw new IllegalArgumentException(call.command() + " is a read");
+            if (!call.signature().writes())
+                throw new IllegalArgumentException(call.signature().name() + " is a read");
         }
 
         @Override
@@ -359,7 +360,7 @@ public sealed interface Command extends StoreRequest
 
         @Override
         public boolean onlyRemoves() {
-            return call.onlyRemoves();
+            return call.signature().onlyRemoves();
         }
     }
 
@@ -446,9 +447,10 @@ public sealed interface Command extends StoreRequest
 
         @Override
         public @Nullable Refusal check(Limits limits) {
-            var refusal = limits.checkCount("transaction", "steps", steps.size());
+            var refusal = limits.checkCount(Subject.TRANSACTION.what, "steps", steps.size());
             if (refusal == null && !watches.isEmpty())
-                refusal = limits.checkCount("transaction", "watched keys", watches.size());
+                refusal = limits.checkCount(Subject.TRANSACTION.what, "watched keys",
+                        watches.size());
             if (refusal == null)
                 refusal = Limits.firstRefusal(watches, watch -> limits.checkKey(watch.key()));
             if (refusal == null) refusal = Limits.firstRefusal(steps, step -> step.check(limits));
@@ -457,9 +459,9 @@ public sealed interface Command extends StoreRequest
             for (var step : steps)
                 parts += step.parts();
             return parts > limits.batchCommandsMax()
-                    ? new Refusal.OverLimit("transaction", parts, limits.batchCommandsMax(),
+                    ? new Refusal.OverLimit(Subject.TRANSACTION, parts, limits.batchCommandsMax(),
                             "commands and keys")
-                    : limits.checkBytes("transaction", bytes());
+                    : limits.checkBytes(Subject.TRANSACTION.what, bytes());
         }
 
         @Override

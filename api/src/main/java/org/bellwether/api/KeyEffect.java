@@ -2,7 +2,7 @@ package org.bellwether.api;
 
 import java.util.List;
 
-/// The effect of a [RedisCommand] on its keys. The rights that it needs follow from this.
+/// The effect of a deprecated `RedisCommand` on its keys.
 enum KeyEffect {
     /// Reads all keys.
     READS,

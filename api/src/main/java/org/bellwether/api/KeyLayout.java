@@ -1,20 +1,21 @@
 package org.bellwether.api;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import java.util.ArrayList;
 import java.util.List;
 
-/// Which arguments of a [RedisCommand] are keys. The command's name does not count as an argument here.
+/// Which arguments of a deprecated `RedisCommand` are keys. Its name counts as no argument.
 enum KeyLayout {
     NONE, FIRST, SECOND, FIRST_TWO, ALL, ALL_BUT_LAST, FROM_SECOND,
     /// The first argument is the number of keys, and they follow it.
     FIRST_COUNTS,
     /// The second argument is the number of keys, and they follow it.
     SECOND_COUNTS, FIRST_AND_SECOND_COUNTS,
-    /// The first argument, and each one after the word `STORE` or `STOREDIST`, also where that word
-    /// is no option. [RedisCall#writtenKeys] is exact.
-    FIRST_AND_STORE,
+    /// The first argument, and the targets among the options of `GEORADIUS`, …
+    POINT_AND_STORE,
+    /// … `GEORADIUSBYMEMBER` …
+    MEMBER_AND_STORE,
+    /// … or `SORT`.
+    SORTED_AND_STORE,
     /// The first half of the arguments after the option `STREAMS`.
     AFTER_STREAMS;
 
@@ -33,7 +34,9 @@ enum KeyLayout {
             case FIRST_COUNTS -> counted(arguments, 0);
             case SECOND_COUNTS -> counted(arguments, 1);
             case FIRST_AND_SECOND_COUNTS -> withFirst(arguments, counted(arguments, 1));
-            case FIRST_AND_STORE -> withFirst(arguments, stored(arguments));
+            case POINT_AND_STORE -> withFirst(arguments, geoTargets(arguments, 5));
+            case MEMBER_AND_STORE -> withFirst(arguments, geoTargets(arguments, 4));
+            case SORTED_AND_STORE -> withFirst(arguments, sortTarget(arguments));
             case AFTER_STREAMS -> streams(arguments);
         };
     }
@@ -54,28 +57,35 @@ enum KeyLayout {
         return rest.subList(0, (int) count);
     }
 
-    private static List<Bytes> stored(List<Bytes> arguments) {
-        var keys = new ArrayList<Bytes>(1);
-        for (int i = 1; i < arguments.size() - 1; i++) {
-            if (isWord(arguments.get(i), "store") || isWord(arguments.get(i), "storedist"))
-                keys.add(arguments.get(i + 1));
+    private static List<Bytes> geoTargets(List<Bytes> arguments, int firstOption) {
+        var targets = new ArrayList<Bytes>(1);
+        for (int at = firstOption; at < arguments.size() - 1; at++) {
+            if (arguments.get(at).isWord("store") || arguments.get(at).isWord("storedist"))
+                targets.add(arguments.get(++at));
         }
-        return keys;
+        return targets;
+    }
+
+    /// The last `STORE` counts. A pattern can be named `store` too.
+    private static List<Bytes> sortTarget(List<Bytes> arguments) {
+        List<Bytes> target = List.of();
+        for (int at = 1; at < arguments.size() - 1; at++) {
+            var option = arguments.get(at);
+            if (option.isWord("store"))
+                target = List.of(arguments.get(++at));
+            else if (option.isWord("by") || option.isWord("get")) at++;
+        }
+        return target;
     }
 
     /// Skips the values of options, because a group or a consumer can be named `streams`.
     private static List<Bytes> streams(List<Bytes> arguments) {
         int at = 0;
-        while (at < arguments.size() && !isWord(arguments.get(at), "streams")) {
+        while (at < arguments.size() && !arguments.get(at).isWord("streams")) {
             var option = arguments.get(at);
-            at += isWord(option, "group") ? 3 : isWord(option, "noack") ? 1 : 2;
+            at += option.isWord("group") ? 3 : option.isWord("noack") ? 1 : 2;
         }
         if (at >= arguments.size()) return List.of();
         return arguments.subList(at + 1, at + 1 + (arguments.size() - at - 1) / 2);
-    }
-
-    static boolean isWord(Bytes argument, String word) {
-        return argument.length() == word.length()
-                && new String(argument.array(), ISO_8859_1).equalsIgnoreCase(word);
     }
 }

@@ -1,5 +1,6 @@
 package org.bellwether.api;
 
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -346,14 +347,14 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public @Nullable Refusal checkValue(long bytes) {
         return bytes <= valueBytesMax
                 ? null
-                : new Refusal.OverLimit("value", bytes, valueBytesMax, "bytes");
+                : new Refusal.OverLimit(Subject.VALUE, bytes, valueBytesMax, "bytes");
     }
 
     /// Checks the size of a value that may be stored in pieces.
     public static @Nullable Refusal checkString(long bytes) {
         return bytes <= STRING_BYTES_MAX
                 ? null
-                : new Refusal.OverLimit("value", bytes, STRING_BYTES_MAX, "bytes");
+                : new Refusal.OverLimit(Subject.VALUE, bytes, STRING_BYTES_MAX, "bytes");
     }
 
     @Nullable
@@ -361,7 +362,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
         if (key.isEmpty()) return new Refusal.Malformed("the key is empty");
         return key.length() <= keyBytesMax
                 ? null
-                : new Refusal.OverLimit("key", key.length(), keyBytesMax, "bytes");
+                : new Refusal.OverLimit(Subject.KEY, key.length(), keyBytesMax, "bytes");
     }
 
     @Nullable

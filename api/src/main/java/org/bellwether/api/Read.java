@@ -99,8 +99,8 @@ public sealed interface Read extends StoreRequest {
     /// @param seed      for commands that choose elements at random
     record Query(RedisCall call, long nowMillis, long seed) implements Plain {
         public Query {
-            if (call.command().writes())
-                throw new IllegalArgumentException(call.command() + " is a write");
+            if (call.signature().writes())
+                throw new IllegalArgumentException(call.signature().name() + " is a write");
         }
 
         @Override

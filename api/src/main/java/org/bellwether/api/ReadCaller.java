@@ -1,5 +1,6 @@
 package org.bellwether.api;
 
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ public interface ReadCaller extends Consumer<Outcome> {
     default @Nullable Outcome refusal(long bytes) {
         return bytes <= Limits.ANSWER_BYTES_MAX
                 ? null
-                : new Outcome.Refused(new Refusal.OverLimit("answer", bytes,
+                : new Outcome.Refused(new Refusal.OverLimit(Subject.ANSWER, bytes,
                         Limits.ANSWER_BYTES_MAX, "bytes"));
     }
 

@@ -13,19 +13,27 @@ import static org.bellwether.api.KeyLayout.ALL;
 import static org.bellwether.api.KeyLayout.ALL_BUT_LAST;
 import static org.bellwether.api.KeyLayout.FIRST;
 import static org.bellwether.api.KeyLayout.FIRST_AND_SECOND_COUNTS;
-import static org.bellwether.api.KeyLayout.FIRST_AND_STORE;
 import static org.bellwether.api.KeyLayout.FIRST_COUNTS;
 import static org.bellwether.api.KeyLayout.FIRST_TWO;
 import static org.bellwether.api.KeyLayout.FROM_SECOND;
+import static org.bellwether.api.KeyLayout.MEMBER_AND_STORE;
 import static org.bellwether.api.KeyLayout.NONE;
+import static org.bellwether.api.KeyLayout.POINT_AND_STORE;
 import static org.bellwether.api.KeyLayout.SECOND;
 import static org.bellwether.api.KeyLayout.SECOND_COUNTS;
+import static org.bellwether.api.KeyLayout.SORTED_AND_STORE;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 
-/// The commands of Redis that the state machine performs as they are, in a [RedisCall]. Redis's documentation defines their
-/// arguments and replies. The log contains the names of these constants.
-public enum RedisCommand {
+/// The commands that version 4 of the cluster's rules knows as a [RedisCall]. A node looks up its own
+/// definition by the name, so the constants describe a command only for callers of this library.
+///
+/// @deprecated this list gets no new commands or options. `RedisCommands.call` in the library
+///             `bellwether-redis` makes a call of any command from its name
+@Deprecated
+public enum RedisCommand implements RedisSignature {
     // @formatter:off
     // Hashes.
     HDEL(-3, REMOVES, FIRST),
@@ -165,9 +173,9 @@ public enum RedisCommand {
     GEODIST(-4, READS, FIRST),
     GEOHASH(-2, READS, FIRST),
     GEOPOS(-2, READS, FIRST),
-    GEORADIUS(-6, READS_AND_STORES, FIRST_AND_STORE),
+    GEORADIUS(-6, READS_AND_STORES, POINT_AND_STORE),
     GEORADIUS_RO(-6, READS, FIRST),
-    GEORADIUSBYMEMBER(-5, READS_AND_STORES, FIRST_AND_STORE),
+    GEORADIUSBYMEMBER(-5, READS_AND_STORES, MEMBER_AND_STORE),
     GEORADIUSBYMEMBER_RO(-5, READS, FIRST),
     GEOSEARCH(-7, READS, FIRST),
     GEOSEARCHSTORE(-8, STORES, FIRST_TWO),
@@ -194,7 +202,7 @@ public enum RedisCommand {
     DUMP(2, READS, FIRST),
     MOVE(3, TAKES, FIRST),
     RESTORE(-4, ADDS, FIRST),
-    SORT(-2, READS_AND_STORES, FIRST_AND_STORE),
+    SORT(-2, READS_AND_STORES, SORTED_AND_STORE),
     SORT_RO(-2, READS, FIRST),
 
     // Databases.
@@ -204,9 +212,12 @@ public enum RedisCommand {
     FLUSHDB(1, REMOVES, NONE);
     // @formatter:on
 
+    private static final int VERSION = 4;
+    private static final List<String> ZADD_OPTIONS = List.of("nx", "xx", "gt", "lt", "ch", "incr");
+
     private final int arity;
-    final KeyEffect effect;
-    final KeyLayout layout;
+    private final KeyEffect effect;
+    private final KeyLayout layout;
 
     RedisCommand(int arity, KeyEffect effect, KeyLayout layout) {
         this.arity = arity;
@@ -214,19 +225,87 @@ public enum RedisCommand {
         this.layout = layout;
     }
 
-    /// Returns the number of arguments, the command's name included. If it is negative, it is the minimum.
+    @Override
+    public String redisName() {
+        var name = name().toLowerCase(Locale.ROOT);
+        return layout == SECOND ? name.replace('_', '|') : name;
+    }
+
+    @Override
     public int arity() {
         return arity;
     }
 
-    /// Whether the command may change data.
+    @Override
     public boolean writes() {
         return effect != READS;
     }
 
-    /// Returns the name in Redis's error replies, such as `hset` or `xgroup|create`.
-    public String redisName() {
-        var name = name().toLowerCase(Locale.ROOT);
-        return layout == SECOND ? name.replace('_', '|') : name;
+    @Override
+    public boolean onlyRemoves() {
+        return effect == REMOVES || effect == TAKES;
+    }
+
+    @Override
+    public boolean takesPayload() {
+        return this == RESTORE;
+    }
+
+    @Override
+    public WaitForm waitForm() {
+        return switch (this) {
+            case BLPOP, BRPOP, BZPOPMIN, BZPOPMAX -> WaitForm.POP;
+            case BLMOVE, BRPOPLPUSH -> WaitForm.MOVE;
+            case BLMPOP, BZMPOP -> WaitForm.MULTI_POP;
+            case XREAD -> WaitForm.STREAM_READ;
+            case XREADGROUP -> WaitForm.GROUP_READ;
+            default -> WaitForm.NONE;
+        };
+    }
+
+    @Override
+    public int firstVersion(List<Bytes> arguments) {
+        return VERSION;
+    }
+
+    @Override
+    public List<Bytes> keys(List<Bytes> arguments) {
+        return layout.keys(arguments);
+    }
+
+    @Override
+    public KeyUse keyUse(List<Bytes> arguments) {
+        var keys = keys(arguments);
+        var usual = new KeyUse(effect.read(keys), effect.written(keys));
+        return switch (this) {
+            case ZADD -> increments(arguments) ? KeyUse.updating(keys) : usual;
+            case PFMERGE -> new KeyUse(keys, usual.written());
+            case BITFIELD -> onlyGets(arguments) ? KeyUse.reading(keys) : usual;
+            case SORT, SORT_RO ->
+                hasPattern(arguments) ? usual.with(KeyUse.Reach.READS_ANY) : usual;
+            case SWAPDB -> usual.with(KeyUse.Reach.WRITES_ANY);
+            case FLUSHDB -> usual.with(KeyUse.Reach.DELETES_ALL);
+            default -> usual;
+        };
+    }
+
+    private static boolean increments(List<Bytes> arguments) {
+        return arguments.stream().skip(1)
+                .takeWhile(each -> ZADD_OPTIONS.stream().anyMatch(each::isWord))
+                .anyMatch(each -> each.isWord("incr"));
+    }
+
+    private static boolean onlyGets(List<Bytes> arguments) {
+        for (int at = 1; at < arguments.size(); at += arguments.get(at).isWord("get") ? 3 : 2) {
+            if (!arguments.get(at).isWord("get") && !arguments.get(at).isWord("overflow"))
+                return false;
+        }
+        return true;
+    }
+
+    private static boolean hasPattern(List<Bytes> arguments) {
+        return IntStream.range(1, arguments.size() - 1)
+                .filter(at -> arguments.get(at).isWord("by") || arguments.get(at).isWord("get"))
+                .anyMatch(at -> arguments.get(at + 1).toUtf8().contains("*"));
     }
 }

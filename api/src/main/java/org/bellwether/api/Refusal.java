@@ -19,6 +19,37 @@ public sealed interface Refusal {
     /// @param what name of the part that is too large, such as "key"
     /// @param unit of both numbers, such as "bytes"
     record OverLimit(String what, long actual, long limit, String unit) implements Refusal {
+        /// The parts whose limits lead to another answer or another attempt. Each has a fixed
+        /// [OverLimit#what], which is also its code in messages between nodes.
+        public enum Subject {
+            /// A key.
+            KEY("key"),
+            /// A value that is given or computed.
+            VALUE("value"),
+            /// A value that is too long to return on the event loop.
+            RETURNED_VALUE("returned value"),
+            /// All parts of a transaction, or all writes of a program.
+            TRANSACTION("transaction"),
+            /// All values in one response.
+            ANSWER("answer");
+
+            final String what;
+
+            Subject(String what) {
+                this.what = what;
+            }
+        }
+
+        /// Refuses a part that callers can recognize by [#isAbout].
+        public OverLimit(Subject subject, long actual, long limit, String unit) {
+            this(subject.what, actual, limit, unit);
+        }
+
+        /// Whether this is the part that is too large.
+        public boolean isAbout(Subject subject) {
+            return what.equals(subject.what);
+        }
+
         @Override
         public String toString() {
             return "%s of %d %s is over the limit of %d".formatted(what, actual, unit, limit);

@@ -17,12 +17,12 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
-import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Step;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
@@ -46,7 +46,7 @@ public final class CollectionsBench {
 
     private CollectionsBench(Storage storage, Map<String, List<String>> rows) {
         this.storage = storage;
-        this.machine = new Machine(storage);
+        this.machine = new Machine(storage, RedisCommands.ALL);
         this.rows = rows;
     }
 
@@ -84,27 +84,27 @@ public final class CollectionsBench {
     }
 
     private void fill(int size) {
-        machine.apply(1, Payload.upgrade(Machine.VERSION, NOW));
-        perform(size, i -> call(RedisCommand.HSET, "hash", "field:" + i, VALUE));
-        perform(size, _ -> call(RedisCommand.RPUSH, "list", VALUE));
-        perform(size, i -> call(RedisCommand.ZADD, "zset", "" + i, "member:" + i));
-        perform(size, i -> call(RedisCommand.XADD, "stream", (i + 1) + "-0", "field", VALUE));
+        machine.apply(1, Payload.upgrade(RulesVersion.NEWEST, NOW));
+        perform(size, i -> call("HSET", "hash", "field:" + i, VALUE));
+        perform(size, _ -> call("RPUSH", "list", VALUE));
+        perform(size, i -> call("ZADD", "zset", "" + i, "member:" + i));
+        perform(size, i -> call("XADD", "stream", (i + 1) + "-0", "field", VALUE));
     }
 
     private void measureAll(int size) {
-        measure("HSET", _ -> call(RedisCommand.HSET, "hash", "field:" + any(size), any(size)));
-        measure("HGET", _ -> call(RedisCommand.HGET, "hash", "field:" + any(size)));
+        measure("HSET", _ -> call("HSET", "hash", "field:" + any(size), any(size)));
+        measure("HGET", _ -> call("HGET", "hash", "field:" + any(size)));
         measure("LPUSH, RPOP", i -> i % 2 == 0
-                ? call(RedisCommand.LPUSH, "list", VALUE)
-                : call(RedisCommand.RPOP, "list"));
-        measure("LINDEX", _ -> call(RedisCommand.LINDEX, "list", any(size)));
-        measure("ZADD", _ -> call(RedisCommand.ZADD, "zset", any(size), "member:" + any(size)));
-        measure("ZRANK", _ -> call(RedisCommand.ZRANK, "zset", "member:" + any(size)));
+                ? call("LPUSH", "list", VALUE)
+                : call("RPOP", "list"));
+        measure("LINDEX", _ -> call("LINDEX", "list", any(size)));
+        measure("ZADD", _ -> call("ZADD", "zset", any(size), "member:" + any(size)));
+        measure("ZRANK", _ -> call("ZRANK", "zset", "member:" + any(size)));
         measure("ZRANGE of 10", _ -> {
             int first = random.nextInt(size - 9);
-            return call(RedisCommand.ZRANGE, "zset", "" + first, "" + (first + 9));
+            return call("ZRANGE", "zset", "" + first, "" + (first + 9));
         });
-        measure("XADD MAXLEN", _ -> call(RedisCommand.XADD, "stream", "MAXLEN", "" + size, "*",
+        measure("XADD MAXLEN", _ -> call("XADD", "stream", "MAXLEN", "" + size, "*",
                 "field", VALUE));
         var names = List.of(Bytes.utf8("hash"), Bytes.utf8("other"));
         measure("RENAME", i -> new Command.Rename(names.get(i % 2), names.get(1 - i % 2), true));
@@ -120,8 +120,8 @@ public final class CollectionsBench {
         return Integer.toString(random.nextInt(size));
     }
 
-    private static Step call(RedisCommand command, String... arguments) {
-        var call = RedisCall.of(command, arguments);
+    private static Step call(String... words) {
+        var call = RedisCommands.call(words);
         return command.writes() ? new Command.Call(call) : new Read.Query(call, 0, 0);
     }
 

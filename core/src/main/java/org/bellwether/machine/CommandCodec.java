@@ -8,8 +8,6 @@ import org.bellwether.api.Command.Expire.When;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
-import org.bellwether.api.RedisCommand;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
@@ -18,6 +16,8 @@ import org.bellwether.api.Upload;
 import org.bellwether.api.Watch;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.fields.NamedCall;
+import org.bellwether.machine.call.CallTable;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes commands; see `docs/formats.md`. A command is encoded once, where it arrives. The same bytes
@@ -160,16 +160,10 @@ public final class CommandCodec {
             case Command.Copy(var from, var to, boolean replaces) ->
                 into.u8(COPY).bytes(from).bytes(to).bool(replaces);
             case Command.Clear() -> into.u8(CLEAR);
-            case Command.Call(var call) -> write(call, into.u8(CALL));
+            case Command.Call(var call) -> NamedCall.of(call).write(into.u8(CALL));
             case Command.InDatabase(int database, var inner) ->
                 writePlain(inner, into.u8(IN_DATABASE).u8(database));
         }
-    }
-
-    private static void write(RedisCall call, FieldWriter into) {
-        into.text(call.command().name()).bool(call.isResp3()).i32(call.arguments().size());
-        for (var argument : call.arguments())
-            into.bytes(argument);
     }
 
     private static void writeSingle(Command.Single single, FieldWriter into) {
@@ -205,7 +199,7 @@ public final class CommandCodec {
             case Read.Size() -> into.u8(SIZE);
             case Read.Describe(var key) -> into.u8(DESCRIBE).bytes(key);
             case Read.Query(var call, long nowMillis, long seed) -> {
-                write(call, into.u8(QUERY));
+                NamedCall.of(call).write(into.u8(QUERY));
                 into.i64(nowMillis).i64(seed);
             }
             case Read.Unchanged(var watch) ->
@@ -257,16 +251,16 @@ public final class CommandCodec {
     }
 
     /// @throws IllegalArgumentException if the bytes are not a command
-    public static Command decode(byte[] encoded) {
-        return decode(new FieldReader(encoded));
+    public static Command decode(byte[] encoded, CallTable calls) {
+        return decode(new FieldReader(encoded), calls);
     }
 
-    static Command decode(FieldReader from) {
+    static Command decode(FieldReader from, CallTable calls) {
         int code = from.u8();
         var command = switch (code) {
             case TRANSACTION -> new Command.Transaction(
                     from.list(12, "watched keys", () -> new Watch(from.bytes(), from.revision())),
-                    from.list(1, "steps", () -> readStep(from.u8(), from)));
+                    from.list(1, "steps", () -> readStep(from.u8(), from, calls)));
             case PROGRAM -> new Command.Program(from.bytes());
             case UPLOAD_PIECE -> new Upload.Piece(from.uuid(), from.i32(), from.bytes());
             case UPLOAD_FINISH ->
@@ -274,7 +268,7 @@ public final class CommandCodec {
             case JOIN, REMOVE, MOVE, MOVE_WITH_RESP, SET_VOTERS, SET_LEASE_READS, TRANSFER,
                     UPGRADE, SET_SECURITY, SET_SCRIPTS ->
                 readChange(code, from);
-            default -> readPlain(code, from);
+            default -> readPlain(code, from, calls);
         };
         from.end("a command");
         return command;
@@ -309,40 +303,35 @@ public final class CommandCodec {
         };
     }
 
-    private static Step readStep(int code, FieldReader from) {
+    private static Step readStep(int code, FieldReader from, CallTable calls) {
         if (code == READ_IN_DATABASE)
-            return new Read.InDatabase(from.u8(), readRead(from.u8(), from));
-        return code >= GET ? readRead(code, from) : readPlain(code, from);
+            return new Read.InDatabase(from.u8(), readRead(from.u8(), from, calls));
+        return code >= GET ? readRead(code, from, calls) : readPlain(code, from, calls);
     }
 
-    private static Read.Plain readRead(int code, FieldReader from) {
+    private static Read.Plain readRead(int code, FieldReader from, CallTable calls) {
         return switch (code) {
             case GET -> new Read.Get(from.bytes());
             case GET_MANY -> new Read.GetMany(from.list(4, "keys", from::bytes));
             case COUNT -> new Read.Count(from.list(4, "keys", from::bytes));
             case SIZE -> new Read.Size();
             case DESCRIBE -> new Read.Describe(from.bytes());
-            case QUERY -> new Read.Query(readCall(from), from.i64(), from.i64());
+            case QUERY ->
+                new Read.Query(calls.resolve(NamedCall.read(from)), from.i64(), from.i64());
             case UNCHANGED -> new Read.Unchanged(new Watch(from.bytes(), from.revision()));
             default -> throw new IllegalArgumentException("no read has code " + code);
         };
     }
 
-    private static RedisCall readCall(FieldReader from) {
-        var command = RedisCommand.valueOf(from.text());
-        boolean isResp3 = from.bool();
-        return new RedisCall(command, from.list(4, "arguments", from::bytes), isResp3);
-    }
-
-    private static Command.Plain readPlain(int code, FieldReader from) {
+    private static Command.Plain readPlain(int code, FieldReader from, CallTable calls) {
         return code == IN_DATABASE
-                ? new Command.InDatabase(from.u8(), readWithoutDatabase(from.u8(), from))
-                : readWithoutDatabase(code, from);
+                ? new Command.InDatabase(from.u8(), readWithoutDatabase(from.u8(), from, calls))
+                : readWithoutDatabase(code, from, calls);
     }
 
-    private static Command.Plain readWithoutDatabase(int code, FieldReader from) {
+    private static Command.Plain readWithoutDatabase(int code, FieldReader from, CallTable calls) {
         return switch (code) {
-            case CALL -> new Command.Call(readCall(from));
+            case CALL -> new Command.Call(calls.resolve(NamedCall.read(from)));
             case BATCH ->
                 new Command.Batch(from.list(1, "commands", () -> readSingle(from.u8(), from)));
             case EDIT -> {

@@ -10,8 +10,10 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
+import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
@@ -29,6 +31,7 @@ public final class DryRun {
     private static final Step NOTHING = new Read.Count(List.of(Bytes.utf8("-")));
 
     private final EntryExecution execution;
+    private final CallTable calls;
     private final Limits limits;
     private final long heldBytesMax;
     private final TurnBudget budget = TurnBudget.unlimited();
@@ -42,8 +45,9 @@ public final class DryRun {
     public record Run(Outcome outcome, Command.@Nullable Transaction effects, long steps) {}
 
     /// @param heldBytesMax for each command of a program
-    DryRun(ChangedKeyspace keyspace, Limits limits, int version, long heldBytesMax) {
-        this.execution = new EntryExecution(keyspace, limits, version, budget);
+    DryRun(ChangedKeyspace keyspace, CallTable calls, Limits limits, long heldBytesMax) {
+        this.execution = new EntryExecution(keyspace, calls, limits, budget);
+        this.calls = calls;
         this.limits = limits;
         this.heldBytesMax = heldBytesMax;
     }
@@ -66,7 +70,7 @@ public final class DryRun {
         budget.setStepsMax(Limits.TURN_CALL_STEPS);
         execution.setHeldBytesMax(Long.MAX_VALUE);
         try {
-            return execution.perform(CommandCodec.decode(encoded));
+            return execution.perform(CommandCodec.decode(encoded, calls));
         } catch (TurnOverException tooLong) {
             isSpoiled = true;
             return null;
@@ -118,7 +122,7 @@ public final class DryRun {
 
         @Override
         public Outcome perform(Step asked) {
-            var step = execution.hasCollections() ? asked : Machine.inOlderRules(asked);
+            var step = execution.hasCollections() ? asked : Machine.inOlderRules(asked, calls);
             if (isDiscarded) throw new IllegalStateException("the changes were discarded");
             steps += (long) KEY_STEPS * step.parts() + step.bytes() / STEP_BYTES;
             var refusal = refusal(step);
@@ -168,11 +172,11 @@ public final class DryRun {
             if (refusal == null) refusal = execution.refusalByBlocks(step);
             if (refusal != null) return refusal;
             if (parts + step.parts() > limits.batchCommandsMax()) {
-                return new Refusal.OverLimit("transaction", parts + step.parts(),
+                return new Refusal.OverLimit(Subject.TRANSACTION, parts + step.parts(),
                         limits.batchCommandsMax(), "commands and keys");
             }
             if (bytes + step.bytes() > limits.batchBytesMax()) {
-                return new Refusal.OverLimit("transaction", bytes + step.bytes(),
+                return new Refusal.OverLimit(Subject.TRANSACTION, bytes + step.bytes(),
                         limits.batchBytesMax(), "bytes");
             }
             return answerBytes > Limits.ANSWER_BYTES_MAX

@@ -9,8 +9,8 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.Fault;
 import org.bellwether.api.Result;
-import org.bellwether.machine.call.Integers;
-import org.bellwether.machine.call.LongDouble;
+import org.bellwether.machine.number.Integers;
+import org.bellwether.machine.number.LongDouble;
 import org.jspecify.annotations.Nullable;
 
 /// The result of applying an [Amendment] to a value.

@@ -14,13 +14,14 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.RedisCall;
-import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
 import org.bellwether.api.Upload;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
@@ -29,8 +30,9 @@ import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.StagedBlocks;
 import org.bellwether.machine.keyspace.UploadedPieces;
-import org.bellwether.machine.string.Strings;
+import org.bellwether.machine.scope.StringValue;
 import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Executes the commands of one entry. Each command sees the changes of the previous ones.
@@ -42,12 +44,11 @@ final class EntryExecution {
     private final KeyReader reader;
     private final ChangeNotifier notifier;
 
-    /// @param version version of the rules in effect
-    EntryExecution(ChangedKeyspace keyspace, Limits limits, int version, TurnBudget budget) {
+    EntryExecution(ChangedKeyspace keyspace, CallTable table, Limits limits, TurnBudget budget) {
         this.keyspace = keyspace;
         this.limits = limits;
-        this.version = version;
-        this.calls = new CallRunner(limits, budget);
+        this.version = keyspace.rulesVersion();
+        this.calls = new CallRunner(table, limits, budget);
         this.reader = new KeyReader(keyspace, calls);
         this.notifier = keyspace.notifier();
     }
@@ -85,7 +86,7 @@ final class EntryExecution {
     }
 
     Outcome perform(Command command) {
-        int needed = Machine.requiredVersion(command);
+        int needed = RulesVersion.neededBy(command);
         if (needed > version) return new Outcome.Refused(Machine.needsNewerRules(needed, version));
         return switch (command) {
             case Command.Plain plain -> perform(0, plain);
@@ -245,13 +246,13 @@ final class EntryExecution {
                 ? Limits.checkString(change.length())
                 : limits.checkValue(change.length());
         if (refusal != null) return new Outcome.Refused(refusal);
-        // The call only carries the key.
-        var call = new RedisCall(RedisCommand.DUMP, List.of(edit.key()), false);
-        var outcome = calls.write(keyspace, database, call, Strings.overwrite(change.offset(),
-                change.bytes(), edit.how() instanceof Amendment.Append ? "append" : "setrange"));
-        return outcome instanceof Outcome.Applied
-                ? reader.applied(new Result.Amount(change.length()))
-                : outcome;
+        var event = edit.how() instanceof Amendment.Append ? "append" : "setrange";
+        return calls.write(keyspace, database, event, 1, scope -> {
+            StringValue.findOrCreate(scope, edit.key()).write(change.offset(),
+                    change.bytes().array());
+            scope.keys().announce(edit.key(), event);
+            return new Result.Amount(change.length());
+        });
     }
 
     private Outcome expire(int database, Command.Expire expire) {
@@ -309,18 +310,23 @@ final class EntryExecution {
         boolean isSameKey = copy.from().equals(copy.to());
         var target = keyspace.stored(database, copy.to());
         if (!isSameKey && (target == null || copy.replaces())
-                && CollectionRow.isIn(keyspace.stored(database, copy.from()))) {
-            // The copy needs blocks of its own.
-            var outcome = calls.write(keyspace, database, new RedisCall(RedisCommand.COPY,
-                    List.of(copy.from(), copy.to(), Bytes.utf8("replace")), false));
-            return outcome instanceof Outcome.Applied
-                    ? reader.applied(new Result.Written(target == null))
-                    : outcome;
-        }
+                && CollectionRow.isIn(keyspace.stored(database, copy.from())))
+            return copyCollection(database, copy, new Result.Written(target == null));
         var outcome = transfer(database, copy.from(), copy.to(), copy.replaces());
         if (outcome instanceof Outcome.Applied && !isSameKey)
             notifyTarget(Kind.COPIED_TO, database, copy.to());
         return outcome;
+    }
+
+    /// The copy needs blocks of its own. Version 4 of the rules counts the same work as for the call
+    /// `COPY from to REPLACE`: three arguments, a look at the source, and a step for the reply.
+    private Outcome copyCollection(int database, Command.Copy copy, Result result) {
+        return calls.write(keyspace, database, "copy", 3, scope -> {
+            if (scope.keys().type(copy.from()) != null)
+                scope.keys().copy(copy.from(), scope.keys(), copy.to());
+            scope.work().add(1);
+            return result;
+        });
     }
 
     /// Gives a key the row of another one.
@@ -360,7 +366,7 @@ final class EntryExecution {
             var refusal = bytes > Limits.ANSWER_BYTES_MAX
                     ? KeyReader.tooLong(bytes)
                     : addedSteps > 0 && steps > stepsMax
-                            ? new Refusal.OverLimit("transaction", steps, stepsMax, "steps")
+                            ? new Refusal.OverLimit(Subject.TRANSACTION, steps, stepsMax, "steps")
                             : refusalByBlocks(step);
             Outcome outcome;
             if (refusal != null) {
@@ -391,7 +397,8 @@ final class EntryExecution {
         long bytes = keyspace.changedBlockBytes();
         return bytes > Limits.CHANGED_BLOCK_BYTES_MAX && step instanceof Command
                 && addedSteps(step) > 0
-                        ? StagedBlocks.tooManyChanges("transaction", bytes).refusal()
+                        ? new Refusal.OverLimit(Subject.TRANSACTION, bytes,
+                                Limits.CHANGED_BLOCK_BYTES_MAX, StagedBlocks.CHANGED_UNIT)
                         : null;
     }
 
@@ -403,7 +410,9 @@ final class EntryExecution {
             case Command.Copy _, Command.Edit _ -> Limits.TRANSACTION_CALL_STEPS;
             case Command.InDatabase(var _, var command) -> addedSteps(command);
             case Read.InDatabase(var _, var read) -> addedSteps(read);
-            default -> 0;
+            case Command.Single _, Command.Batch _, Command.Expire _, Command.Rename _ -> 0;
+            case Command.Clear _, Read.Get _, Read.GetMany _, Read.Count _, Read.Size _ -> 0;
+            case Read.Describe _, Read.Unchanged _ -> 0;
         };
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -74,7 +75,7 @@ final class KeyReader {
     }
 
     Outcome notReturned(long bytes) {
-        return new Outcome.Refused(new Refusal.OverLimit(LongStrings.RETURNED, bytes,
+        return new Outcome.Refused(new Refusal.OverLimit(Subject.RETURNED_VALUE, bytes,
                 calls.limits().valueBytesMax(), "bytes"));
     }
 
@@ -137,7 +138,7 @@ final class KeyReader {
     }
 
     static Refusal tooLong(long bytes) {
-        return new Refusal.OverLimit("answer", bytes, Limits.ANSWER_BYTES_MAX, "bytes");
+        return new Refusal.OverLimit(Subject.ANSWER, bytes, Limits.ANSWER_BYTES_MAX, "bytes");
     }
 
     Outcome applied(Result result) {

@@ -3,32 +3,29 @@ package org.bellwether.machine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Command;
-import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
-import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
-import org.bellwether.api.StoreRequest;
-import org.bellwether.api.Upload;
 import org.bellwether.api.Versioned;
-import org.bellwether.machine.call.Invocation;
+import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.AppliedKeyspace;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
-import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.ViewKeyspace;
+import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
+import org.bellwether.request.RequestPart;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
@@ -44,20 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// The time comes from the entries. A key expires, for commands and reads alike, when an entry with a later cluster
 /// time is applied. Its row is deleted when an entry names the key.
 public final class Machine implements ChangeFeed {
-    /// The newest version of the rules by which commands change the state. Every program supports all versions up to
-    /// its newest one, so that a log has the same effect everywhere. A new version comes into effect through a log
-    /// entry, when all nodes support it. A new cluster starts with the newest version.
-    public static final int VERSION = 4;
-    private static final int FIRST_RELEASE_VERSION = 3;
-    private static final int LEASE_READS_VERSION = 3;
-    /// Expiry times may be farther away than [Limits#EXPIRY_MILLIS_MAX].
-    private static final int FAR_EXPIRIES_VERSION = 4;
-    /// Older programs cannot read a membership with security settings.
-    private static final int SECURITY_VERSION = 4;
-    /// Older programs can read neither a forwarded program, nor a membership with scripts.
-    private static final int PROGRAMS_VERSION = 4;
-
     private final RowStorage storage;
+    private final CallTable calls;
     private final int versionMax;
     private final Limits limits;
     private final long heldBytesMax;
@@ -66,29 +51,31 @@ public final class Machine implements ChangeFeed {
     private long expiredKeys;
     private final List<ChangeFeed.Follower> followers = new ArrayList<>();
 
-    public Machine(RowStorage storage) {
-        this(storage, VERSION, Limits.DEFAULT);
+    public Machine(RowStorage storage, CallTable calls) {
+        this(storage, calls, RulesVersion.NEWEST, Limits.DEFAULT);
     }
 
-    public Machine(RowStorage storage, int versionMax, Limits limits) {
-        this(storage, versionMax, limits, Long.MAX_VALUE);
+    public Machine(RowStorage storage, CallTable calls, int versionMax, Limits limits) {
+        this(storage, calls, versionMax, limits, Long.MAX_VALUE);
     }
 
-    /// @param versionMax   newest supported version of the rules; differs from [#VERSION] only in tests
+    /// @param versionMax   newest supported version of the rules; differs from [RulesVersion#NEWEST] only in tests
     /// @param limits       the longest value must be the same on every node
     /// @param heldBytesMax the memory of one long read, and of one command of a program; may differ between nodes
-    public Machine(RowStorage storage, int versionMax, Limits limits, long heldBytesMax) {
+    public Machine(RowStorage storage, CallTable calls, int versionMax, Limits limits,
+            long heldBytesMax) {
         this.heldBytesMax = heldBytesMax;
         this.storage = storage;
+        this.calls = calls;
         this.versionMax = versionMax;
         this.limits = limits;
         this.applied = new AppliedKeyspace(storage);
-        this.reader = new KeyReader(applied, new CallRunner(limits, TurnBudget.unlimited()));
+        this.reader = new KeyReader(applied, runner(TurnBudget.unlimited()));
     }
 
     /// Whether the cluster still has to get its first rules. A cluster of the first release has them before its first write.
     public boolean isNew() {
-        return version() < FIRST_RELEASE_VERSION && storage.revision().equals(Revision.NONE);
+        return version() < RulesVersion.V3 && storage.revision().equals(Revision.NONE);
     }
 
     /// Returns the newest version of the rules that this program supports.
@@ -101,66 +88,32 @@ public final class Machine implements ChangeFeed {
         return storage.metadata().version();
     }
 
-    /// Returns the first version of the rules that supports this command.
-    public static int requiredVersion(Command command) {
-        return switch (command) {
-            case Command.SetLeaseReads _ -> LEASE_READS_VERSION;
-            case Command.SetSecurity _ -> SECURITY_VERSION;
-            case Command.Program _, Command.SetScripts _ -> PROGRAMS_VERSION;
-            case Command.Call _, Command.InDatabase _, Upload _ -> Catalog.VERSION;
-            case Command.Put put -> requiredVersion(put.expiry());
-            case Command.Expire expire -> requiredVersion(expire.expiry());
-            case Command.Batch(var commands) -> requiredVersion(commands);
-            case Command.Transaction(var _, var steps) -> requiredVersion(steps);
-            default -> 1;
-        };
-    }
-
-    private static int requiredVersion(Expiry expiry) {
-        boolean isFar = switch (expiry) {
-            case Expiry.Never _, Expiry.Keep _ -> false;
-            case Expiry.At(long millis) -> millis > Limits.EXPIRY_MILLIS_MAX;
-            case Expiry.In(long millis) -> millis > Limits.EXPIRY_MILLIS_MAX;
-        };
-        return isFar ? FAR_EXPIRIES_VERSION : 1;
-    }
-
-    private static int requiredVersion(List<? extends Step> steps) {
-        int version = 1;
-        for (var step : steps) {
-            version = Math.max(version, switch (step) {
-                case Command.Plain command -> requiredVersion(command);
-                case Read.Get _, Read.GetMany _, Read.Count _, Read.Size _ -> 1;
-                case Read.Describe _, Read.Query _, Read.Unchanged _, Read.InDatabase _ ->
-                    Catalog.VERSION;
-            });
-        }
-        return version;
+    /// Returns the commands that this machine performs as calls.
+    public CallTable calls() {
+        return calls;
     }
 
     /// Returns a command with the same effect that the rules in effect support, or the command itself. Before there are
     /// collections and databases, `FLUSHDB` deletes all keys, and every key has a plain value.
     public Command inCurrentRules(Command command) {
-        if (version() >= Catalog.VERSION || isNew()) return command;
+        if (version() >= RulesVersion.V4 || isNew()) return command;
         if (command instanceof Command.Transaction(var watches, var steps)) {
             return new Command.Transaction(watches,
-                    steps.stream().map(Machine::inOlderRules).toList());
+                    steps.stream().map(step -> inOlderRules(step, calls)).toList());
         }
-        return command instanceof Step step ? (Command) inOlderRules(step) : command;
+        return command instanceof Step step ? (Command) inOlderRules(step, calls) : command;
     }
 
-    static Step inOlderRules(Step step) {
+    static Step inOlderRules(Step step, CallTable calls) {
         if (step instanceof Read.Describe(var key)) return new Read.Get(key);
-        if (step instanceof Read.Query query && query.call().command() == RedisCommand.GETRANGE)
-            return new Read.Get(query.keys().getFirst());
-        return step instanceof Command.Call(var call) && call.command() == RedisCommand.FLUSHDB
-                ? new Command.Clear()
-                : step;
+        var call = new RequestPart(0, step).call();
+        var replacement = call == null ? null : calls.definitionOf(call).beforeCollections(call);
+        return replacement == null ? step : replacement;
     }
 
     /// Whether the leader may run the first release, which cannot read commands that need this version.
     public boolean isTooNewForLeader(int needed) {
-        return needed > FIRST_RELEASE_VERSION && needed > version() && !isNew();
+        return needed > RulesVersion.V3 && needed > version() && !isNew();
     }
 
     /// Returns the refusal for a command that needs a newer version of the rules.
@@ -188,7 +141,7 @@ public final class Machine implements ChangeFeed {
     public Supplier<RunningEntry> begin(long index, byte[] payload, RowReader rows,
             TurnBudget budget) {
         requireNext(index);
-        var start = new RunningEntry.Start(rows, catalog(), limits, !followers.isEmpty());
+        var start = new RunningEntry.Start(rows, catalog(), calls, limits, !followers.isEmpty());
         return () -> new RunningEntry(start, payload, versionMax, budget);
     }
 
@@ -224,7 +177,7 @@ public final class Machine implements ChangeFeed {
     private DryRun dryRunAt(Stamp now) {
         var keyspace = new ChangedKeyspace(storage, applied.catalog(), 0, now,
                 new ChangeNotifier(false, now));
-        return new DryRun(keyspace, limits, version(), heldBytesLeft());
+        return new DryRun(keyspace, calls, limits, heldBytesLeft());
     }
 
     @Override
@@ -262,7 +215,7 @@ public final class Machine implements ChangeFeed {
     /// Like [#read(Read.Plain)]. A read that exceeds the budget is refused with [Refusal.OverLimit].
     public Outcome read(Read.Plain read, TurnBudget budget) {
         try {
-            return new KeyReader(applied, new CallRunner(limits, budget)).answer(0, read);
+            return new KeyReader(applied, runner(budget)).answer(0, read);
         } catch (TurnOverException tooLong) {
             return new Outcome.Refused(new Refusal.OverLimit("read", budget.steps(),
                     Limits.TURN_CALL_STEPS, "steps"));
@@ -275,9 +228,9 @@ public final class Machine implements ChangeFeed {
     /// @param stepsMax see [Limits#CALL_STEPS_MAX]
     public Supplier<Outcome> prepareRead(View view, Read.Plain read, long stepsMax,
             int replyBytesMax) {
-        var calls = new CallRunner(limits, stepsMax, replyBytesMax, TurnBudget.unlimited());
-        calls.setHeldBytesMax(heldBytesLeft());
-        return () -> new KeyReader(new ViewKeyspace(view), calls, true).answer(0, read);
+        var runner = new CallRunner(calls, limits, stepsMax, replyBytesMax, TurnBudget.unlimited());
+        runner.setHeldBytesMax(heldBytesLeft());
+        return () -> new KeyReader(new ViewKeyspace(view), runner, true).answer(0, read);
     }
 
     /// Tables in memory share the heap with commands and with the replies that clients have not read, so a command gets less
@@ -290,7 +243,7 @@ public final class Machine implements ChangeFeed {
     /// read [from a view][#prepareRead] returns such values.
     public static long longValueBytes(Outcome outcome) {
         return outcome instanceof Outcome.Refused(Refusal.OverLimit over)
-                && over.what().equals(LongStrings.RETURNED) ? over.actual() : 0;
+                && over.isAbout(Subject.RETURNED_VALUE) ? over.actual() : 0;
     }
 
     /// Returns the outcome from which [#longValueBytes] reads this size.
@@ -303,11 +256,11 @@ public final class Machine implements ChangeFeed {
         return applied.now().shown(row);
     }
 
-    /// Returns the keys of rows that the requests need and that are not in memory. When these are loaded, more may follow.
-    public List<Bytes> missingRows(List<? extends StoreRequest> requests) {
-        var probe = new RowProbe(applied, storage, limits);
-        for (var request : requests)
-            probe.add(0, request);
+    /// Returns the keys of rows that the parts need and that are not in memory. When these are loaded, more may follow.
+    public List<Bytes> missingRows(List<RequestPart> parts) {
+        var probe = new RowProbe(applied, storage, runner(TurnBudget.unlimited()));
+        for (var part : parts)
+            probe.add(part);
         return probe.missing();
     }
 
@@ -336,11 +289,14 @@ public final class Machine implements ChangeFeed {
         return applied.size(0);
     }
 
-    /// Returns a call on the current state whose only argument is this key, to look at its collection without a reply. It is valid
-    /// until the tables change.
-    public Invocation inspect(int database, Bytes key) {
-        return new Invocation(new RedisCall(RedisCommand.XLEN, List.of(key), false), applied,
-                new Invocation.Setting(database, 0, 0, new Work(Long.MAX_VALUE), 0, limits));
+    /// Returns a scope to look at collections in the current state, without a limit of work. It is
+    /// valid until the tables change.
+    public CommandScope inspect(int database) {
+        return runner(TurnBudget.unlimited()).scope(applied, database, new Work(Long.MAX_VALUE));
+    }
+
+    private CallRunner runner(TurnBudget budget) {
+        return new CallRunner(calls, limits, budget);
     }
 
     /// Returns the catalog of the current state.

@@ -8,6 +8,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.machine.call.CallTable;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.Stamp;
 
@@ -100,8 +101,8 @@ public record Payload(int newVersion, Stamp stamp, List<Bytes> expiredKeys,
     /// Returns the keys that the state machine reads to apply this payload.
     ///
     /// @throws IllegalArgumentException if the payload is malformed
-    public static List<Bytes> keys(byte[] payload) {
-        var entry = decode(payload);
+    public static List<Bytes> keys(byte[] payload, CallTable calls) {
+        var entry = decode(payload, calls);
         return entry.expiredKeys.isEmpty() ? keys(entry.commands) : entry.expiredKeys;
     }
 
@@ -113,7 +114,7 @@ public record Payload(int newVersion, Stamp stamp, List<Bytes> expiredKeys,
     }
 
     /// @throws IllegalArgumentException if the payload is malformed
-    public static Payload decode(byte[] payload) {
+    public static Payload decode(byte[] payload, CallTable calls) {
         var from = new FieldReader(payload);
         int kind = from.i32();
         if (kind == MARKER && payload.length == MARKER_BYTES)
@@ -130,7 +131,7 @@ public record Payload(int newVersion, Stamp stamp, List<Bytes> expiredKeys,
             case MARKER -> new Payload(newVersion, stamp, List.of(), List.of());
             case COMMANDS, DATED_COMMANDS ->
                 new Payload(0, stamp, List.of(), from.list(COMMAND_HEADER_BYTES,
-                        "commands", () -> CommandCodec.decode(from.part())));
+                        "commands", () -> CommandCodec.decode(from.part(), calls)));
             case EXPIRED_KEYS, DATED_EXPIRED_KEYS -> new Payload(0, stamp,
                     from.list(KEY_HEADER_BYTES, "keys", from::bytes), List.of());
             default -> throw new IllegalArgumentException("no payload has kind " + kind);

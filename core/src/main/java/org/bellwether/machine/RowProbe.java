@@ -3,17 +3,13 @@ package org.bellwether.machine;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Command;
-import org.bellwether.api.Limits;
-import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
-import org.bellwether.api.StoreRequest;
-import org.bellwether.api.Upload;
 import org.bellwether.api.Versioned;
-import org.bellwether.machine.call.CallError;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.Keyspace;
-import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.machine.scope.RefusalException;
+import org.bellwether.request.RequestPart;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +20,17 @@ final class RowProbe implements Keyspace {
     /// Enough to find some elements. A command that reads many blocks waits for the disk.
     private static final int STEPS_MAX = 5_000;
 
+    private static final Refusal NOT_IN_MEMORY = new Refusal.Conflict("a row is not in memory");
+
     private final Keyspace applied;
     private final RowStorage storage;
     private final CallRunner calls;
     private final List<Bytes> missing = new ArrayList<>(0);
 
-    RowProbe(Keyspace applied, RowStorage storage, Limits limits) {
+    RowProbe(Keyspace applied, RowStorage storage, CallRunner calls) {
         this.applied = applied;
         this.storage = storage;
-        this.calls = new CallRunner(limits, TurnBudget.unlimited());
+        this.calls = calls;
     }
 
     /// Returns the keys of the missing rows, for all requests so far.
@@ -40,29 +38,13 @@ final class RowProbe implements Keyspace {
         return missing;
     }
 
-    void add(int database, StoreRequest request) {
-        switch (request) {
-            case Command.Transaction transaction -> {
-                transaction.watches().forEach(watch -> isMissing(database, watch.key()));
-                transaction.steps().forEach(step -> add(database, step));
-            }
-            case Command.InDatabase(int other, var command) -> add(other, command);
-            case Upload.Finish finish -> add(finish.database(), finish.put());
-            case Read.InDatabase(int other, var read) -> add(other, read);
-            default -> addPlain(database, request);
-        }
-    }
-
-    private void addPlain(int database, StoreRequest request) {
-        var keys = request.keys();
+    void add(RequestPart part) {
+        var keys = part.request().keys();
         boolean hasAllKeys = !keys.isEmpty();
         for (var key : keys)
-            hasAllKeys &= !isMissing(database, key);
-        if (!hasAllKeys) return;
-        if (request instanceof Command.Call(var call))
-            calls.tryOut(this, database, call, STEPS_MAX);
-        if (request instanceof Read.Query query)
-            calls.tryOut(this, database, query.call(), STEPS_MAX);
+            hasAllKeys &= !isMissing(part.database(), key);
+        var call = part.call();
+        if (hasAllKeys && call != null) calls.tryOut(this, part.database(), call, STEPS_MAX);
     }
 
     private boolean isMissing(int database, Bytes key) {
@@ -74,12 +56,17 @@ final class RowProbe implements Keyspace {
     public @Nullable Versioned row(Bytes rowKey) {
         if (storage.isInMemory(rowKey)) return applied.row(rowKey);
         missing.add(rowKey);
-        throw new CallError("ERR a row is not in memory");
+        throw new RefusalException(NOT_IN_MEMORY);
     }
 
     @Override
     public Catalog catalog() {
         return applied.catalog();
+    }
+
+    @Override
+    public int rulesVersion() {
+        return applied.rulesVersion();
     }
 
     @Override

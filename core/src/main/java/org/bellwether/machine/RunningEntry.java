@@ -7,11 +7,13 @@ import java.util.function.LongPredicate;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
+import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.RowChanges;
 import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
@@ -37,7 +39,8 @@ public final class RunningEntry {
     /// The state before an entry.
     ///
     /// @param isFollowed whether followers need the entry's changes
-    record Start(RowReader rows, Catalog catalog, Limits limits, boolean isFollowed) {}
+    record Start(RowReader rows, Catalog catalog, CallTable calls, Limits limits,
+            boolean isFollowed) {}
 
     /// Begins the next entry by removing the keys that it names as expired.
     ///
@@ -46,7 +49,7 @@ public final class RunningEntry {
         this.rows = start.rows;
         this.budget = budget;
         before = rows.metadata();
-        var entry = Payload.decode(payload);
+        var entry = Payload.decode(payload, start.calls);
         Machine.requireKnown(entry.newVersion(), versionMax);
         // Two leaders may both have appended an upgrade to the same version.
         nextVersion = Math.max(before.version(), entry.newVersion());
@@ -56,7 +59,7 @@ public final class RunningEntry {
         outcomes = new ArrayList<>(commands.size());
         keyspace = new ChangedKeyspace(rows, start.catalog, commands.size(), now,
                 new ChangeNotifier(start.isFollowed, now));
-        execution = new EntryExecution(keyspace, start.limits, before.version(), budget);
+        execution = new EntryExecution(keyspace, start.calls, start.limits, budget);
         execution.removeDue(entry.expiredKeys());
     }
 

@@ -1,10 +1,8 @@
 package org.bellwether.transport;
 
-import org.bellwether.api.BlockingCall;
-import org.bellwether.api.RedisCall;
-import org.bellwether.api.RedisCommand;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.fields.NamedCall;
 
 /// Writes and reads the fields of [PeerMessage.OfWaits]; see `docs/formats.md`.
 final class WaitFields {
@@ -35,11 +33,7 @@ final class WaitFields {
     }
 
     private static void write(FieldWriter out, WaitRequest.Enter enter) {
-        var call = enter.call().call();
-        out.i64(enter.id()).u8(enter.call().database()).text(call.command().name())
-                .bool(call.isResp3()).i32(call.arguments().size());
-        for (var argument : call.arguments())
-            out.bytes(argument);
+        enter.call().write(out.i64(enter.id()).u8(enter.database()));
         var place = enter.place();
         out.bool(place != null);
         if (place != null) write(out, place);
@@ -72,19 +66,12 @@ final class WaitFields {
     private static WaitRequest readRequest(FieldReader in) {
         int code = in.u8();
         return switch (code) {
-            case ENTER -> new WaitRequest.Enter(in.i64(), new BlockingCall(in.u8(), readCall(in)),
+            case ENTER -> new WaitRequest.Enter(in.i64(), in.u8(), NamedCall.read(in),
                     in.bool() ? readPlace(in) : null, in.natural(), in.bool());
             case CLAIM -> new WaitRequest.Claim(in.i64());
             case LEAVE -> new WaitRequest.Leave(in.i64());
             default -> throw new IllegalArgumentException("no request of a wait has code " + code);
         };
-    }
-
-    private static RedisCall readCall(FieldReader in) {
-        var command = RedisCommand.valueOf(in.text());
-        if (!command.writes()) throw new IllegalArgumentException(command + " is a read");
-        boolean isResp3 = in.bool();
-        return new RedisCall(command, in.list(4, "arguments", in::bytes), isResp3);
     }
 
     private static WaitPlace readPlace(FieldReader in) {

@@ -1,6 +1,6 @@
 package org.bellwether.transport;
 
-import org.bellwether.api.BlockingCall;
+import org.bellwether.fields.NamedCall;
 import org.jspecify.annotations.Nullable;
 
 /// A node's message to the leader about one of its waiting calls.
@@ -13,7 +13,7 @@ public sealed interface WaitRequest {
     /// @param place    what a leader has given to this call before; null if none has
     /// @param ageNanos time since the call began
     /// @param isClaim  whether the leader may perform the call without an offer, if it can do so at once
-    record Enter(long id, BlockingCall call, @Nullable WaitPlace place, long ageNanos,
+    record Enter(long id, int database, NamedCall call, @Nullable WaitPlace place, long ageNanos,
             boolean isClaim) implements WaitRequest {}
 
     /// Accepts a [WaitReply.Offer]: the leader may perform the call once.

@@ -13,6 +13,8 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.KeyChange;
 import org.bellwether.api.Read;
 import org.bellwether.api.Revision;
+import org.bellwether.machine.call.NoCalls;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.junit.jupiter.api.Test;
@@ -24,7 +26,7 @@ class ChangeNotifierTest {
     private static final Bytes ONE = Bytes.utf8("1");
 
     private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage);
+    private final Machine machine = new Machine(storage, NoCalls.TABLE);
     private final Told told = new Told();
 
     private final class Told implements ChangeFeed.Follower {
@@ -49,7 +51,7 @@ class ChangeNotifierTest {
     }
 
     ChangeNotifierTest() {
-        machine.apply(1, Payload.upgrade(Machine.VERSION, new Stamp(1_000, 1_000)));
+        machine.apply(1, Payload.upgrade(RulesVersion.NEWEST, new Stamp(1_000, 1_000)));
         machine.follow(told);
     }
 

@@ -15,6 +15,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.machine.call.NoCalls;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,7 @@ class DeadlineTest {
     private static final long NOW = 1_700_000_000_000L;
 
     private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage);
+    private final Machine machine = new Machine(storage, NoCalls.TABLE);
     private Stamp now = new Stamp(NOW, NOW);
 
     private Outcome apply(Command command) {
@@ -36,7 +38,7 @@ class DeadlineTest {
     }
 
     private void raise() {
-        machine.apply(storage.appliedIndex() + 1, Payload.upgrade(Machine.VERSION, now));
+        machine.apply(storage.appliedIndex() + 1, Payload.upgrade(RulesVersion.NEWEST, now));
     }
 
     private void put(Bytes key, Expiry expiry) {
@@ -169,8 +171,8 @@ class DeadlineTest {
         assertEquals(NOW + Limits.LIFETIME_MILLIS_MAX, expiry(DURATION));
         var far = new Command.Put(DATE, DATE, Condition.ALWAYS, new Expiry.At(Long.MAX_VALUE),
                 false);
-        assertEquals(4, Machine.requiredVersion(new Command.Transaction(List.of(), List.of(far))));
-        assertEquals(1, Machine.requiredVersion(new Command.Put(DATE, DATE)));
+        assertEquals(4, RulesVersion.neededBy(new Command.Transaction(List.of(), List.of(far))));
+        assertEquals(1, RulesVersion.neededBy(new Command.Put(DATE, DATE)));
     }
 
     @Test

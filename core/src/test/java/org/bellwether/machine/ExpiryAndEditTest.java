@@ -37,6 +37,8 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
+import org.bellwether.machine.call.NoCalls;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
@@ -51,12 +53,12 @@ class ExpiryAndEditTest {
     private static final long NOW = 1_000_000;
 
     private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage);
+    private final Machine machine = new Machine(storage, NoCalls.TABLE);
     private long index;
     private long now = NOW;
 
     ExpiryAndEditTest() {
-        machine.apply(++index, Payload.upgrade(Machine.VERSION, new Stamp(1, 1)));
+        machine.apply(++index, Payload.upgrade(RulesVersion.NEWEST, new Stamp(1, 1)));
     }
 
     private Outcome apply(Command command) {
@@ -120,8 +122,9 @@ class ExpiryAndEditTest {
 
     @Test
     void commandThatNeedsNewerRulesIsRefused() {
-        var outcomes = new Machine(new MemoryStorage()).apply(1, Payload.of(new Stamp(1, 0),
-                List.of(CommandCodec.encode(new Command.SetLeaseReads(true)))));
+        var outcomes = new Machine(new MemoryStorage(), NoCalls.TABLE).apply(1,
+                Payload.of(new Stamp(1, 0),
+                        List.of(CommandCodec.encode(new Command.SetLeaseReads(true)))));
         assertEquals(List.of(new Outcome.Refused(Machine.needsNewerRules(3, 1))), outcomes);
     }
 

@@ -26,6 +26,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.call.NoCalls;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,7 @@ class MachineTest {
     private static final Bytes L = Bytes.utf8("l");
 
     private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage);
+    private final Machine machine = new Machine(storage, NoCalls.TABLE);
     private long index;
 
     private List<Outcome> apply(Command... commands) {
@@ -184,9 +185,9 @@ class MachineTest {
         for (long seed = 0; seed < 60; seed++) {
             var random = new SplittableRandom(seed);
             var stateOne = new MemoryStorage();
-            var one = new Machine(stateOne);
+            var one = new Machine(stateOne, NoCalls.TABLE);
             var stateTwo = new MemoryStorage();
-            var two = new Machine(stateTwo);
+            var two = new Machine(stateTwo, NoCalls.TABLE);
             var model = new Model();
             for (long entry = 1; entry <= 100; entry++) {
                 var encoded = new ArrayList<byte[]>();

@@ -22,10 +22,10 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
-import org.bellwether.machine.Machine;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,7 +59,7 @@ class LeaseReadsTest {
 
     private static void awaitLatestVersion(LocalCluster cluster) {
         await("the latest version on every node", () -> cluster.nodes().stream()
-                .allMatch(node -> node.metadata().version() == Machine.VERSION));
+                .allMatch(node -> node.metadata().version() == RulesVersion.NEWEST));
     }
 
     @Test

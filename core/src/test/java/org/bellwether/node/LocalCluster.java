@@ -38,6 +38,8 @@ import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.call.CallTable;
+import org.bellwether.machine.call.NoCalls;
 import org.bellwether.node.FaultyStorage.CommitFault;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.JoinRecord;
@@ -48,6 +50,7 @@ import org.bellwether.node.context.Platform;
 import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.node.state.WrongTablesArchive;
 import org.bellwether.raft.Membership;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.TableChecksum;
@@ -65,6 +68,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private final MemoryNetwork network = new MemoryNetwork(Limits.DEFAULT);
     private final Path folder;
+    private final CallTable calls;
     private final ClusterConfig config;
     private final MaintenanceConfig maintenance;
     private final Membership membership;
@@ -121,7 +125,8 @@ public final class LocalCluster implements AutoCloseable {
                             new Platform(loop, diskThread, background, random::nextInt,
                                     LocalCluster.this::wallMillis, LocalCluster.this::newId),
                             new SegmentedLog(disk, LOG_CONFIG, identity),
-                            new LocalState(new Machine(storage, machineVersion, Limits.DEFAULT),
+                            new LocalState(
+                                    new Machine(storage, calls, machineVersion, Limits.DEFAULT),
                                     storage),
                             transport, halted::complete,
                             (view, head) -> wrongTablesArchive.keep(view, head),
@@ -235,17 +240,28 @@ public final class LocalCluster implements AutoCloseable {
         this(folder, nodes, ClusterConfig.DEFAULT);
     }
 
+    public LocalCluster(Path folder, CallTable calls, int nodes) throws Exception {
+        this(folder, calls, nodes, ClusterConfig.DEFAULT, MaintenanceConfig.DEFAULT,
+                RulesVersion.NEWEST);
+    }
+
     public LocalCluster(Path folder, int nodes, ClusterConfig config) throws Exception {
         this(folder, nodes, config, MaintenanceConfig.DEFAULT);
     }
 
     public LocalCluster(Path folder, int nodes, ClusterConfig config, MaintenanceConfig maintenance)
             throws Exception {
-        this(folder, nodes, config, maintenance, Machine.VERSION);
+        this(folder, nodes, config, maintenance, RulesVersion.NEWEST);
     }
 
     public LocalCluster(Path folder, int nodes, ClusterConfig config, MaintenanceConfig maintenance,
             int machineVersion) throws Exception {
+        this(folder, NoCalls.TABLE, nodes, config, maintenance, machineVersion);
+    }
+
+    public LocalCluster(Path folder, CallTable calls, int nodes, ClusterConfig config,
+            MaintenanceConfig maintenance, int machineVersion) throws Exception {
+        this.calls = calls;
         this.machineVersion = machineVersion;
         this.folder = folder;
         this.config = config;

@@ -37,6 +37,7 @@ import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.machine.call.NoCalls;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.JoinRecord;
 import org.bellwether.node.config.MaintenanceConfig;
@@ -114,7 +115,7 @@ class OlderSnapshotTest implements Loop, Transport {
                 new Platform(this, disk::add, background::add, bound -> bound / 2, () -> 1000,
                         () -> REPLICA),
                 new SegmentedLog(logDisk, config, identity),
-                new LocalState(new Machine(tables, 1, Limits.DEFAULT), tables),
+                new LocalState(new Machine(tables, NoCalls.TABLE, 1, Limits.DEFAULT), tables),
                 this, halted::set, (_, _) -> "nowhere",
                 ReplaceableParts.standard()));
         node.start(() -> {
@@ -128,7 +129,7 @@ class OlderSnapshotTest implements Loop, Transport {
     @Test
     void linearizableReadNeverSeesTheOlderSnapshot() {
         var senderTables = new MemoryStorage();
-        var machine = new Machine(senderTables);
+        var machine = new Machine(senderTables, NoCalls.TABLE);
         machine.skip(1);
         machine.skip(2);
         machine.apply(3, LOG.get(1).payload());

@@ -24,10 +24,10 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.ScriptRecord;
-import org.bellwether.machine.Machine;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -212,7 +212,7 @@ class ProgramsTest {
     @Test
     void programsAndScriptsNeedTheNewestRules() throws Exception {
         try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, Machine.VERSION - 1)) {
+                MaintenanceConfig.DEFAULT, RulesVersion.NEWEST - 1)) {
             cluster.awaitReady();
             for (var command : List.of(new Command.Program(Bytes.utf8("add")),
                     new Command.SetScripts(ScriptRecord.NONE.next(KEY)))) {

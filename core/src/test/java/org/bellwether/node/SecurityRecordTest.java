@@ -15,10 +15,10 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.SecurityRecord;
-import org.bellwether.machine.Machine;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,7 +86,7 @@ class SecurityRecordTest {
     @Test
     void settingsNeedTheNewestRules() throws Exception {
         try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, Machine.VERSION - 1)) {
+                MaintenanceConfig.DEFAULT, RulesVersion.NEWEST - 1)) {
             cluster.awaitReady();
             var why = assertInstanceOf(Refusal.Conflict.class,
                     refusal(set(cluster.leader(), FIRST)));

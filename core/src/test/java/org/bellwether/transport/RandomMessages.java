@@ -9,23 +9,20 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
-import org.bellwether.api.BlockingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.CatchUp;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.ClusterView.Trouble;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.RedisCall;
-import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Token;
 import org.bellwether.api.Versioned;
+import org.bellwether.fields.NamedCall;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Message;
 import org.bellwether.raft.Message.VoteKind;
@@ -46,12 +43,12 @@ final class RandomMessages {
     }
 
     private List<PeerMessage> waitMessages() {
-        var call = new BlockingCall(random.nextInt(Limits.DATABASES),
-                RedisCall.of(RedisCommand.BLPOP, "queue", "0"));
+        var call = new NamedCall("BLPOP", random.nextBoolean(),
+                List.of(Bytes.utf8("queue"), Bytes.utf8("0")));
         var place = new WaitPlace(natural(), random.nextLong());
         var requests = List.<WaitRequest>of(
-                new WaitRequest.Enter(natural(), call, place, natural(), false),
-                new WaitRequest.Enter(natural(), call, null, natural(), true),
+                new WaitRequest.Enter(natural(), 3, call, place, natural(), false),
+                new WaitRequest.Enter(natural(), 3, call, null, natural(), true),
                 new WaitRequest.Claim(natural()), new WaitRequest.Leave(natural()));
         var replies = List.<WaitReply>of(new WaitReply.Queued(natural(), place),
                 new WaitReply.Offer(natural()),

@@ -32,6 +32,8 @@ import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.Platform;
 import org.bellwether.node.log.MismatchedTablesException;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.connections.ClientDescriptors;
@@ -107,7 +109,8 @@ public final class Server implements AutoCloseable {
                 new Platform(new NettyLoop(loop), folder.disk(), folder.background(),
                         random::nextInt, System::currentTimeMillis, Bootstrap::newId),
                 folder.log(),
-                new LocalState(new Machine(folder.storage(), Machine.VERSION, config.limits(),
+                new LocalState(new Machine(folder.storage(), RedisCommands.ALL, RulesVersion.NEWEST,
+                        config.limits(),
                         config.memory().commandBytes()), folder.storage()),
                 transport, why -> onHalt(why, onHalt), new WrongTablesFolder(config.dir()),
                 ReplaceableParts.standard()));

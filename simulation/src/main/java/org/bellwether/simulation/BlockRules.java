@@ -11,6 +11,7 @@ import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.RowKeys;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Block;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The rule for the blocks of collections: once the garbage is removed, each block belongs to exactly one tree, and each tree
@@ -24,7 +25,7 @@ final class BlockRules {
 
     /// Whether deleted collections or flushed databases still have rows.
     static boolean hasGarbage(Map<Bytes, Versioned> rows) {
-        var catalog = Catalog.read(Catalog.VERSION, rows::get);
+        var catalog = Catalog.read(RulesVersion.V4, rows::get);
         return catalog.hasGarbage() || catalog.flushedKeys(rows.size()) > 0;
     }
 

@@ -6,12 +6,14 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Draft;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.ProgramRunner;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.CommandCodec;
+import org.bellwether.redis.RedisCommands;
 
 /// Programs that do what one command does: they read its key, check the condition themselves, and write without a condition. So
 /// a program that sees an old state makes the history of its key not linearizable.
@@ -24,7 +26,7 @@ final class CommandPrograms {
 
     /// Is the [ProgramRunner] of the simulated nodes. Returns whether it has written, and the row that it has found.
     static Bytes run(Bytes code, Draft draft) {
-        var command = (Command.Single) CommandCodec.decode(code.array());
+        var command = (Command.Single) CommandCodec.decode(code.array(), RedisCommands.ALL);
         var found = draft.perform(new Read.Get(command.key())).orThrow()
                 .result() instanceof Result.Found(var row) ? row : null;
         boolean writes = switch (command.condition()) {

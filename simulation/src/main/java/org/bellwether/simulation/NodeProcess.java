@@ -15,6 +15,8 @@ import org.bellwether.node.config.JoinRecord;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.Platform;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.jspecify.annotations.Nullable;
 
@@ -78,7 +80,9 @@ final class NodeProcess {
                 new Platform(loop, diskThread, background, dice::below, host.clock::wallMillis,
                         environment.ids()),
                 log,
-                new LocalState(new Machine(storage, start.versionMax, environment.limits()),
+                new LocalState(
+                        new Machine(storage, RedisCommands.ALL, start.versionMax,
+                                environment.limits()),
                         storage),
                 transport, listeners.onHalt, (_, _) -> "nowhere",
                 new ReplaceableParts(wiring.cores(), wiring.checksumQuorums().get(),
@@ -114,7 +118,7 @@ final class NodeProcess {
     private FaultCounts.@Nullable Kind countedAs(ClusterEvent event) {
         return switch (event.kind()) {
             case STATE_MACHINE_RAISED ->
-                environment.upgrades() && event.text().endsWith("version " + Machine.VERSION)
+                environment.upgrades() && event.text().endsWith("version " + RulesVersion.NEWEST)
                         ? FaultCounts.Kind.UPGRADES
                         : null;
             case NODE_TROUBLED -> event.text().endsWith(Trouble.SLOW_PROCESSOR.text())

@@ -17,7 +17,6 @@ import org.bellwether.api.Result;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
-import org.bellwether.machine.Machine;
 import org.bellwether.node.Node;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.JoinRecord;
@@ -25,6 +24,7 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -233,7 +233,7 @@ final class SimulatedNode {
     /// In some runs, founding nodes start with the previous program, and get the new one at their first restart.
     private int machineVersion() {
         boolean isOld = environment.upgrades() && isFounder && starts == 1;
-        return isOld ? Machine.VERSION - 1 : Machine.VERSION;
+        return isOld ? RulesVersion.NEWEST - 1 : RulesVersion.NEWEST;
     }
 
     /// Makes the node apply its next entry wrongly.

@@ -14,6 +14,7 @@ import org.bellwether.disk.FolderDisk;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.redis.RedisCommands;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
@@ -67,7 +68,7 @@ public class ApplyBenchmark {
             opened = RocksStorage.open(folder, RocksConfig.DEFAULT);
         }
         storage = opened;
-        machine = new Machine(opened);
+        machine = new Machine(opened, RedisCommands.ALL);
         index = 0;
         payloads.clear();
         for (int from = 0; from < KEYS; from += BATCH) {

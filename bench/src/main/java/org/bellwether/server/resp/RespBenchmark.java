@@ -8,9 +8,10 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Limits;
+import org.bellwether.redis.command.CommandTable;
+import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.server.resp.commands.AllCommands;
-import org.bellwether.server.resp.connection.CommandTable;
-import org.bellwether.server.resp.protocol.Arguments;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.protocol.Parsed;
 import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.protocol.RequestParser;
@@ -40,7 +41,7 @@ public class RespBenchmark {
     private final ByteBuffer incoming = ByteBuffer.allocate(64 * 1024);
     private final RequestParser parser = new RequestParser(RequestLimits.of(Limits.DEFAULT));
     private final RespWriter writer = new RespWriter(PooledByteBufAllocator.DEFAULT);
-    private final CommandTable table = AllCommands.table();
+    private final CommandTable<ServedCommand> table = AllCommands.table();
     private final Arguments set = Arguments.of("SET", KEY, "v");
 
     private static ByteBuf pipeline(String request) {

@@ -1,4 +1,4 @@
-/// The tools for the commands of all value types: arguments, the keys of a database, and a reply in Redis's protocol.
+/// The extension of the state machine: commands that it knows only by a table.
 @NullMarked
 package org.bellwether.machine.call;
 

@@ -48,6 +48,11 @@ public final class AppliedKeyspace implements Keyspace {
     }
 
     @Override
+    public int rulesVersion() {
+        return storage.metadata().version();
+    }
+
+    @Override
     public Stamp now() {
         return storage.metadata().stamp();
     }

@@ -7,6 +7,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The row that says which *space* of rows each database uses, and counts the rows. `SWAPDB` exchanges two spaces, and
@@ -14,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A catalog changes only while its entry is applied.
 public final class Catalog {
-    /// The first version of the state machine's rules with collections and databases.
-    public static final int VERSION = 4;
-
     /// The result of [#databaseOf] for a row that belongs to no database.
     public static final int NO_DATABASE = -1;
 
@@ -43,7 +41,7 @@ public final class Catalog {
     /// @param version of the state machine's rules
     /// @param rows    returns the row with a key, or null
     public static Catalog read(int version, Function<Bytes, @Nullable Versioned> rows) {
-        if (version < VERSION) return OF_OLDER_RULES;
+        if (version < RulesVersion.V4) return OF_OLDER_RULES;
         var row = rows.apply(RowKeys.CATALOG);
         return row == null || row.version() != ChangedRows.OWN_ROW ? EMPTY : decode(row.value());
     }

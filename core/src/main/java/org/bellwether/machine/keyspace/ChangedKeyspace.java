@@ -23,6 +23,7 @@ public final class ChangedKeyspace implements Keyspace {
     private static final int GARBAGE_PER_TICK = 256;
 
     private final ChangedRows rows;
+    private final int rulesVersion;
     private final Stamp now;
     private final ChangeNotifier notifier;
     private Revision revision;
@@ -45,6 +46,7 @@ public final class ChangedKeyspace implements Keyspace {
     public ChangedKeyspace(RowReader storage, Catalog catalog, int commands, Stamp now,
             ChangeNotifier notifier) {
         this.rows = new ChangedRows(storage, catalog, commands);
+        this.rulesVersion = storage.metadata().version();
         this.now = now;
         this.notifier = notifier;
         this.revision = storage.revision();
@@ -73,6 +75,11 @@ public final class ChangedKeyspace implements Keyspace {
     @Override
     public Catalog catalog() {
         return rows.catalog();
+    }
+
+    @Override
+    public int rulesVersion() {
+        return rulesVersion;
     }
 
     @Override

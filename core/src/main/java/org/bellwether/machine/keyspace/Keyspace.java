@@ -14,6 +14,9 @@ public interface Keyspace {
 
     Catalog catalog();
 
+    /// Returns the version of the state machine's rules in effect.
+    int rulesVersion();
+
     Stamp now();
 
     Revision revision();

@@ -10,9 +10,6 @@ public final class LongStrings {
     /// The result of [#length] for other rows.
     public static final int NONE = -1;
 
-    /// The subject of the refusal for a value that is too long to return on the event loop.
-    public static final String RETURNED = "returned value";
-
     /// Blocks are kept for one slice at a time, so that the value is not in memory twice.
     private static final int SLICE_BYTES = 16 * StringPieces.PIECE_BYTES;
 

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// The blocks as one command sees and changes them. The changes count only after [#commit], so a command that fails leaves
 /// nothing behind.
 public final class StagedBlocks implements BlockStore {
+    /// The unit in a refusal because of [Limits#CHANGED_BLOCK_BYTES_MAX].
+    public static final String CHANGED_UNIT = "bytes in the blocks that it changes";
+
     /// Finding a row, and for a changed one its checksum and its way into the tables.
     private static final int ROW_STEPS = 30;
     /// The rest of a changed block's way, until the tables and their caches have it.
@@ -79,17 +82,13 @@ public final class StagedBlocks implements BlockStore {
         known.put(id, block);
         var before = changed.put(id, block);
         changedBytes += block.length() - (before == null ? 0 : before.length());
-        if (changedBytes > Limits.CHANGED_BLOCK_BYTES_MAX)
-            throw tooManyChanges("command", changedBytes);
+        if (changedBytes > Limits.CHANGED_BLOCK_BYTES_MAX) {
+            throw new WorkLimitException("command", changedBytes, Limits.CHANGED_BLOCK_BYTES_MAX,
+                    CHANGED_UNIT);
+        }
         if (before != null) return;
         countRow(block);
         if (changed.size() > SHARED_BLOCKS) work.addLater(COMMIT_STEPS);
-    }
-
-    /// @param what has exceeded [Limits#CHANGED_BLOCK_BYTES_MAX]
-    public static WorkLimitException tooManyChanges(String what, long bytes) {
-        return new WorkLimitException(what, bytes, Limits.CHANGED_BLOCK_BYTES_MAX,
-                "bytes in the blocks that it changes");
     }
 
     @Override

@@ -29,6 +29,11 @@ public final class ViewKeyspace implements Keyspace {
     }
 
     @Override
+    public int rulesVersion() {
+        return view.metadata().version();
+    }
+
+    @Override
     public Stamp now() {
         return view.metadata().stamp();
     }

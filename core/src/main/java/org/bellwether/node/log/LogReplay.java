@@ -8,6 +8,7 @@ import org.bellwether.api.ClusterId;
 import org.bellwether.log.LogStore;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.call.CallTable;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.storage.Storage;
@@ -76,17 +77,19 @@ public final class LogReplay {
     /// @throws MismatchedTablesException if the tables do not belong to this log
     /// @throws StorageFullException      if the storage has no space for the rest
     /// @throws StorageBehindException    if the storage has accepted no entry for five minutes
-    public static void apply(LogStore log, Recovered recovered, Storage storage, long through)
+    public static void apply(LogStore log, Recovered recovered, Storage storage, CallTable calls,
+            long through)
             throws IOException {
-        apply(log, recovered, through, new Congestion(storage, () -> Thread.sleep(RETRY)));
+        apply(log, recovered, calls, through, new Congestion(storage, () -> Thread.sleep(RETRY)));
     }
 
-    static void apply(LogStore log, Recovered recovered, long through, Congestion congestion)
+    static void apply(LogStore log, Recovered recovered, CallTable calls, long through,
+            Congestion congestion)
             throws IOException {
         var storage = congestion.storage;
         if (snapshotAheadOf(recovered, storage) != null) return;
         requireLogReachesBackTo(recovered, storage);
-        var machine = new Machine(storage);
+        var machine = new Machine(storage, calls);
         long end = Math.min(through, recovered.last().index());
         while (storage.appliedIndex() < end) {
             congestion.awaitEnd();

@@ -6,13 +6,11 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
-import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
-import org.bellwether.api.StoreRequest;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.node.context.LocalState;
@@ -21,6 +19,8 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.raft.Entry;
+import org.bellwether.request.RequestDescription;
+import org.bellwether.request.RequestPart;
 import org.bellwether.storage.RowStorage;
 
 /// Keeps the loop from waiting for a slow disk under the tables. A thread of the storage reads the rows into memory
@@ -103,34 +103,25 @@ final class ReadAhead {
 
     private void startFetch(Object key, Waiting waiting) {
         waiting.fetching = true;
-        load(List.of(waiting.plain), ROUNDS_MAX, () -> {
+        load(RequestDescription.of(waiting.plain).parts(), ROUNDS_MAX, () -> {
             waiting.read.rowsLoaded = true;
             answerFirst(key);
         });
     }
 
     /// @param done runs in a later turn of the loop
-    private void load(List<? extends StoreRequest> requests, int rounds, Runnable done) {
-        var missing = machine.missingRows(requests);
+    private void load(List<RequestPart> parts, int rounds, Runnable done) {
+        var missing = machine.missingRows(parts);
+        // Only a call needs other rows than those of its keys.
         boolean isLast = rounds == 1 || missing.isEmpty()
-                || requests.stream().allMatch(ReadAhead::needsOnlyKeys);
+                || parts.stream().allMatch(part -> part.call() == null);
         storage.load(() -> missing, () -> loop.execute(() -> context.guard(() -> {
             if (isLast || context.core() == null) {
                 done.run();
             } else {
-                load(requests, rounds - 1, done);
+                load(parts, rounds - 1, done);
             }
         })));
-    }
-
-    /// Whether the keys of the request are the keys of all rows that it needs.
-    private static boolean needsOnlyKeys(StoreRequest request) {
-        return switch (request) {
-            case Command.Call _, Command.InDatabase _, Read.Query _, Read.InDatabase _ -> false;
-            case Command.Transaction(var _, var steps) ->
-                steps.stream().allMatch(ReadAhead::needsOnlyKeys);
-            default -> true;
-        };
     }
 
     /// Answers the first reads of this queue whose rows are in memory. The queue stays in the map meanwhile, so that the
@@ -161,7 +152,8 @@ final class ReadAhead {
 
     /// Whether the read can be answered without waiting for the disk.
     boolean isInMemory(Read.Plain read) {
-        return !storage.isSlow() || machine.missingRows(List.of(read)).isEmpty();
+        return !storage.isSlow()
+                || machine.missingRows(RequestDescription.of(read).parts()).isEmpty();
     }
 
     /// Loads the rows that new entries of the log will need.
@@ -170,11 +162,13 @@ final class ReadAhead {
         for (var entry : entries) {
             if (entry.kind() == Entry.Kind.COMMANDS) {
                 byte[] payload = entry.payload();
-                storage.load(() -> Payload.keys(payload), () -> {
+                storage.load(() -> Payload.keys(payload, machine.calls()), () -> {
                 });
                 // Only the loop can search the blocks of collections.
                 if (machine.catalog().hasOtherRows()) {
-                    load(Payload.decode(payload).commands(), ROUNDS_MAX, () -> {
+                    var parts = Payload.decode(payload, machine.calls()).commands().stream()
+                            .flatMap(each -> RequestDescription.of(each).parts().stream()).toList();
+                    load(parts, ROUNDS_MAX, () -> {
                     });
                 }
             }

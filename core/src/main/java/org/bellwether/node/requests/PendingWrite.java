@@ -7,7 +7,8 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.machine.Machine;
+import org.bellwether.machine.call.CallTable;
+import org.bellwether.request.RequestDescription;
 import org.bellwether.transport.PeerMessage.Forward;
 import org.jspecify.annotations.Nullable;
 
@@ -39,18 +40,21 @@ public final class PendingWrite extends PendingCall {
     /// Number of the log entry among those that the leader appends in the same turn.
     public int entry;
 
-    public PendingWrite(byte[] encoded, Command command, Ack ack, int hops, long deadlineNanos,
+    /// @throws IllegalArgumentException if the command has a call that is not in the table
+    public PendingWrite(byte[] encoded, Command command, CallTable table, Ack ack, int hops,
+            long deadlineNanos,
             Consumer<? super Outcome> reply) {
         super(deadlineNanos, reply);
         this.command = encoded;
         this.change = command instanceof Command.Change it ? it : null;
         this.program = command instanceof Command.Program(var code) ? code : null;
         this.ack = ack;
-        this.version = Machine.requiredVersion(command);
+        var description = RequestDescription.of(command);
+        this.version = description.rulesVersion();
         this.onlyRemoves = command.onlyRemoves();
-        this.parts = parts(command);
-        this.uses = ValueUse.of(command);
-        this.calls = CallUse.of(command);
+        this.parts = description.weight();
+        this.uses = ValueUse.of(description);
+        this.calls = CallUse.of(description, table);
         this.hops = hops;
         this.refusedForwardId = 0;
     }
@@ -68,16 +72,6 @@ public final class PendingWrite extends PendingCall {
         this.calls = refused.calls;
         this.hops = refused.hops;
         this.refusedForwardId = forwardId;
-    }
-
-    private static int parts(Command command) {
-        if (command instanceof Command.Plain plain) return plain.parts();
-        int parts = 1;
-        if (command instanceof Command.Transaction transaction) {
-            for (var step : transaction.steps())
-                parts += step.parts();
-        }
-        return parts;
     }
 
     /// Moves the caller to a new object, to send the write again. Returns null if the caller has its outcome already.

@@ -7,6 +7,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.request.RequestDescription;
 import org.jspecify.annotations.Nullable;
 
 /// How a command changes one value, as far as the time matters that this takes. The new value has the length of the
@@ -21,10 +22,12 @@ public record ValueUse(Location key, @Nullable Location source, long added, long
     private static final int LONG_VALUE_BYTES = 4 * 1024;
 
     /// Returns what takes more time than the size of the command shows: nothing for a usual `SET`.
-    public static List<ValueUse> of(Command command) {
-        if (command instanceof Command.Put put && isSimple(put)) return List.of();
-        var uses = new ArrayList<ValueUse>(1);
-        add(0, command, uses);
+    static List<ValueUse> of(RequestDescription write) {
+        if (write.request() instanceof Command.Put put && isSimple(put)) return List.of();
+        var uses = new ArrayList<ValueUse>(0);
+        for (var part : write.parts()) {
+            if (part.request() instanceof Command command) add(part.database(), command, uses);
+        }
         return uses;
     }
 
@@ -41,7 +44,6 @@ public record ValueUse(Location key, @Nullable Location source, long added, long
                     uses.add(new ValueUse(key, null, 0, put.value().length(), false));
             }
             case Command.Delete delete -> uses.add(deleted(database, delete.key()));
-            case Command.Batch(var commands) -> commands.forEach(each -> add(database, each, uses));
             case Command.Edit edit -> add(new Location(database, edit.key()), edit.how(), uses);
             case Command.Expire expire -> uses.add(copied(database, expire.key(), expire.key()));
             case Command.Copy copy -> uses.add(copied(database, copy.from(), copy.to()));
@@ -49,11 +51,8 @@ public record ValueUse(Location key, @Nullable Location source, long added, long
                 uses.add(copied(database, rename.from(), rename.to()));
                 uses.add(deleted(database, rename.from()));
             }
-            case Command.Transaction transaction -> {
-                for (var step : transaction.steps())
-                    if (step instanceof Command part) add(database, part, uses);
-            }
-            case Command.InDatabase(int other, var inner) -> add(other, inner, uses);
+            case Command.Batch _, Command.Transaction _, Command.InDatabase _ ->
+                throw new IllegalStateException("a part contains other requests");
             case Command.Call _, Command.Clear _, Command.Change _, Command.Program _, Upload _ -> {
             }
         }

@@ -3,14 +3,17 @@ package org.bellwether.node.waits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.bellwether.api.BlockingCall;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.Refusal;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitReply;
 import org.bellwether.transport.WaitRequest;
+import org.jspecify.annotations.Nullable;
 
 /// The sessions of all nodes with this leader, in one term. It passes their requests to [WaitQueues], and drops the calls of a node
 /// whose messages are missing.
@@ -76,18 +79,31 @@ final class LeaderSessions {
     }
 
     private void enter(SessionFromNode session, WaitRequest.Enter enter) {
-        var refusal = enter.call().check(parts.limits());
-        if (refusal != null || !queues.hasRoomFor(enter.call())) {
+        var blocking = popOf(enter);
+        var refusal = blocking == null
+                ? new Refusal.Malformed("the leader knows no such blocking command")
+                : blocking.check(parts.limits());
+        if (blocking == null || refusal != null || !queues.hasRoomFor(blocking)) {
             outbox.add(session, new WaitReply.Removed(enter.id(), refusal != null
                     ? new Outcome.Refused(refusal)
                     : new Outcome.Overloaded(Busy.FULL, "the waiting commands of all nodes take "
                             + Limits.LEADER_WAITS_BYTES_MAX + " bytes")));
             return;
         }
-        var call = new QueuedCall(session, enter, placeOf(session, enter), serial++);
+        var call = new QueuedCall(session, enter, blocking, placeOf(session, enter), serial++);
         call.hasEarlyClaim = enter.isClaim() && isServing;
         if (!call.hasEarlyClaim) outbox.add(session, new WaitReply.Queued(call.id, call.place));
         queues.add(call);
+    }
+
+    /// Returns null unless this node knows the call as one that waits and takes elements.
+    private @Nullable BlockingCall popOf(WaitRequest.Enter enter) {
+        try {
+            var call = parts.machine().calls().resolve(enter.call());
+            return call.signature().writes() ? new BlockingCall(enter.database(), call) : null;
+        } catch (IllegalArgumentException unknown) {
+            return null;
+        }
     }
 
     /// The delay of messages varies, and must not change the order of the calls of one node.

@@ -48,10 +48,11 @@ final class QueuedCall implements Comparable<QueuedCall> {
     /// @param call the call for the keys from which it may take
     record Reservation(KeyQueue queue, BlockingCall call, long tick) {}
 
-    QueuedCall(SessionFromNode session, WaitRequest.Enter enter, WaitPlace place, long serial) {
+    QueuedCall(SessionFromNode session, WaitRequest.Enter enter, BlockingCall call, WaitPlace place,
+            long serial) {
         this.session = session;
         this.id = enter.id();
-        this.call = enter.call();
+        this.call = call;
         this.heldBytes = call.heldBytes();
         this.count = call.count();
         this.place = place;

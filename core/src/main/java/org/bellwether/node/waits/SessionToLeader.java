@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import org.bellwether.api.Limits;
+import org.bellwether.fields.NamedCall;
 import org.bellwether.node.waits.WaitHost.KnownLeader;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitRequest;
@@ -47,7 +48,8 @@ final class SessionToLeader {
         pop.session = this;
         pop.isEntering = true;
         enteringBytes += pop.heldBytes;
-        add(new WaitRequest.Enter(pop.id, pop.call, pop.place, nowNanos - pop.beganNanos,
+        add(new WaitRequest.Enter(pop.id, pop.call.database(), NamedCall.of(pop.call.call()),
+                pop.place, nowNanos - pop.beganNanos,
                 pop.hasClaim));
     }
 

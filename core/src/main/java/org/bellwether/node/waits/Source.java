@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.BlockingCall;
 import org.bellwether.api.Bytes;
+import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.ValueType;
 import org.jspecify.annotations.Nullable;
 
@@ -12,12 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param group null unless the type is a stream
 record Source(int database, Bytes key, ValueType type, @Nullable Bytes group) {
     /// Returns one source for each of the [BlockingCall#awaitedKeys].
-    static List<Source> of(BlockingCall call) {
-        var type = switch (call.call().command()) {
-            case BZPOPMIN, BZPOPMAX, BZMPOP -> ValueType.ZSET;
-            case XREADGROUP -> ValueType.STREAM;
-            default -> ValueType.LIST;
-        };
+    static List<Source> of(BlockingCall call, CallTable calls) {
+        var type = calls.definitionOf(call.call()).awaitedType();
         var group = call.group();
         var keys = call.awaitedKeys();
         var sources = new ArrayList<Source>(keys.size());

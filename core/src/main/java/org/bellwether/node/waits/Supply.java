@@ -2,7 +2,6 @@ package org.bellwether.node.waits;
 
 import org.bellwether.api.BlockingCall;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.stream.StreamWaits;
 
 /// Counts the elements that waiting calls could take from this node's tables.
 record Supply(Machine machine) {
@@ -10,26 +9,26 @@ record Supply(Machine machine) {
     private static final long GROUP_IS_GONE = Long.MAX_VALUE;
 
     long count(Source source) {
-        var call = machine.inspect(source.database(), source.key());
+        var scope = machine.inspect(source.database());
         var group = source.group();
         if (group == null) {
-            return call.keys().type(source.key()) == source.type()
-                    ? call.keys().findOrCreate(source.key(), source.type()).tree().size()
+            return scope.keys().type(source.key()) == source.type()
+                    ? scope.keys().findOrCreate(source.key(), source.type()).tree().size()
                     : 0;
         }
-        long count = StreamWaits.undelivered(call, group);
+        long count = machine.calls().undeliveredEntries(scope, source.key(), group);
         return count < 0 ? GROUP_IS_GONE : count;
     }
 
     boolean existsFor(BlockingCall call) {
-        for (var source : Source.of(call)) {
+        for (var source : Source.of(call, machine.calls())) {
             if (count(source) > 0) return true;
         }
         return false;
     }
 
     boolean hasType(Source source) {
-        return machine.inspect(source.database(), source.key()).keys()
+        return machine.inspect(source.database()).keys()
                 .type(source.key()) == source.type();
     }
 }

@@ -218,7 +218,7 @@ final class WaitQueues {
     }
 
     private List<KeyQueue> queuesOf(QueuedCall call) {
-        var sources = Source.of(call.call);
+        var sources = Source.of(call.call, supply.machine().calls());
         var queues = new ArrayList<KeyQueue>(sources.size());
         for (var source : sources) {
             var queue = index.getOrAdd(source.database(), source.key(),

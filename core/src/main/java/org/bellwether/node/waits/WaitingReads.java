@@ -13,7 +13,6 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Result;
 import org.bellwether.api.Wait;
-import org.bellwether.machine.stream.StreamWaits;
 import org.jspecify.annotations.Nullable;
 
 /// The calls of `XREAD` that wait on this node. They take nothing, so they need neither the leader's queues nor an order among
@@ -125,13 +124,14 @@ final class WaitingReads {
     }
 
     private void block(Reader reader) {
+        var machine = parts.machine();
         var call = reader.call;
         var keys = call.awaitedKeys();
         var ids = new ArrayList<>(call.ids());
         for (int i = 0; i < keys.size(); i++) {
             var key = keys.get(i);
             if (ids.get(i).equals(LAST_ID))
-                ids.set(i, StreamWaits.lastId(parts.machine().inspect(call.database(), key)));
+                ids.set(i, machine.calls().lastEntryId(machine.inspect(call.database()), key));
             index.getOrAdd(call.database(), key, () -> new KeyReaders(key)).current.add(reader);
         }
         reader.resolved = call.withIds(ids);

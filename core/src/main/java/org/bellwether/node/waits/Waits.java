@@ -7,9 +7,10 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Wait;
-import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.node.waits.WaitHost.KnownLeader;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ public final class Waits {
 
     /// See [org.bellwether.api.KeyValueStore#await].
     public Wait add(BlockingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
-        var refusal = call.check(parts.limits());
+        var refusal = refusalOf(call);
         if (refusal != null) {
             reply.accept(new Outcome.Refused(refusal));
             return Wait.ENDED;
@@ -48,9 +49,18 @@ public final class Waits {
                     + Limits.WAITS_BYTES_MAX + " bytes"));
             return Wait.ENDED;
         }
-        if (!call.call().command().writes()) return reads.add(call, consistency, reply);
+        if (!call.call().signature().writes()) return reads.add(call, consistency, reply);
         pops.follow(followTerm());
         return pops.add(call, reply);
+    }
+
+    private @Nullable Refusal refusalOf(BlockingCall call) {
+        try {
+            parts.machine().calls().definitionOf(call.call());
+            return call.check(parts.limits());
+        } catch (IllegalArgumentException unknown) {
+            return new Refusal.Malformed(String.valueOf(unknown.getMessage()));
+        }
     }
 
     /// Whether the leader may be performing a call of this node.
@@ -62,7 +72,7 @@ public final class Waits {
     ///
     /// @return the leader; null also under older rules, because a node may not know the messages then
     private @Nullable KnownLeader followTerm() {
-        var leader = parts.machine().version() < Catalog.VERSION ? null : parts.host().leader();
+        var leader = parts.machine().version() < RulesVersion.V4 ? null : parts.host().leader();
         boolean leads = leader != null && leader.node().equals(parts.self());
         if (leading != null && (leader == null || !leads || leader.term() != leading.term)) {
             leading.close();

@@ -19,12 +19,12 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.raft.RandomSource;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +71,7 @@ public final class LongWrites {
     /// Whether the command has a long value, and the rules in effect can store one.
     private boolean isLong(Command command) {
         return limits.hasLongValue(command)
-                && (machine.version() >= Catalog.VERSION || machine.isNew());
+                && (machine.version() >= RulesVersion.V4 || machine.isNew());
     }
 
     /// Returns null if the command is valid.

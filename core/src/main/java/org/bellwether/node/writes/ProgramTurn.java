@@ -78,7 +78,8 @@ final class ProgramTurn {
             refused.put(write, run.outcome());
             return true;
         }
-        var replacement = new PendingWrite(CommandCodec.encode(effects), effects, write.ack,
+        var replacement = new PendingWrite(CommandCodec.encode(effects), effects, machine.calls(),
+                write.ack,
                 write.hops, write.deadlineNanos,
                 applied -> write.answer(withOutput(applied, run.outcome())));
         var noSpace = reserve == null ? null : reserve.admit(replacement);

@@ -6,6 +6,7 @@ import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.call.Growth;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.LongStrings;
@@ -13,7 +14,6 @@ import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.requests.CallUse;
-import org.bellwether.node.requests.Growth;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.ValueUse;
 import org.bellwether.storage.RowStorage;
@@ -94,9 +94,9 @@ final class WorkEstimator {
     long callWork(PendingWrite write) {
         long work = 0;
         for (var call : write.calls) {
-            long ofCall = call.isBounded() ? 0 : SCAN_WORK_MIN;
+            long ofCall = call.cost().isBounded() ? 0 : SCAN_WORK_MIN;
             // An entry keeps all its replies in memory.
-            if (call.multiplies()) ofCall = Limits.ANSWER_BYTES_MAX;
+            if (call.cost().multiplies()) ofCall = Limits.ANSWER_BYTES_MAX;
             for (var key : call.keys()) {
                 ofCall += work(call, new Location(call.database(), key));
                 if (ofCall >= Limits.ENTRY_WORK_BYTES) break;
@@ -117,7 +117,7 @@ final class WorkEstimator {
     }
 
     private long storedBytes(CallUse call) {
-        return switch (call.growth()) {
+        return switch (call.cost().growth()) {
             case Growth.Adds(var keys, long bytes) -> {
                 for (var key : keys)
                     grown.merge(key, bytes, Long::sum);
@@ -185,15 +185,15 @@ final class WorkEstimator {
         if (call.longestArgument() > Tree.BLOCK_BYTES_MAX)
             lengths.merge(key, (long) call.longestArgument(), Math::max);
         long longest = Math.max(lengths.getOrDefault(key, 0L), olderLengths.getOrDefault(key, 0L));
-        if (!call.isBounded()) longest += grownBy(key.key()) + grownBy(ANY_KEY);
+        if (!call.cost().isBounded()) longest += grownBy(key.key()) + grownBy(ANY_KEY);
         if (isOnSlowDisk(key))
-            return call.isBounded() ? UNKNOWN_VALUE_BYTES : Limits.ENTRY_WORK_BYTES;
+            return call.cost().isBounded() ? UNKNOWN_VALUE_BYTES : Limits.ENTRY_WORK_BYTES;
         var row = machine.stored(key.database(), key.key());
         if (row == null) return longest;
         if (!CollectionRow.isIn(row))
-            return (call.isBounded() ? 1L : SCAN_FACTOR) * row.value().length();
+            return (call.cost().isBounded() ? 1L : SCAN_FACTOR) * row.value().length();
         var collection = CollectionRow.decode(row.value());
-        if (!call.isBounded()) return longest + SCAN_FACTOR * collection.estimatedBytes();
+        if (!call.cost().isBounded()) return longest + SCAN_FACTOR * collection.estimatedBytes();
         // In a large collection, each element may lie in another block.
         boolean isSmall = call.arguments() <= FEW_ARGUMENTS || collection.root().isLeaf();
         long block = isSmall ? 0 : Tree.BLOCK_BYTES_MAX / 2;

@@ -118,9 +118,16 @@ public final class Writes {
 
     /// Adds a write of a client of this node.
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
-        var known = machine.inCurrentRules(command);
-        inbox.add(new PendingWrite(CommandCodec.encode(known), known, ack, 0, deadlineNanos,
-                reply));
+        PendingWrite write;
+        try {
+            var known = machine.inCurrentRules(command);
+            write = new PendingWrite(CommandCodec.encode(known), known, machine.calls(), ack, 0,
+                    deadlineNanos, reply);
+        } catch (IllegalArgumentException malformed) {
+            reply.accept(notACommand(malformed));
+            return;
+        }
+        inbox.add(write);
         context.scheduleTurn();
     }
 
@@ -155,18 +162,22 @@ public final class Writes {
     private void received(Forward forward, byte[] encoded, long deadline,
             Consumer<Outcome> reply) {
         try {
-            var command = CommandCodec.decode(encoded);
+            var command = CommandCodec.decode(encoded, machine.calls());
             var refusal = refusal(command, forward.ack());
             if (refusal == null) {
-                inbox.add(new PendingWrite(encoded, command, forward.ack(), forward.hops(),
+                inbox.add(new PendingWrite(encoded, command, machine.calls(), forward.ack(),
+                        forward.hops(),
                         deadline, reply));
             } else {
                 reply.accept(new Outcome.Refused(refusal));
             }
         } catch (IllegalArgumentException malformed) {
-            reply.accept(new Outcome.Refused(
-                    new Refusal.Malformed("not a command: " + malformed.getMessage())));
+            reply.accept(notACommand(malformed));
         }
+    }
+
+    private static Outcome notACommand(IllegalArgumentException why) {
+        return new Outcome.Refused(new Refusal.Malformed("not a command: " + why.getMessage()));
     }
 
     /// Returns null if the command is valid.

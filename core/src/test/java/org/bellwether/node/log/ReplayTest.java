@@ -24,6 +24,7 @@ import org.bellwether.log.Recovered;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Payload;
+import org.bellwether.machine.call.NoCalls;
 import org.bellwether.node.FaultyStorage;
 import org.bellwether.node.FaultyStorage.CommitFault;
 import org.bellwether.raft.Ballot;
@@ -85,7 +86,7 @@ class ReplayTest {
     void replayWaitsWhileTheStorageIsBehind() throws IOException {
         var tables = new FaultyStorage(new MemoryStorage(), CommitFault.BEHIND);
         tables.checksUntilRecovery = 3;
-        LogReplay.apply(log, recovered, tables, Long.MAX_VALUE);
+        LogReplay.apply(log, recovered, tables, NoCalls.TABLE, Long.MAX_VALUE);
         assertEquals(LAST, tables.appliedIndex());
         assertEquals(LAST - 1, tables.metadata().keys());
     }
@@ -96,7 +97,7 @@ class ReplayTest {
         var sleeps = new AtomicInteger();
         var congestion = new LogReplay.Congestion(tables, sleeps::incrementAndGet);
         var failure = assertThrows(StorageBehindException.class,
-                () -> LogReplay.apply(log, recovered, Long.MAX_VALUE, congestion));
+                () -> LogReplay.apply(log, recovered, NoCalls.TABLE, Long.MAX_VALUE, congestion));
         assertTrue(String.valueOf(failure.getMessage()).contains("disk of the tables"));
         assertEquals(5 * 60 * 100, sleeps.get(), "five minutes, in pauses of 10 ms");
     }
@@ -110,7 +111,7 @@ class ReplayTest {
         for (long through = 10; through <= 30; through += 10) {
             tables.commitFault = CommitFault.BEHIND;
             tables.checksUntilRecovery = 20_000;
-            LogReplay.apply(log, recovered, through, congestion);
+            LogReplay.apply(log, recovered, NoCalls.TABLE, through, congestion);
         }
         assertEquals(30, tables.appliedIndex());
         assertTrue(sleeps.get() > 50_000);
@@ -120,7 +121,7 @@ class ReplayTest {
     void failsIfTheStorageIsFull() {
         var tables = new FaultyStorage(new MemoryStorage(), CommitFault.FULL);
         assertThrows(StorageFullException.class,
-                () -> LogReplay.apply(log, recovered, tables, Long.MAX_VALUE));
+                () -> LogReplay.apply(log, recovered, tables, NoCalls.TABLE, Long.MAX_VALUE));
         assertEquals(0, tables.appliedIndex());
     }
 }

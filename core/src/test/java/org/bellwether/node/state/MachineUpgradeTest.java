@@ -16,11 +16,11 @@ import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Outcome;
-import org.bellwether.machine.Machine;
 import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,8 +66,8 @@ class MachineUpgradeTest {
         var maintenance = MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ofMillis(50));
         try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT, maintenance)) {
             put(cluster.leader(), 0);
-            awaitVersion(cluster, Machine.VERSION);
-            cluster.machineVersion = Machine.VERSION + 1;
+            awaitVersion(cluster, RulesVersion.NEWEST);
+            cluster.machineVersion = RulesVersion.NEWEST + 1;
             // A rolling upgrade restarts one node after the other.
             for (int i = 1; i <= 2; i++) {
                 restart(cluster, cluster.nodes().getFirst());
@@ -81,27 +81,28 @@ class MachineUpgradeTest {
             }
             restart(cluster, last);
             awaitMarkers(cluster);
-            awaitVersion(cluster, Machine.VERSION);
+            awaitVersion(cluster, RulesVersion.NEWEST);
 
             // The previous program can still be started.
-            cluster.machineVersion = Machine.VERSION;
+            cluster.machineVersion = RulesVersion.NEWEST;
             restart(cluster, cluster.replica());
             awaitMarkers(cluster);
-            cluster.machineVersion = Machine.VERSION + 1;
+            cluster.machineVersion = RulesVersion.NEWEST + 1;
             restart(cluster, cluster.nodes().getLast());
 
             assertInstanceOf(Outcome.NotLeader.class, upgrade(cluster.replica()));
             await("the upgrade", () -> upgrade(cluster.leader()) instanceof Outcome.Applied);
-            awaitVersion(cluster, Machine.VERSION + 1);
+            awaitVersion(cluster, RulesVersion.NEWEST + 1);
             var raised = cluster.leader().events(Kind.STATE_MACHINE_RAISED).getLast();
-            assertTrue(raised.text().contains("version " + (Machine.VERSION + 1)), raised::text);
+            assertTrue(raised.text().contains("version " + (RulesVersion.NEWEST + 1)),
+                    raised::text);
             put(cluster.leader(), 5);
 
             // A downgrade is refused, whether the old program finds the new version in the log or
             // in the tables.
             var downgraded = cluster.replica();
             downgraded.stop();
-            cluster.machineVersion = Machine.VERSION;
+            cluster.machineVersion = RulesVersion.NEWEST;
             var refused = assertThrows(ExecutionException.class,
                     () -> cluster.start(downgraded.self));
             assertTrue(String.valueOf(refused.getMessage()).contains("use a newer one"),
@@ -114,26 +115,26 @@ class MachineUpgradeTest {
         var maintenance = MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ofMillis(50));
         try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, maintenance)) {
             put(cluster.leader(), 0);
-            awaitVersion(cluster, Machine.VERSION);
+            awaitVersion(cluster, RulesVersion.NEWEST);
             var node = cluster.leader();
             node.stop();
             cluster.moveWallClock(Duration.ofDays(2));
-            cluster.machineVersion = Machine.VERSION + 1;
+            cluster.machineVersion = RulesVersion.NEWEST + 1;
             cluster.start(node.self);
             cluster.awaitReady();
             awaitMarkers(cluster);
-            awaitVersion(cluster, Machine.VERSION);
+            awaitVersion(cluster, RulesVersion.NEWEST);
         }
     }
 
     @Test
     void clusterWithoutAnyWriteIsUpgradedLikeAnyOther() throws Exception {
         var maintenance = MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ofMillis(50));
-        int previous = Machine.VERSION - 1;
+        int previous = RulesVersion.NEWEST - 1;
         try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, maintenance,
                 previous)) {
             awaitVersion(cluster, previous);
-            cluster.machineVersion = Machine.VERSION;
+            cluster.machineVersion = RulesVersion.NEWEST;
             restart(cluster, cluster.leader());
             awaitMarkers(cluster);
             assertEquals(previous, cluster.leader().metadata().version());
@@ -145,20 +146,20 @@ class MachineUpgradeTest {
         var maintenance = MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ofMillis(50));
         try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, maintenance)) {
             put(cluster.leader(), 0);
-            cluster.machineVersion = Machine.VERSION + 1;
+            cluster.machineVersion = RulesVersion.NEWEST + 1;
             restart(cluster, cluster.leader());
             await("the announcement", () -> upgradeAt(cluster) > 0);
-            cluster.machineVersion = Machine.VERSION;
+            cluster.machineVersion = RulesVersion.NEWEST;
             restart(cluster, cluster.leader());
 
             var node = cluster.leader();
             node.stop();
             cluster.moveWallClock(Duration.ofDays(2));
-            cluster.machineVersion = Machine.VERSION + 1;
+            cluster.machineVersion = RulesVersion.NEWEST + 1;
             cluster.start(node.self);
             long almostADay = cluster.wallMillis() + Duration.ofHours(23).toMillis();
             await("another announcement", () -> upgradeAt(cluster) > almostADay);
-            assertEquals(Machine.VERSION, cluster.leader().metadata().version());
+            assertEquals(RulesVersion.NEWEST, cluster.leader().metadata().version());
         }
     }
 
@@ -166,7 +167,7 @@ class MachineUpgradeTest {
     void nodeThatIsDownDelaysTheUpgrade() throws Exception {
         try (var cluster = new LocalCluster(folder, 3)) {
             put(cluster.leader(), 0);
-            cluster.machineVersion = Machine.VERSION + 1;
+            cluster.machineVersion = RulesVersion.NEWEST + 1;
             for (var node : cluster.nodes())
                 restart(cluster, node);
             await("the announcement", () -> upgradeAt(cluster) > 0);
@@ -189,10 +190,10 @@ class MachineUpgradeTest {
         var maintenance = MaintenanceConfig.DEFAULT.withUpgradeAfter(Duration.ofMillis(300));
         try (var cluster = new LocalCluster(folder, 3, ClusterConfig.DEFAULT, maintenance)) {
             put(cluster.leader(), 0);
-            cluster.machineVersion = Machine.VERSION + 1;
+            cluster.machineVersion = RulesVersion.NEWEST + 1;
             for (var node : List.copyOf(cluster.nodes()))
                 restart(cluster, node);
-            awaitVersion(cluster, Machine.VERSION + 1);
+            awaitVersion(cluster, RulesVersion.NEWEST + 1);
         }
     }
 }

@@ -15,8 +15,8 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.ReadCaller;
-import org.bellwether.api.Upload;
 import org.bellwether.api.WriteCaller;
+import org.bellwether.request.RequestDescription;
 
 /// Limits the writes of one port's clients that are in the store at the same time. Further writes
 /// wait here instead of being refused, and [ClientWrites] stops reading their connections. The
@@ -95,26 +95,12 @@ public final class WriteQueue {
         scheduleCheck();
     }
 
-    /// Returns the size of the values in the result, at most. A failed condition also returns a value, but clients do not
-    /// get it.
+    /// Returns the size of the values in the result, at most. The store stops a transaction when its
+    /// result exceeds the limit.
     private long valuesBytesMax(Command command) {
         long valueBytesMax = store.limits().valueBytesMax();
-        return switch (command) {
-            case Command.Single single -> single.givesBack() ? valueBytesMax : 0;
-            case Command.Expire expire -> expire.givesBack() ? valueBytesMax : 0;
-            case Command.Transaction(var _, var steps) -> {
-                long values = 0;
-                for (var step : steps)
-                    values += step.valuesMax();
-                // The store stops a transaction when its result exceeds the limit.
-                yield Math.min(values * valueBytesMax, Limits.ANSWER_BYTES_MAX + valueBytesMax);
-            }
-            // Most programs return a number. The leader limits the outputs of one turn together.
-            case Command.Program _, Command.Call _ -> 0;
-            case Command.InDatabase(var _, var inner) -> valuesBytesMax(inner);
-            case Command.Batch _, Command.Edit _, Command.Rename _, Command.Copy _, Command.Clear _, Command.Change _, Upload _ ->
-                0;
-        };
+        return Math.min(RequestDescription.of(command).returnedValuesMax() * valueBytesMax,
+                Limits.ANSWER_BYTES_MAX + valueBytesMax);
     }
 
     /// The writes of one kind.

@@ -1,5 +1,6 @@
 package org.bellwether.server.http;
 
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -149,7 +150,7 @@ final class Framing {
         return bodyBytes <= bytesMax
                 ? null
                 : ProblemResponse.overLimit(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                        new Refusal.OverLimit("value", bodyBytes, bytesMax, "bytes"));
+                        new Refusal.OverLimit(Subject.VALUE, bodyBytes, bytesMax, "bytes"));
     }
 
     private static boolean isPutOfValue(HttpRequest request) {

@@ -1,9 +1,9 @@
 package org.bellwether.server.offline;
 
 import org.bellwether.api.Bytes;
-import org.bellwether.machine.Machine;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Position;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.Restore;
 import org.bellwether.storage.Storage;
@@ -31,7 +31,7 @@ final class FoundedTables {
     /// @param mark metadata of the tables that the rows come from
     static void install(Membership founding, Storage storage, Restore rows, CommitMetadata mark) {
         var begin = mark.withAppliedIndex(LOG_BASE.index()).withVersion(
-                Math.max(Machine.VERSION, mark.version()), System.currentTimeMillis());
+                Math.max(RulesVersion.NEWEST, mark.version()), System.currentTimeMillis());
         rows.finish(begin, origin(founding, begin));
         storage.install(rows);
         flush(storage);

@@ -12,6 +12,7 @@ import org.bellwether.log.SegmentedLog;
 import org.bellwether.node.log.LogReplay;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Position;
+import org.bellwether.redis.RedisCommands;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.DataFolder;
@@ -101,7 +102,7 @@ public final class StoppedNode implements AutoCloseable {
 
     /// Applies the log up to index `through` to the tables in memory. The files stay unchanged.
     public void apply(long through) throws IOException {
-        LogReplay.apply(log, recovered, storage(), through);
+        LogReplay.apply(log, recovered, storage(), RedisCommands.ALL, through);
     }
 
     /// Returns an upper limit for the bytes that the rest of the log adds to the files of the

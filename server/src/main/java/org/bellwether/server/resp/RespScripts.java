@@ -6,8 +6,9 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Draft;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.ProgramRunner;
+import org.bellwether.redis.command.CommandTable;
 import org.bellwether.server.resp.commands.AllCommands;
-import org.bellwether.server.resp.connection.CommandTable;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.pubsub.Channels;
 import org.bellwether.server.resp.scripts.NodeScripts;
 import org.bellwether.server.resp.scripts.ScriptHost;
@@ -31,7 +32,7 @@ public final class RespScripts implements ProgramRunner {
     }
 
     /// Returns the commands for a Redis port of this node.
-    CommandTable newTable() {
+    CommandTable<ServedCommand> newTable() {
         return AllCommands.table(scripts);
     }
 

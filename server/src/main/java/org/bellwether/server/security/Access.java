@@ -2,21 +2,17 @@ package org.bellwether.server.security;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.Condition;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
-import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Refusal;
-import org.bellwether.api.Step;
+import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Upload;
+import org.bellwether.request.RequestDescription;
+import org.bellwether.request.RequestPart;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what a client may do, for every protocol. Each part of a compound command is checked.
-///
-/// The switches here have no default case, so that a new command does not compile without a decision.
+/// Decides what a client may do, for every protocol, from the [RequestDescription].
 public final class Access {
     /// Allows everything: for the clients of a cluster without security settings.
     public static final Access EVERYTHING = new Access(List.of(Rule.ADMIN));
@@ -88,119 +84,49 @@ public final class Access {
         return prefixes;
     }
 
-    /// Returns null if the client may have this command applied.
-    public Refusal.@Nullable Forbidden check(Command command) {
+    /// Returns null if the client may do this. Each part of the request is checked.
+    public Refusal.@Nullable Forbidden check(StoreRequest request) {
         if (isAdmin) return null;
-        return switch (command) {
-            case Command.Plain plain -> check(plain);
-            case Command.Transaction(var watches, var steps) -> {
-                for (var watch : watches) {
-                    var refusal = check(Right.READ, watch.key());
-                    if (refusal != null) yield refusal;
-                }
-                for (var step : steps) {
-                    var refusal = check(step);
-                    if (refusal != null) yield refusal;
-                }
-                yield null;
-            }
-            // The runner checks each step of a program. Scripts are no secret, as in Redis.
-            case Command.Program _, Command.SetScripts _ -> null;
-            case Command.Change _ -> forbidden("change the cluster");
-            case Upload _ -> forbidden("store pieces of values");
-        };
+        for (var part : RequestDescription.of(request).parts()) {
+            var refusal = check(part);
+            if (refusal != null) return refusal;
+        }
+        return null;
     }
 
-    /// Returns null if the client may do this.
-    public Refusal.@Nullable Forbidden check(Step step) {
-        if (isAdmin) return null;
-        return switch (step) {
-            case Command.Plain command -> check(command);
-            case Read.Plain read -> check((Read) read);
-        };
-    }
-
-    private Refusal.@Nullable Forbidden check(Command.Plain command) {
-        return switch (command) {
-            case Command.Put put -> checkSingle(put, put.givesBack());
-            case Command.Delete delete -> checkSingle(delete, delete.givesBack());
-            case Command.Batch(var commands) -> {
-                for (var single : commands) {
-                    var refusal = checkSingle(single, single.givesBack());
-                    if (refusal != null) yield refusal;
-                }
-                yield null;
-            }
-            case Command.Edit(var key, var how, var condition) ->
-                check(key, showsValue(how) || showsValue(condition), true);
-            case Command.Expire expire -> check(expire.key(), expire.givesBack(), true);
-            // As in Redis: the old key must be readable, because its value can be read under the new name.
-            case Command.Rename(var from, var to, var _) -> first(check(from, true, true),
-                    check(to, false, true));
-            case Command.Copy(var from, var to, var _) -> first(check(from, true, false),
-                    check(to, false, true));
-            case Command.Clear() -> allows(CommandKind.FLUSHALL) || allows(CommandKind.FLUSHDB)
+    /// A program uses no key by itself; its runner checks each step. Scripts are no secret, as in Redis.
+    private Refusal.@Nullable Forbidden check(RequestPart part) {
+        var request = part.request();
+        if (request instanceof Command.Change && !(request instanceof Command.SetScripts))
+            return forbidden("change the cluster");
+        if (request instanceof Upload) return forbidden("store pieces of values");
+        if (request instanceof Read.Scan scan) return checkListing(scan.prefix());
+        // Only Redis clients send calls, and the row of the command has checked its `CommandKind`. So
+        // the key patterns decide, also for a user that may run only the commands on one type.
+        boolean isCall = part.call() != null;
+        var use = part.keyUse();
+        var refusal = switch (use.reach()) {
+            case NAMED_KEYS -> null;
+            case READS_ANY -> check(Right.READ, Bytes.EMPTY, isCall);
+            case WRITES_ANY -> check(Right.WRITE, Bytes.EMPTY, isCall);
+            case DELETES_ALL -> allows(CommandKind.FLUSHALL) || allows(CommandKind.FLUSHDB)
                     ? check(Right.WRITE, Bytes.EMPTY)
                     : forbidden("delete all keys");
-            case Command.Call(var call) -> check(call);
-            case Command.InDatabase(var _, var inner) -> check(inner);
         };
-    }
-
-    /// Only Redis clients send calls, and the row of the command has checked its [CommandKind]. So the key patterns decide,
-    /// also for a user that may run only the commands on one type.
-    private Refusal.@Nullable Forbidden check(RedisCall call) {
-        if (call.command() == RedisCommand.FLUSHDB)
-            return check((Command.Plain) new Command.Clear());
-        if (call.command() == RedisCommand.SWAPDB) return checkPattern(Right.WRITE, Bytes.EMPTY);
-        var refusal = call.readsOtherKeys() ? checkPattern(Right.READ, Bytes.EMPTY) : null;
-        for (var key : call.readKeys())
-            refusal = first(refusal, checkPattern(Right.READ, key));
-        for (var key : call.writtenKeys())
-            refusal = first(refusal, checkPattern(Right.WRITE, key));
+        // As in Redis, `~app:* +@write` allows writes that show the value, such as `INCR`.
+        for (var key : use.read()) {
+            if (refusal == null)
+                refusal = check(Right.READ, key, isCall || request instanceof Command);
+        }
+        for (var key : use.written()) {
+            if (refusal == null) refusal = check(Right.WRITE, key, isCall);
+        }
         return refusal;
     }
 
-    private Refusal.@Nullable Forbidden checkPattern(Right right, Bytes key) {
-        return acl.covers(right, key) ? null : check(right, key);
-    }
-
-    private Refusal.@Nullable Forbidden checkSingle(Command.Single single, boolean givesBack) {
-        return check(single.key(), givesBack || showsValue(single.condition()), true);
-    }
-
-    /// Whether the response to the change tells the value.
-    private static boolean showsValue(Amendment how) {
-        return switch (how) {
-            case Amendment.Add _, Amendment.AddDecimal _ -> true;
-            case Amendment.Append _, Amendment.Overwrite _ -> false;
-        };
-    }
-
-    /// Whether a client could find out the value by trying conditions.
-    private static boolean showsValue(Condition condition) {
-        return switch (condition) {
-            case Condition.Always _, Condition.Absent _, Condition.Exists _, Condition.At _ ->
-                false;
-            case Condition.ValueIs _, Condition.ValueIsNot _ -> true;
-        };
-    }
-
-    /// Returns null if the client may read this.
-    public Refusal.@Nullable Forbidden check(Read read) {
-        if (isAdmin) return null;
-        return switch (read) {
-            case Read.Get(var key) -> check(Right.READ, key);
-            case Read.GetMany(var keys) -> checkEach(keys);
-            case Read.Count _, Read.Describe _, Read.Unchanged _ -> checkEach(read.keys());
-            case Read.Query query -> check(query.call());
-            case Read.InDatabase(var _, var inner) -> check((Read) inner);
-            // The number of all keys tells something about those of other users.
-            case Read.Size() -> check(Right.READ, Bytes.EMPTY);
-            case Read.Program _ -> null;
-            case Read.Scan scan -> checkListing(scan.prefix());
-            case Read.ScanDatabase(var _, var scan) -> checkListing(scan.prefix());
-        };
+    /// @param patternSuffices whether a key pattern gives the right, whatever commands the user may run
+    private Refusal.@Nullable Forbidden check(Right right, Bytes key, boolean patternSuffices) {
+        return patternSuffices && acl.covers(right, key) ? null : check(right, key);
     }
 
     /// Returns null if the client may read all these keys.
@@ -234,17 +160,6 @@ public final class Access {
             case METRICS -> "read the metrics";
             case ADMIN -> "administer the cluster";
         });
-    }
-
-    /// Checks one key of a write. As in Redis, `~app:* +@write` allows writes that show the value, such as `INCR`.
-    private Refusal.@Nullable Forbidden check(Bytes key, boolean reads, boolean writes) {
-        return first(reads && !acl.covers(Right.READ, key) ? check(Right.READ, key) : null,
-                writes ? check(Right.WRITE, key) : null);
-    }
-
-    private static Refusal.@Nullable Forbidden first(Refusal.@Nullable Forbidden one,
-            Refusal.@Nullable Forbidden other) {
-        return one == null ? other : one;
     }
 
     private static Refusal.Forbidden forbidden(String what) {

@@ -13,8 +13,7 @@ import java.util.List;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
-import org.bellwether.api.RedisCall;
-import org.bellwether.api.RedisCommand;
+import org.bellwether.redis.RedisCommands;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,8 +63,8 @@ class KeyValueApiTest {
 
     @Test
     void collectionCannotBeReadOrListed_butReplacedAndDeleted() throws Exception {
-        for (Command command : List.of(new Command.Call(RedisCall.of(RedisCommand.RPUSH, "a", "e")),
-                new Command.Call(RedisCall.of(RedisCommand.RPUSH, "b", "e")),
+        for (Command command : List.of(new Command.Call(RedisCommands.call("RPUSH", "a", "e")),
+                new Command.Call(RedisCommands.call("RPUSH", "b", "e")),
                 new Command.InDatabase(3, new Command.Put(Bytes.utf8("c"), Bytes.utf8("v")))))
             server.store.write(command, Ack.QUORUM, TestServer.HANG).join().orThrow();
         var refused = server.get("/v1/kv/a");

@@ -46,6 +46,8 @@ import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.Platform;
 import org.bellwether.raft.Membership;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.server.http.exchange.Routes;
 import org.bellwether.server.http.routes.NodeSecurity;
 import org.bellwether.server.loop.EventLoops;
@@ -131,7 +133,8 @@ final class TestServer implements AutoCloseable {
                 new Platform(loop, disk::run, disk::run, random::nextInt, System::currentTimeMillis,
                         () -> new NodeId(UUID.randomUUID())),
                 new SegmentedLog(folder, LOG, identity),
-                new LocalState(new Machine(tables, Machine.VERSION, limits), tables),
+                new LocalState(new Machine(tables, RedisCommands.ALL, RulesVersion.NEWEST, limits),
+                        tables),
                 new MemoryNetwork(limits).transport(SELF, loop), halted::complete,
                 (_, _) -> "nowhere",
                 ReplaceableParts.standard()));

@@ -7,14 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.bellwether.redis.command.CommandTable;
+import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.server.resp.commands.AllCommands;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandTable;
-import org.bellwether.server.resp.protocol.Arguments;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.security.Right;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,12 +66,12 @@ class CollectionRightsTest extends FakeNodeFixture {
                     georadiusbymember R store 1 m, georadiusbymember R storedist 1 m store W,
                     sort R by store alpha, sort R get store store W, sort R store store store W""");
 
-    private static final CommandTable TABLE = AllCommands.table();
+    private static final CommandTable<ServedCommand> TABLE = AllCommands.table();
     /// For each kind of key, the keys for which the user has too few rights.
     private static final Map<String, List<String>> WEAKER = Map.of("R", List.of("W"), "W",
             List.of("R"), "B", List.of("R", "W"));
 
-    static CommandInfo row(String request) {
+    static ServedCommand row(String request) {
         return Objects.requireNonNull(TABLE.find(Arguments.of(request.split(" ", -1))), request);
     }
 
@@ -88,7 +89,10 @@ class CollectionRightsTest extends FakeNodeFixture {
             var words = request.split(" ", -1);
             var positions = IntStream.range(0, words.length)
                     .filter(at -> WEAKER.containsKey(words[at])).boxed().toList();
-            assertEquals(positions, row(request).keyPositions(Arguments.of(words)), request);
+            var found = new ArrayList<Integer>();
+            row(request).spec().keys()
+                    .forEach(keys -> keys.forEach(Arguments.of(words), found::add));
+            assertEquals(positions, found, request);
             for (int at : positions) {
                 for (var weaker : WEAKER.getOrDefault(words[at], List.of())) {
                     var changed = words.clone();

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.bellwether.server.resp.commands.CommandTableTest;
-import org.bellwether.server.resp.connection.CommandInfo;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.security.Right;
 import org.bellwether.server.security.Rule;
 import org.junit.jupiter.api.Test;
@@ -106,7 +106,7 @@ class CommandRightsTest extends FakeNodeFixture {
     @Test
     void everyCommandHasAnExpectedRule() {
         var missing = CommandTableTest.everything().stream()
-                .filter(command -> command.action() != null).map(CommandInfo::name)
+                .filter(command -> command.action() != null).map(ServedCommand::name)
                 .collect(Collectors.toCollection(TreeSet::new));
         for (var each : cases()) {
             var words = each.request.split(" ", -1);

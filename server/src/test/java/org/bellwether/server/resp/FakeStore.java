@@ -47,6 +47,8 @@ import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.waits.Waits;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
     private final List<Messages.Listener> listeners = new ArrayList<>();
     private final MemoryStorage tables = new MemoryStorage();
-    private final Machine machine = new Machine(tables);
+    private final Machine machine = new Machine(tables, RedisCommands.ALL);
     private final Deque<Runnable> held = new ArrayDeque<>();
     private final Limits limits;
     /// All reads and writes, in their order.
@@ -105,7 +107,7 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
 
     FakeStore(Limits limits) {
         this.limits = limits;
-        machine.apply(1, Payload.upgrade(Machine.VERSION, stamp()));
+        machine.apply(1, Payload.upgrade(RulesVersion.NEWEST, stamp()));
     }
 
     @Override

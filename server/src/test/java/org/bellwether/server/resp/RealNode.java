@@ -30,6 +30,7 @@ import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.Platform;
 import org.bellwether.raft.Membership;
+import org.bellwether.redis.RedisCommands;
 import org.bellwether.server.loop.EventLoops;
 import org.bellwether.server.loop.NettyLoop;
 import org.bellwether.server.resp.connection.RespConfig;
@@ -72,7 +73,7 @@ final class RealNode implements AutoCloseable {
                 new Platform(loop, disk, disk, random::nextInt, System::currentTimeMillis,
                         () -> new NodeId(UUID.randomUUID())),
                 new SegmentedLog(folder, LOG, identity),
-                new LocalState(new Machine(tables), tables),
+                new LocalState(new Machine(tables, RedisCommands.ALL), tables),
                 new MemoryNetwork(Limits.DEFAULT).transport(SELF, loop), halted::complete,
                 (_, _) -> "nowhere",
                 ReplaceableParts.standard()));

@@ -12,11 +12,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
-import org.bellwether.glob.Glob;
-import org.bellwether.machine.call.LongDouble;
+import org.bellwether.machine.number.LongDouble;
+import org.bellwether.redis.glob.Glob;
 import org.bellwether.server.resp.commands.CommandCommandTest;
 import org.bellwether.server.resp.commands.CommandTableTest;
-import org.bellwether.server.resp.connection.CommandInfo;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.protocol.Conversation;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -79,7 +79,7 @@ class RealRedisTest {
         assertTrue(compared > 100, "only " + compared);
     }
 
-    private static String withOurSubcommands(Object reply, CommandInfo command) {
+    private static String withOurSubcommands(Object reply, ServedCommand command) {
         var info = (List<?>) ((List<?>) reply).getFirst();
         var text = new ArrayList<Object>(info.subList(0, 9));
         ((List<?>) info.get(9)).stream().filter(each -> each instanceof List<?> row

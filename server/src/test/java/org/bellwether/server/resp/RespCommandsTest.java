@@ -1,6 +1,5 @@
 package org.bellwether.server.resp;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
@@ -8,8 +7,8 @@ import java.util.TreeSet;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
+import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.server.resp.connection.RespConfig;
-import org.bellwether.server.resp.protocol.WholeNumber;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,7 +153,7 @@ class RespCommandsTest extends CommandFixture {
     @CsvSource({"0, 0", "-1, -1", "9223372036854775807, 9223372036854775807",
             "-9223372036854775808, -9223372036854775808", "10, 10"})
     void validIntegers(String text, long value) {
-        assertEquals(value, WholeNumber.parse(text.getBytes(UTF_8)));
+        assertEquals(value, Arguments.of(text).integer(0));
     }
 
     @ParameterizedTest

@@ -18,8 +18,8 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.Read;
 import org.bellwether.api.Step;
 import org.bellwether.api.Upload;
-import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ class RecordedLogTest {
 
     @BeforeAll
     static void read() throws IOException {
-        for (int version : IntStream.rangeClosed(FIRST_RECORDED_VERSION, Machine.VERSION)
+        for (int version : IntStream.rangeClosed(FIRST_RECORDED_VERSION, RulesVersion.NEWEST)
                 .toArray()) {
             var file = RecordedLogTest.class
                     .getResourceAsStream("/rules/version-" + version + ".gz");

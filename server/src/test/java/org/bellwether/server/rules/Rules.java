@@ -1,16 +1,15 @@
 package org.bellwether.server.rules;
 
 import java.util.List;
-import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
-import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Step;
+import org.bellwether.fields.NamedCall;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.redis.RedisCommands;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ final class Rules {
     private Rules() {}
 
     static Machine newMachine(RowStorage storage) {
-        return new Machine(storage);
+        return new Machine(storage, RedisCommands.ALL);
     }
 
     static byte[] encode(Command command) {
@@ -28,26 +27,27 @@ final class Rules {
     }
 
     static Payload decode(byte[] payload) {
-        return Payload.decode(payload);
+        return Payload.decode(payload, RedisCommands.ALL);
     }
 
     /// Returns the names that calls have in the log.
     static List<String> callNames() {
-        return Stream.of(RedisCommand.values()).map(RedisCommand::name).toList();
+        return RedisCommands.ALL.table().all().filter(command -> command.handled() != null)
+                .map(command -> command.call().name()).toList();
     }
 
     /// Returns the name that a call has in the log; null if the step is no call.
     static @Nullable String callName(Step step) {
-        if (step instanceof Command.Call(var call)) return call.command().name();
-        return step instanceof Read.Query query ? query.call().command().name() : null;
+        if (step instanceof Command.Call(var call)) return call.signature().name();
+        return step instanceof Read.Query query ? query.call().signature().name() : null;
     }
 
     /// Returns a call as a write, or as a read with this time and this seed.
     ///
     /// @throws IllegalArgumentException if the name or the number of arguments is wrong
     static Step call(String name, List<Bytes> arguments, boolean isResp3, long nowMillis) {
-        var call = new RedisCall(RedisCommand.valueOf(name), arguments, isResp3);
-        return call.command().writes()
+        var call = RedisCommands.ALL.resolve(new NamedCall(name, isResp3, arguments));
+        return call.signature().writes()
                 ? new Command.Call(call)
                 : new Read.Query(call, nowMillis, nowMillis);
     }

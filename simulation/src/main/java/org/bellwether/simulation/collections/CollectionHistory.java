@@ -1,5 +1,6 @@
 package org.bellwether.simulation.collections;
 
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -86,7 +87,7 @@ public final class CollectionHistory {
             case Refusal.StorageFull _, Refusal.Conflict _ -> null;
             // The old rules have no long strings either.
             case Refusal.OverLimit over when kind == CollectionKind.STRING
-                    && over.what().equals("value") ->
+                    && over.isAbout(Subject.VALUE) ->
                 null;
             case Refusal.ConditionFailed _ -> CollectionModel.flag(false);
             case Refusal.Rejected(var error) when error

@@ -1,8 +1,6 @@
 package org.bellwether.simulation.collections;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.BlockingCall;
@@ -11,8 +9,8 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Read;
 import org.bellwether.api.RedisCall;
-import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Step;
+import org.bellwether.redis.RedisCommands;
 
 /// Four keys that hold collections of one type: two names, each in two databases. Requests move
 /// elements and whole collections between them, so they have one history together. A *place* from 0
@@ -69,7 +67,7 @@ public record CollectionKeys(CollectionKind kind, ElementSize size, int number, 
     /// @param words a command of Redis, with a space between its arguments
     public static Step step(int database, String words) {
         var call = call(words);
-        if (call.command().writes()) return in(database, new Command.Call(call));
+        if (call.signature().writes()) return in(database, new Command.Call(call));
         return in(database, new Read.Query(call, 0, 0));
     }
 
@@ -87,10 +85,7 @@ public record CollectionKeys(CollectionKind kind, ElementSize size, int number, 
     }
 
     private static RedisCall call(String line) {
-        var words = new ArrayList<>(List.of(line.split(" ", -1)));
-        var name = words.removeFirst();
-        if (name.equals("XGROUP")) name += "_" + words.getFirst();
-        return RedisCall.of(RedisCommand.valueOf(name), words.toArray(String[]::new));
+        return RedisCommands.call(line.split(" ", -1));
     }
 
     private String words(CollectionRequest request, Duration timeout) {

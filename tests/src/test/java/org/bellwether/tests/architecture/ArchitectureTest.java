@@ -61,8 +61,7 @@ class ArchitectureTest {
                     .outside(JDK),
             module("lua").uses("lua.library", "lua.syntax", "lua.tree", "lua.value").outside(JDK),
             module("fields").uses("api").outside(JDK),
-            module("glob").uses("api").outside(JDK),
-            module("rdb").outside(JDK),
+            module("request").uses("api").outside(JDK),
             module("raft").uses("fields", "api").outside(JDK),
             module("disk").outside(JDK, SLF4J),
             module("log").uses("disk", "raft", "api").outside(JDK, SLF4J),
@@ -70,30 +69,39 @@ class ArchitectureTest {
             module("storage.rocksdb").uses("storage", "disk", "fields", "api")
                     .outside(JDK, "org.rocksdb.."),
             module("machine.tree").uses("api").outside(JDK),
-            module("machine.keyspace").uses("machine.tree", "fields", "storage", "api")
+            module("machine.number").outside(JDK),
+            module("machine.keyspace").uses("machine.tree", "request", "fields", "storage", "api")
                     .outside(JDK),
-            module("machine.call")
-                    .uses("machine.keyspace", "machine.tree", "glob", "storage", "api")
+            module("machine.scope").uses("machine.keyspace", "machine.tree", "storage", "api")
                     .outside(JDK),
-            valueType("machine.string"),
-            valueType("machine.hash"),
-            valueType("machine.list"),
-            valueType("machine.set"),
-            valueType("machine.zset").uses("machine.set"),
-            valueType("machine.geo").uses("machine.zset"),
-            valueType("machine.stream"),
-            valueType("machine.bits").uses("machine.string"),
-            valueType("machine.hyperloglog").uses("machine.string"),
-            valueType("machine.sort").uses("machine.string", "machine.hash", "machine.list",
-                    "machine.set", "machine.zset"),
-            valueType("machine.dump").uses("machine.string", "machine.hash", "machine.list",
-                    "machine.set", "machine.zset", "machine.stream", "rdb"),
+            module("machine.call").uses("machine.scope", "machine.keyspace", "fields", "api")
+                    .outside(JDK),
             module("machine")
-                    .uses("machine.string", "machine.hash", "machine.list", "machine.set",
-                            "machine.zset", "machine.geo", "machine.stream", "machine.bits",
-                            "machine.hyperloglog", "machine.sort", "machine.dump", "machine.call",
-                            "machine.keyspace", "machine.tree", "fields", "storage", "api")
+                    .uses("machine.call", "machine.scope", "machine.keyspace", "machine.tree",
+                            "machine.number", "request", "fields", "storage", "api")
                     .outside(JDK),
+            module("redis.glob").uses("api").outside(JDK),
+            module("redis.rdb").outside(JDK),
+            module("redis.toolkit").uses("machine.scope", "machine.tree", "machine.number", "api")
+                    .outside(JDK),
+            redisPart("redis.command"),
+            redisPart("redis.collection").uses("redis.command", "redis.glob"),
+            family("redis.key"),
+            family("redis.string").uses("redis.key"),
+            family("redis.hash"),
+            family("redis.list"),
+            family("redis.set"),
+            family("redis.zset").uses("redis.set"),
+            family("redis.geo").uses("redis.zset"),
+            family("redis.stream"),
+            family("redis.bits"),
+            family("redis.hyperloglog"),
+            family("redis.sort").uses("redis.hash", "redis.list", "redis.set", "redis.zset"),
+            family("redis.dump").uses("redis.hash", "redis.list", "redis.set", "redis.zset",
+                    "redis.stream", "redis.rdb"),
+            family("redis").uses("redis.key", "redis.string", "redis.hash", "redis.list",
+                    "redis.set", "redis.zset", "redis.geo", "redis.stream", "redis.bits",
+                    "redis.hyperloglog", "redis.sort", "redis.dump"),
             module("transport").uses("fields", "raft", "storage", "api").outside(JDK, SLF4J),
             module("node.loop").outside(JDK),
             module("node.config").uses("node.loop", "machine.tree", "log", "raft", "api")
@@ -102,9 +110,11 @@ class ArchitectureTest {
                     .uses("node.loop", "transport", "machine", "storage", "raft", "api")
                     .outside(JDK),
             module("node.requests")
-                    .uses("node.loop", "transport", "machine", "machine.keyspace", "api")
+                    .uses("machine.call", "request", "node.loop", "transport", "machine",
+                            "machine.keyspace", "api")
                     .outside(JDK),
-            module("node.log").uses("node.loop", "transport", "machine", "storage", "log", "disk",
+            module("node.log").uses("machine.call", "node.loop", "transport", "machine", "storage",
+                    "log", "disk",
                     "raft", "api").outside(JDK, SLF4J),
             module("node.state")
                     .uses("node.log", "node.requests", "node.context", "node.config", "node.loop",
@@ -115,16 +125,19 @@ class ArchitectureTest {
                             "node.loop", "transport", "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
             module("node.reads")
-                    .uses("node.requests", "node.context", "node.config", "node.loop", "machine",
+                    .uses("request", "machine.call", "node.requests", "node.context", "node.config",
+                            "node.loop", "machine",
                             "machine.keyspace", "machine.tree", "storage", "raft", "api")
                     .outside(JDK, SLF4J),
             module("node.writes")
-                    .uses("node.membership", "node.requests", "node.context", "node.config",
+                    .uses("request", "machine.call", "node.membership", "node.requests",
+                            "node.context", "node.config",
                             "node.loop", "transport", "machine", "machine.keyspace", "machine.tree",
                             "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
             module("node.waits")
-                    .uses("node.config", "node.loop", "transport", "machine", "machine.stream",
+                    .uses("request", "machine.scope", "fields", "node.config", "node.loop",
+                            "transport", "machine",
                             "machine.call", "machine.keyspace", "machine.tree", "api")
                     .outside(JDK),
             module("node")
@@ -134,9 +147,11 @@ class ArchitectureTest {
                             "machine.tree", "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
             // A front end uses only the api.
-            module("server.connections").uses("api").outside(JDK, "com.sun.management", "jdk.net",
+            module("server.connections").uses("request", "api").outside(JDK, "com.sun.management",
+                    "jdk.net",
                     SLF4J, NETTY),
-            module("server.security").uses("fields", "disk", "api").outside(JDK, JDK_SECURITY,
+            module("server.security").uses("request", "fields", "disk", "api").outside(JDK,
+                    JDK_SECURITY,
                     SLF4J,
                     "io.avaje.."),
             module("server.json").outside(JDK, "io.avaje.."),
@@ -154,35 +169,33 @@ class ArchitectureTest {
                     .uses("server.http.routes", "server.http.exchange", "server.connections",
                             "server.security", "server.tls", "api")
                     .outside(JDK, NETTY),
-            module("server.resp.protocol").uses("api").outside(JDK, NETTY),
-            module("server.resp.pubsub")
-                    .uses("server.resp.protocol", "server.security", "glob", "api")
-                    .outside(JDK),
-            module("server.resp.connection")
-                    .uses("server.resp.pubsub", "server.resp.protocol", "server.connections",
-                            "server.security", "api")
-                    .outside(JDK, SLF4J, NETTY),
-            module("server.resp.cluster")
-                    .uses("server.resp.connection", "server.resp.pubsub", "server.resp.protocol",
-                            "api")
-                    .outside(JDK),
-            module("server.resp.scripts")
-                    .uses("server.resp.connection", "server.resp.pubsub", "server.resp.protocol",
-                            "server.connections", "server.security", "lua", "lua.value", "fields",
-                            "glob", "rdb", "api")
-                    .outside(JDK, SLF4J),
-            module("server.resp.commands")
-                    .uses("server.resp.scripts", "server.resp.cluster", "server.resp.connection",
-                            "server.resp.pubsub",
-                            "server.resp.protocol", "server.connections", "server.security",
-                            "glob", "api")
-                    .outside(JDK, NETTY),
-            module("server.resp")
-                    .uses("server.resp.commands", "server.resp.scripts", "server.resp.cluster",
-                            "server.resp.connection",
+            respPart("server.resp.protocol").outside(NETTY),
+            respPart("server.resp.pubsub").uses("server.resp.protocol", "server.security"),
+            respPart("server.resp.rights").uses("server.resp.pubsub", "server.security"),
+            respPart("server.resp.connection")
+                    .uses("server.resp.rights", "server.resp.pubsub", "server.resp.protocol",
+                            "server.connections", "server.security")
+                    .outside(SLF4J, NETTY),
+            respPart("server.resp.table").uses("server.resp.connection", "server.resp.rights",
+                    "redis"),
+            respPart("server.resp.cluster").uses("server.resp.table", "server.resp.connection",
+                    "server.resp.rights", "server.resp.pubsub", "server.resp.protocol"),
+            respPart("server.resp.scripts")
+                    .uses("server.resp.table", "server.resp.connection", "server.resp.rights",
                             "server.resp.pubsub", "server.resp.protocol", "server.connections",
-                            "server.security", "server.tls", "api")
-                    .outside(JDK, SLF4J, NETTY),
+                            "server.security", "lua", "lua.value", "redis.rdb", "fields")
+                    .outside(SLF4J),
+            respPart("server.resp.commands")
+                    .uses("server.resp.scripts", "server.resp.cluster", "server.resp.table",
+                            "server.resp.connection", "server.resp.rights", "server.resp.pubsub",
+                            "server.resp.protocol", "server.connections", "server.security",
+                            "redis.key", "request")
+                    .outside(NETTY),
+            respPart("server.resp")
+                    .uses("server.resp.commands", "server.resp.scripts", "server.resp.cluster",
+                            "server.resp.connection", "server.resp.pubsub", "server.resp.protocol",
+                            "server.connections", "server.security", "server.tls")
+                    .outside(SLF4J, NETTY),
             module("server.loop").uses("server.connections", "node.loop", "disk").outside(JDK,
                     SLF4J,
                     NETTY),
@@ -201,12 +214,14 @@ class ArchitectureTest {
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J, "com.fasterxml.uuid.."),
             module("server.offline")
-                    .uses("server.folder", "server.config", "server.transport", "server.security",
+                    .uses("redis", "machine.call", "request", "server.folder", "server.config",
+                            "server.transport", "server.security",
                             "node.log", "node.config", "transport", "machine", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J),
             module("server")
-                    .uses("server.folder", "server.config", "server.transport", "server.metrics",
+                    .uses("redis", "machine.call", "request", "server.folder", "server.config",
+                            "server.transport", "server.metrics",
                             "server.loop", "server.resp", "server.resp.connection", "server.http",
                             "server.http.routes", "server.tls", "server.security",
                             "server.connections", "node", "node.state", "node.log", "node.context",
@@ -219,9 +234,11 @@ class ArchitectureTest {
                             "server.json", "server.security", "api")
                     .outside(JDK, JDK_SECURITY),
             module("simulation.history").outside(JDK),
-            module("simulation.collections").uses("simulation.history", "api").outside(JDK),
+            module("simulation.collections").uses("redis", "simulation.history", "api")
+                    .outside(JDK),
             module("simulation")
-                    .uses("simulation.collections", "simulation.history", "node", "node.writes",
+                    .uses("redis", "machine.call", "request", "simulation.collections",
+                            "simulation.history", "node", "node.writes",
                             "node.reads", "node.state", "node.context", "node.config", "node.loop",
                             "transport", "machine", "machine.keyspace", "machine.tree", "storage",
                             "log", "disk", "raft", "api")
@@ -272,10 +289,21 @@ class ArchitectureTest {
         }
     }
 
-    private static Module valueType(String name) {
-        return module(name)
-                .uses("machine.call", "machine.keyspace", "machine.tree", "storage", "api")
+    private static Module redisPart(String name) {
+        return module(name).uses("redis.toolkit", "machine.call", "machine.scope",
+                "machine.keyspace", "machine.tree", "machine.number", "request", "storage", "api")
                 .outside(JDK);
+    }
+
+    /// A family of Redis commands.
+    private static Module family(String name) {
+        return redisPart(name).uses("redis.collection", "redis.command");
+    }
+
+    /// A part of the front end for Redis clients.
+    private static Module respPart(String name) {
+        return module(name).uses("redis.command", "redis.toolkit", "redis.glob", "machine.number",
+                "api").outside(JDK);
     }
 
     private static Module cliPart(String name) {
@@ -336,10 +364,11 @@ class ArchitectureTest {
         slices().matching(ROOT + ".(**)").should().beFreeOfCycles().check(OURS);
     }
 
-    /// `raft` and `machine` are pure functions of their inputs: the same events give the same run in any JVM.
+    /// `raft`, `machine` and `redis` are pure functions of their inputs: the same events give the same run in any JVM.
     @Test
-    void raftAndMachineUseNoClockThreadRandomnessOrFile() {
-        var pure = noClasses().that().resideInAnyPackage(ROOT + ".raft..", ROOT + ".machine..");
+    void pureModulesUseNoClockThreadRandomnessOrFile() {
+        var pure = noClasses().that().resideInAnyPackage(ROOT + ".raft..", ROOT + ".machine..",
+                ROOT + ".redis..");
         pure.should().dependOnClassesThat(resideInAnyPackage("java.util.concurrent..",
                 "java.util.random..", "java.security..", "java.nio.file..", "java.nio.channels..",
                 "java.net..", "java.util.logging..", "org.slf4j..")).check(OURS);
@@ -364,8 +393,9 @@ class ArchitectureTest {
     /// The iteration order of immutable sets and maps differs between two runs of the same program.
     @Test
     void coreUsesNoSaltedIterationOrder() {
-        noClasses().that().resideInAnyPackage(ROOT + ".raft..", ROOT + ".machine..",
-                ROOT + ".node..", ROOT + ".log..", ROOT + ".storage")
+        noClasses().that()
+                .resideInAnyPackage(ROOT + ".raft..", ROOT + ".machine..", ROOT + ".redis..",
+                        ROOT + ".node..", ROOT + ".log..", ROOT + ".storage")
                 .should().callMethodWhere(describe("creates a collection with a salted order",
                         call -> (call.getTargetOwner().isEquivalentTo(Set.class)
                                 || call.getTargetOwner().isEquivalentTo(java.util.Map.class))

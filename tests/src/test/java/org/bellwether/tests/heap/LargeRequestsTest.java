@@ -18,10 +18,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.resp.commands.AllCommands;
-import org.bellwether.server.resp.connection.CommandFlag;
-import org.bellwether.server.resp.connection.CommandInfo;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.heap.Shape.Way;
 import org.junit.jupiter.api.AfterEach;
@@ -43,7 +43,7 @@ class LargeRequestsTest {
     @TempDir
     private Path dir;
 
-    private record Planned(CommandInfo command, Way way) {
+    private record Planned(ServedCommand command, Way way) {
         boolean writes() {
             return command.is(CommandFlag.WRITE);
         }
@@ -54,18 +54,19 @@ class LargeRequestsTest {
         nodes.forEach(SmallNode::close);
     }
 
-    private static Map<String, List<CommandInfo>> families() {
-        return AllCommands.table().list().stream().flatMap(CommandInfo::withSubcommands)
+    private static Map<String, List<ServedCommand>> families() {
+        return AllCommands.table().all()
                 .filter(each -> each.action() != null && !NOT_SENT.contains(each.name()))
-                .sorted(Comparator.comparing(CommandInfo::name))
-                .collect(groupingBy(CommandInfo::group, TreeMap::new, toList()));
+                .sorted(Comparator.comparing(ServedCommand::name))
+                .collect(groupingBy(each -> each.spec().group(), TreeMap::new, toList()));
     }
 
     @Test
     void everyCommandWithKeysHasAForm() {
         assertEquals(List.of(), families().values().stream().flatMap(List::stream)
-                .filter(each -> !each.keys().isEmpty() && RequestForms.of(each.name()).isEmpty())
-                .map(CommandInfo::name).toList());
+                .filter(each -> !each.spec().keys().isEmpty()
+                        && RequestForms.of(each.name()).isEmpty())
+                .map(ServedCommand::name).toList());
     }
 
     @Test
@@ -164,7 +165,7 @@ class LargeRequestsTest {
     }
 
     /// Reads come first, while the keys are large.
-    private List<Planned> plan(List<CommandInfo> commands, int commandsMax) {
+    private List<Planned> plan(List<ServedCommand> commands, int commandsMax) {
         var plan = new ArrayList<Planned>();
         for (var way : Way.values()) {
             Collections.shuffle(commands, random);

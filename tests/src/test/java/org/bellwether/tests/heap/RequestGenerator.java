@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.bellwether.api.Limits;
-import org.bellwether.server.resp.connection.CommandFlag;
-import org.bellwether.server.resp.connection.CommandInfo;
+import org.bellwether.redis.command.CommandFlag;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.tests.heap.Shape.Way;
 
 /// Makes large and odd requests for the commands of the command table, on the keys of [StoredData].
@@ -63,7 +63,7 @@ final class RequestGenerator {
     }
 
     /// Returns the requests of one connection.
-    List<List<String>> conversation(CommandInfo command, Way way) {
+    List<List<String>> conversation(ServedCommand command, Way way) {
         int count = way == Way.ALONE ? 1 : pick(times);
         int repetitions = Math.min(pick(REPETITIONS), REPETITIONS.getLast() / count / count + 1);
         shape = new Shape(way, count, repetitions, true).withinVersion4(command,
@@ -84,7 +84,7 @@ final class RequestGenerator {
         return requests;
     }
 
-    private List<List<String>> commands(CommandInfo command) {
+    private List<List<String>> commands(ServedCommand command) {
         boolean isOneWrite = shape.way() == Way.TRANSACTION || shape.way() == Way.SCRIPT;
         long bytesLeft = isOneWrite && !isOdd ? Limits.DEFAULT.batchBytesMax() : BYTES_MAX;
         var commands = new ArrayList<List<String>>();
@@ -117,14 +117,14 @@ final class RequestGenerator {
         return words.stream().mapToLong(word -> word.length() + 8).sum();
     }
 
-    private List<String> request(CommandInfo command) {
+    private List<String> request(ServedCommand command) {
         var words = new ArrayList<>(List.of(command.name().split("\\|", -1)));
         int names = words.size();
         var forms = RequestForms.of(command.name());
         if (forms.isEmpty()) {
-            int count = command.arity() > 0
-                    ? command.arity()
-                    : shape.repetitions() - command.arity() - 1;
+            int count = command.spec().arity() > 0
+                    ? command.spec().arity()
+                    : shape.repetitions() - command.spec().arity() - 1;
             for (long bytes = 0; words.size() < count && bytes < BYTES_MAX;) {
                 words.add(random.nextInt(count + 1) < 2 ? pick(ODD_WORDS) : word("<index>", false));
                 bytes += words.getLast().length();

@@ -1,8 +1,8 @@
 package org.bellwether.tests.heap;
 
 import java.util.Set;
-import org.bellwether.server.resp.connection.CommandFlag;
-import org.bellwether.server.resp.connection.CommandInfo;
+import org.bellwether.redis.command.CommandFlag;
+import org.bellwether.server.resp.connection.ServedCommand;
 
 /// How one connection sends a command, and how large its requests are.
 ///
@@ -29,7 +29,7 @@ record Shape(Way way, int times, int repetitions, boolean usesWideKeys) {
     /// Every node applies a committed entry with the same outcome, so no limit for that may depend on its heap. The limits of
     /// version 4 let one command collect 320 MB, and one transaction change more than that. So transactions and storing
     /// commands collect at most two keys that fit into the heap, and a transaction makes at most two large values.
-    Shape withinVersion4(CommandInfo command, boolean areWideKeysAboveHeap) {
+    Shape withinVersion4(ServedCommand command, boolean areWideKeysAboveHeap) {
         boolean isTransaction = way == Way.TRANSACTION || way == Way.PIPELINE_OF_TRANSACTIONS;
         boolean isScript = way == Way.SCRIPT || way == Way.PIPELINE_OF_SCRIPTS;
         boolean isExecutedByAllNodes = isTransaction || !isScript && command.is(CommandFlag.WRITE);

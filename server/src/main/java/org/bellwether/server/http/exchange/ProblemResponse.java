@@ -1,5 +1,6 @@
 package org.bellwether.server.http.exchange;
 
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
@@ -117,7 +118,7 @@ public final class ProblemResponse {
     private static Reply of(Refusal refusal) {
         return switch (refusal) {
             case Refusal.ConditionFailed(var current, var _) -> conditionFailed(current);
-            case Refusal.OverLimit over -> overLimit(over.what().equals("key")
+            case Refusal.OverLimit over -> overLimit(over.isAbout(Subject.KEY)
                     ? HttpResponseStatus.REQUEST_URI_TOO_LONG
                     : HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE, over);
             case Refusal.Malformed malformed -> malformed.equals(Refusal.WRONG_TYPE)

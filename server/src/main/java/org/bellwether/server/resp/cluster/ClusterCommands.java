@@ -1,27 +1,26 @@
 package org.bellwether.server.resp.cluster;
 
-import static org.bellwether.server.resp.connection.CommandFlag.ADMIN;
-import static org.bellwether.server.resp.connection.CommandFlag.FAST;
-import static org.bellwether.server.resp.connection.CommandFlag.LOADING;
-import static org.bellwether.server.resp.connection.CommandFlag.STALE;
+import static org.bellwether.redis.command.CommandFlag.ADMIN;
+import static org.bellwether.redis.command.CommandFlag.FAST;
+import static org.bellwether.redis.command.CommandFlag.LOADING;
+import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.util.List;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Member;
-import org.bellwether.server.resp.connection.AclCategory;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.Action;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandRow;
-import org.bellwether.server.resp.connection.CommandRow.Group;
 import org.bellwether.server.resp.connection.KeyListing;
-import org.bellwether.server.resp.connection.Permission;
 import org.bellwether.server.resp.connection.RespRequest;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.RespWriter;
-import org.bellwether.server.resp.protocol.WholeNumber;
+import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.table.CommandRow;
+import org.bellwether.server.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
 
 /// `CLUSTER`, and the redirection of Redis Cluster clients. They see one shard with all slots, whose master is the leader.
@@ -38,7 +37,7 @@ public final class ClusterCommands {
 
     private ClusterCommands() {}
 
-    public static List<CommandInfo> rows() {
+    public static List<ServedCommand> rows() {
         return List.of(
                 SESSION.command("asking", 1, FAST).needs(Permission.LOGIN)
                         .immediate((_, _, out) -> out.ok())
@@ -55,7 +54,7 @@ public final class ClusterCommands {
                         .since("3.0.0", "Reverts `READONLY`."));
     }
 
-    private static List<CommandInfo> subcommands() {
+    private static List<ServedCommand> subcommands() {
         return List.of(
                 subcommand("countkeysinslot", 3).needs(Permission.KEYS)
                         .exclusive(ClusterCommands::countKeysInSlot)
@@ -119,7 +118,7 @@ public final class ClusterCommands {
         return Replicas.redisId(member.id());
     }
 
-    private static void slots(Session session, Arguments arguments, RespWriter out) {
+    private static void slots(Session session, Arguments arguments, ReplyWriter out) {
         var nodes = nodes(session);
         var latest = nodes.latestLeader();
         if (latest == null) {
@@ -136,7 +135,7 @@ public final class ClusterCommands {
             slotNode(peer.member(), nodes.address(peer), out);
     }
 
-    private static void slotNode(Member member, Address address, RespWriter out) {
+    private static void slotNode(Member member, Address address, ReplyWriter out) {
         out.array(4);
         out.bulkString(address.host());
         out.integer(address.port());
@@ -144,7 +143,7 @@ public final class ClusterCommands {
         out.map(0);
     }
 
-    private static void shards(Session session, Arguments arguments, RespWriter out) {
+    private static void shards(Session session, Arguments arguments, ReplyWriter out) {
         var nodes = nodes(session);
         var latest = nodes.latestLeader();
         var others = nodes.without(latest);
@@ -169,7 +168,7 @@ public final class ClusterCommands {
     }
 
     private static void shardNode(Member member, Address address, String role, long offset,
-            boolean up, RespWriter out) {
+            boolean up, ReplyWriter out) {
         out.map(7);
         text("id", id(member), out);
         out.bulkString("port");
@@ -182,7 +181,7 @@ public final class ClusterCommands {
         text("health", up ? "online" : "fail", out);
     }
 
-    private static void text(String name, String value, RespWriter out) {
+    private static void text(String name, String value, ReplyWriter out) {
         out.bulkString(name);
         out.bulkString(value);
     }
@@ -191,7 +190,7 @@ public final class ClusterCommands {
         return peer.member().id().equals(nodes.node().self().id()) || nodes.isOnline(peer);
     }
 
-    private static void nodes(Session session, Arguments arguments, RespWriter out) {
+    private static void nodes(Session session, Arguments arguments, ReplyWriter out) {
         var nodes = nodes(session);
         var text = new StringBuilder();
         for (var peer : nodes.cluster().members()) {
@@ -223,7 +222,7 @@ public final class ClusterCommands {
         return since == null ? "0" : Long.toString(System.currentTimeMillis() - since.toMillis());
     }
 
-    private static void replicas(Session session, Arguments arguments, RespWriter out) {
+    private static void replicas(Session session, Arguments arguments, ReplyWriter out) {
         var nodes = nodes(session);
         var latest = nodes.latestLeader();
         var asked = arguments.text(2);
@@ -237,7 +236,7 @@ public final class ClusterCommands {
             out.bulkString(line(nodes, peer));
     }
 
-    private static void info(Session session, Arguments arguments, RespWriter out) {
+    private static void info(Session session, Arguments arguments, ReplyWriter out) {
         var nodes = nodes(session);
         boolean ok = nodes.leader() != null && nodes.node().notReady() == null;
         int known = (int) nodes.cluster().members().stream()
@@ -253,16 +252,16 @@ public final class ClusterCommands {
                 "cluster_my_epoch:" + nodes.cluster().term(), ""));
     }
 
-    private static void myid(Session session, Arguments arguments, RespWriter out) {
+    private static void myid(Session session, Arguments arguments, ReplyWriter out) {
         out.bulkString(id(nodes(session).node().self()));
     }
 
-    private static void keyslot(Session session, Arguments arguments, RespWriter out) {
-        out.integer(KeySlot.of(arguments.get(2)));
+    private static void keyslot(Session session, Arguments arguments, ReplyWriter out) {
+        out.integer(KeySlot.of(arguments.raw(2)));
     }
 
     /// The connections between nodes use another protocol, so they are not listed.
-    private static void links(Session session, Arguments arguments, RespWriter out) {
+    private static void links(Session session, Arguments arguments, ReplyWriter out) {
         out.array(0);
     }
 
@@ -286,7 +285,7 @@ public final class ClusterCommands {
         return null;
     }
 
-    private static void setReadOnly(Session session, boolean readOnly, RespWriter out) {
+    private static void setReadOnly(Session session, boolean readOnly, ReplyWriter out) {
         session.setReadOnly(readOnly);
         out.ok();
     }
@@ -300,14 +299,14 @@ public final class ClusterCommands {
     private static void getKeysInSlot(RespRequest request) {
         requireCluster(request.session());
         int slot = slot(request);
-        long countMax = WholeNumber.parse(request.arguments().get(3));
+        long countMax = request.arguments().integer(3);
         if (countMax < 0) throw new CommandError("ERR Invalid number of keys");
         KeyListing.list(request, key -> KeySlot.of(key) == slot,
                 (int) Math.min(countMax, Integer.MAX_VALUE));
     }
 
     private static int slot(RespRequest request) {
-        return WholeNumber.parse(request.arguments().get(2), 0, LAST_SLOT,
+        return (int) request.arguments().integer(2, 0, LAST_SLOT,
                 "ERR Invalid or out of range slot");
     }
 }

@@ -1,27 +1,26 @@
 package org.bellwether.server.resp.cluster;
 
-import static org.bellwether.server.resp.connection.CommandFlag.ADMIN;
-import static org.bellwether.server.resp.connection.CommandFlag.FAST;
-import static org.bellwether.server.resp.connection.CommandFlag.LOADING;
-import static org.bellwether.server.resp.connection.CommandFlag.NOSCRIPT;
-import static org.bellwether.server.resp.connection.CommandFlag.NO_ASYNC_LOADING;
-import static org.bellwether.server.resp.connection.CommandFlag.STALE;
+import static org.bellwether.redis.command.CommandFlag.ADMIN;
+import static org.bellwether.redis.command.CommandFlag.FAST;
+import static org.bellwether.redis.command.CommandFlag.LOADING;
+import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
+import static org.bellwether.redis.command.CommandFlag.NO_ASYNC_LOADING;
+import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.time.Duration;
 import java.util.List;
 import org.bellwether.api.Command;
 import org.bellwether.api.NodeId;
-import org.bellwether.server.resp.connection.AclCategory;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandRow.Group;
-import org.bellwether.server.resp.connection.Permission;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyFormats;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.RespRequest;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.ReplyFormats;
-import org.bellwether.server.resp.protocol.RespWriter;
-import org.bellwether.server.resp.protocol.WholeNumber;
+import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
 
 /// `ROLE`, `FAILOVER` and `REPLICAOF`. The cluster elects its leader, so an operator can only transfer leadership.
@@ -30,7 +29,7 @@ public final class LeadershipCommands {
 
     private LeadershipCommands() {}
 
-    public static List<CommandInfo> rows() {
+    public static List<ServedCommand> rows() {
         return List.of(
                 SERVER.command("failover", -1, ADMIN, NOSCRIPT, STALE)
                         .needs(Permission.ADMIN).exclusive(LeadershipCommands::failover)
@@ -48,7 +47,7 @@ public final class LeadershipCommands {
                         .since("1.0.0", "Transfers leadership to this node with `NO ONE`."));
     }
 
-    private static void role(Session session, Arguments arguments, RespWriter out) {
+    private static void role(Session session, Arguments arguments, ReplyWriter out) {
         var nodes = Replicas.asSeenBy(session.server());
         long offset = Replicas.offset(nodes.node().appliedIndex());
         if (nodes.isMaster()) {
@@ -99,7 +98,7 @@ public final class LeadershipCommands {
                 target = nodeAt(request, arguments.text(i + 1), arguments.text(i + 2));
                 i += 2;
             } else if (arguments.is(i, "timeout") && left >= 1) {
-                long millis = WholeNumber.parse(arguments.get(++i));
+                long millis = arguments.integer(++i);
                 if (millis <= 0)
                     throw new CommandError("ERR FAILOVER timeout must be greater than 0");
                 timeout = Duration.ofMillis(millis);

@@ -1,6 +1,6 @@
 package org.bellwether.server.resp.cluster;
 
-import static org.bellwether.server.resp.connection.CommandFlag.ADMIN;
+import static org.bellwether.redis.command.CommandFlag.ADMIN;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,15 +8,15 @@ import org.bellwether.api.Address;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
 import org.bellwether.api.Member;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandRow;
-import org.bellwether.server.resp.connection.CommandRow.Group;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.ReplyFormats;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.RespRequest;
-import org.bellwether.server.resp.connection.Permission;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.ReplyFormats;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.table.CommandRow;
+import org.bellwether.server.resp.table.CommandRow.Group;
 
 /// `SENTINEL`: every node answers like a Redis Sentinel. A client that finds its master through Sentinels gets the
 /// addresses of the nodes as those of the Sentinels. There is one master, the leader, under any name.
@@ -27,7 +27,7 @@ public final class SentinelCommands {
 
     private SentinelCommands() {}
 
-    public static List<CommandInfo> rows() {
+    public static List<ServedCommand> rows() {
         return List.of(SENTINEL.command("sentinel", -2, ADMIN).subcommands(List.of(
                 subcommand("ckquorum", 3).immediate(SentinelCommands::quorum)
                         .since("2.8.4", "Returns whether a leader can be elected."),
@@ -56,7 +56,7 @@ public final class SentinelCommands {
         return SENTINEL.command("sentinel|" + name, arity, ADMIN).needs(Permission.LOGIN);
     }
 
-    private static void masterAddress(Session session, Arguments arguments, RespWriter out) {
+    private static void masterAddress(Session session, Arguments arguments, ReplyWriter out) {
         session.server().addMasterName(masterName(arguments));
         var nodes = Replicas.asSeenBy(session.server());
         var address = nodes.addressOrNull(nodes.master());
@@ -69,17 +69,17 @@ public final class SentinelCommands {
         out.bulkString(address.port());
     }
 
-    private static void master(Session session, Arguments arguments, RespWriter out) {
+    private static void master(Session session, Arguments arguments, ReplyWriter out) {
         var name = masterName(arguments);
         session.server().addMasterName(name);
         write(master(Replicas.asSeenBy(session.server()), name), out);
     }
 
     private static String masterName(Arguments arguments) {
-        return arguments.name(2, "Names of masters");
+        return arguments.printableName(2, "Names of masters");
     }
 
-    private static void masters(Session session, Arguments arguments, RespWriter out) {
+    private static void masters(Session session, Arguments arguments, ReplyWriter out) {
         var names = session.server().knownMasterNames();
         var nodes = Replicas.asSeenBy(session.server());
         out.array(names.size());
@@ -87,7 +87,7 @@ public final class SentinelCommands {
             write(master(nodes, name), out);
     }
 
-    private static void replicas(Session session, Arguments arguments, RespWriter out) {
+    private static void replicas(Session session, Arguments arguments, ReplyWriter out) {
         var nodes = Replicas.asSeenBy(session.server());
         var others = nodes.without(nodes.master());
         out.array(others.size());
@@ -96,7 +96,7 @@ public final class SentinelCommands {
     }
 
     /// Lists the other nodes that have an address for Redis clients.
-    private static void sentinels(Session session, Arguments arguments, RespWriter out) {
+    private static void sentinels(Session session, Arguments arguments, ReplyWriter out) {
         var nodes = Replicas.asSeenBy(session.server());
         var others = nodes.cluster().members().stream()
                 .filter(peer -> !peer.member().id().equals(nodes.node().self().id())
@@ -113,7 +113,7 @@ public final class SentinelCommands {
         }
     }
 
-    private static void quorum(Session session, Arguments arguments, RespWriter out) {
+    private static void quorum(Session session, Arguments arguments, ReplyWriter out) {
         int voters = 0;
         int online = 0;
         var nodes = Replicas.asSeenBy(session.server());
@@ -131,7 +131,7 @@ public final class SentinelCommands {
         }
     }
 
-    private static void myId(Session session, Arguments arguments, RespWriter out) {
+    private static void myId(Session session, Arguments arguments, ReplyWriter out) {
         out.bulkString(Replicas.redisId(session.server().store().node().self().id()));
     }
 
@@ -191,7 +191,7 @@ public final class SentinelCommands {
         return peer.sinceHeard() == null ? "-1" : Long.toString(peer.sinceHeard().toMillis());
     }
 
-    private static void write(List<String> fields, RespWriter out) {
+    private static void write(List<String> fields, ReplyWriter out) {
         out.map(fields.size() / 2);
         for (var field : fields)
             out.bulkString(field);

@@ -1,22 +1,21 @@
 package org.bellwether.server.resp.cluster;
 
-import static org.bellwether.server.resp.connection.CommandFlag.NOSCRIPT;
+import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Revision;
-import org.bellwether.server.resp.connection.AclCategory;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandRow.Group;
-import org.bellwether.server.resp.connection.Permission;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.ReplicaWaits;
 import org.bellwether.server.resp.connection.RespRequest;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.RespWriter;
-import org.bellwether.server.resp.protocol.WholeNumber;
+import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.table.CommandRow.Group;
 
 /// `WAIT` and `WAITAOF`: the number of replicas that have this client's writes. An acknowledged write is on the disks of a
 /// majority, so these replicas count at once. The others count when they have applied it.
@@ -43,7 +42,7 @@ public final class WaitCommands implements ReplicaWaits.Wait {
         this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
-    public static List<CommandInfo> rows() {
+    public static List<ServedCommand> rows() {
         return List.of(
                 REPLICATION.command("wait", 3, NOSCRIPT).needs(Permission.LOGIN)
                         .tips("request_policy:all_shards", "response_policy:agg_min")
@@ -60,27 +59,22 @@ public final class WaitCommands implements ReplicaWaits.Wait {
     /// @param at index of the number of replicas, which precedes the timeout
     private static void start(RespRequest request, int localDisks, int at) {
         var arguments = request.arguments();
-        long replicas = WholeNumber.parse(arguments.get(at));
+        long replicas = arguments.integer(at);
         var wait = new WaitCommands(request, localDisks, replicas,
-                timeoutMillis(arguments.get(at + 1)));
+                timeoutMillis(arguments, at + 1));
         var server = request.session().server();
         if (!wait.tryAnswer(server.store().cluster())) server.replicaWaits().add(wait);
     }
 
     private static int localDisks(Arguments arguments) {
-        long disks = WholeNumber.parse(arguments.get(1));
+        long disks = arguments.integer(1);
         if (disks < 0 || disks > 1)
             throw new CommandError("ERR value is out of range, value must between 0 and 1");
         return (int) disks;
     }
 
-    private static long timeoutMillis(byte[] text) {
-        long millis;
-        try {
-            millis = WholeNumber.parse(text);
-        } catch (CommandError none) {
-            throw new CommandError("ERR timeout is not an integer or out of range");
-        }
+    private static long timeoutMillis(Arguments arguments, int at) {
+        long millis = arguments.integer(at, "ERR timeout is not an integer or out of range");
         if (millis < 0) throw new CommandError("ERR timeout is negative");
         if (millis > Integer.MAX_VALUE) throw new CommandError("ERR timeout is out of range");
         return millis;
@@ -88,16 +82,16 @@ public final class WaitCommands implements ReplicaWaits.Wait {
 
     // Inside a transaction, the current numbers are returned without waiting.
 
-    private static void count(Session session, Arguments arguments, RespWriter out) {
-        WholeNumber.parse(arguments.get(1));
-        timeoutMillis(arguments.get(2));
+    private static void count(Session session, Arguments arguments, ReplyWriter out) {
+        arguments.integer(1);
+        timeoutMillis(arguments, 2);
         out.integer(count(session, coveringIndex(session), session.server().store().cluster()));
     }
 
-    private static void countWithDisk(Session session, Arguments arguments, RespWriter out) {
+    private static void countWithDisk(Session session, Arguments arguments, ReplyWriter out) {
         localDisks(arguments);
-        WholeNumber.parse(arguments.get(2));
-        timeoutMillis(arguments.get(3));
+        arguments.integer(2);
+        timeoutMillis(arguments, 3);
         long index = coveringIndex(session);
         out.array(2);
         out.integer(index > 0 ? 1 : 0);
@@ -126,7 +120,7 @@ public final class WaitCommands implements ReplicaWaits.Wait {
         return true;
     }
 
-    private void answer(int count, RespWriter out) {
+    private void answer(int count, ReplyWriter out) {
         if (localDisks >= 0) {
             out.array(2);
             out.integer(index > 0 ? 1 : 0);

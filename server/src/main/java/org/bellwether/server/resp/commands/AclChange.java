@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
-import org.bellwether.server.resp.connection.AclCategory;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandTable;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.command.CommandTable;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.security.AclRules;
 import org.bellwether.server.security.AclText;
 import org.bellwether.server.security.CommandKind;
@@ -32,7 +32,7 @@ final class AclChange {
     private static final Pattern KEY_RIGHTS = Pattern.compile("%[RWrw]+");
     private static final int QUOTED_CHARS_MAX = 128;
 
-    private final CommandTable table;
+    private final CommandTable<ServedCommand> table;
     private final SecuritySettings settings;
     private final User before;
     private final List<PasswordHash> passwords;
@@ -43,7 +43,7 @@ final class AclChange {
     private @Nullable String asksForAdmin;
 
     /// @throws IllegalArgumentException if no user can have this name
-    AclChange(CommandTable table, SecuritySettings settings, String name) {
+    AclChange(CommandTable<ServedCommand> table, SecuritySettings settings, String name) {
         this.table = table;
         this.settings = settings;
         var stored = settings.user(name);
@@ -223,7 +223,7 @@ final class AclChange {
         var named = commandsOf(rule, word);
         // `@connection` also has `CLIENT LIST` and the like, which stay with the administrators.
         boolean isOpenToAll = word.equals("@connection")
-                || named.stream().allMatch(each -> each.kind() == null);
+                || named.stream().allMatch(each -> each.rights().kind() == null);
         if (named.isEmpty() || allows && isOpenToAll) return;
         throw refusal(rule, isOpenToAll
                 ? "Every user may run these commands"
@@ -233,11 +233,11 @@ final class AclChange {
                         + " RESTORE");
     }
 
-    private List<CommandInfo> commandsOf(String rule, String word) {
+    private List<ServedCommand> commandsOf(String rule, String word) {
         if (word.startsWith("@") && AclCategory.OF_REDIS.contains(word.substring(1)))
             return table.inCategory(word);
         var command = table.findByName(word.getBytes(ISO_8859_1));
-        if (command != null) return command.withSubcommands().toList();
+        if (command != null) return CommandTable.withSubcommands(command).toList();
         throw refusal(rule, "Unknown command or category name in ACL");
     }
 }

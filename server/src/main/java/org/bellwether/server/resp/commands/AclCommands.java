@@ -1,9 +1,9 @@
 package org.bellwether.server.resp.commands;
 
-import static org.bellwether.server.resp.connection.CommandFlag.ADMIN;
-import static org.bellwether.server.resp.connection.CommandFlag.LOADING;
-import static org.bellwether.server.resp.connection.CommandFlag.NOSCRIPT;
-import static org.bellwether.server.resp.connection.CommandFlag.STALE;
+import static org.bellwether.redis.command.CommandFlag.ADMIN;
+import static org.bellwether.redis.command.CommandFlag.LOADING;
+import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
+import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -18,18 +18,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.bellwether.api.Outcome;
-import org.bellwether.server.resp.connection.AclCategory;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandRow;
-import org.bellwether.server.resp.connection.CommandRow.Group;
-import org.bellwether.server.resp.connection.Permission;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.OutcomeErrors;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.RespRequest;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.OutcomeErrors;
-import org.bellwether.server.resp.protocol.RespWriter;
-import org.bellwether.server.resp.protocol.WholeNumber;
+import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.table.CommandRow;
+import org.bellwether.server.resp.table.CommandRow.Group;
 import org.bellwether.server.security.Access;
 import org.bellwether.server.security.AclText;
 import org.bellwether.server.security.PasswordHash;
@@ -55,7 +54,7 @@ final class AclCommands {
 
     private AclCommands() {}
 
-    static List<CommandInfo> rows() {
+    static List<ServedCommand> rows() {
         return List.of(SERVER.command("acl", -2).subcommands(List.of(
                 forAll("cat", -2).immediate(AclCommands::categories)
                         .since(SINCE, "Returns the categories, or the commands of one."),
@@ -107,12 +106,12 @@ final class AclCommands {
         return IntStream.range(from, arguments.count()).mapToObj(arguments::text).toList();
     }
 
-    private static void write(List<String> texts, RespWriter out) {
+    private static void write(List<String> texts, ReplyWriter out) {
         out.array(texts.size());
         texts.forEach(out::bulkString);
     }
 
-    private static void categories(Session session, Arguments arguments, RespWriter out) {
+    private static void categories(Session session, Arguments arguments, ReplyWriter out) {
         if (!hasOption(arguments)) {
             write(AclCategory.OF_REDIS, out);
             return;
@@ -120,12 +119,12 @@ final class AclCommands {
         var name = arguments.text(2).toLowerCase(Locale.ROOT);
         if (!AclCategory.OF_REDIS.contains(name))
             throw new CommandError("ERR Unknown category '" + arguments.text(2) + "'");
-        write(session.server().commands().inCategory("@" + name).stream().map(CommandInfo::name)
+        write(session.server().commands().inCategory("@" + name).stream().map(ServedCommand::name)
                 .toList(), out);
     }
 
-    private static void generatePassword(Session session, Arguments arguments, RespWriter out) {
-        long bits = hasOption(arguments) ? WholeNumber.parse(arguments.get(2)) : PASSWORD_BITS;
+    private static void generatePassword(Session session, Arguments arguments, ReplyWriter out) {
+        long bits = hasOption(arguments) ? arguments.integer(2) : PASSWORD_BITS;
         if (bits <= 0 || bits > PASSWORD_BITS_MAX) {
             throw new CommandError("ERR ACL GENPASS argument must be the number of bits for the"
                     + " output password, a positive number up to " + PASSWORD_BITS_MAX);
@@ -136,18 +135,18 @@ final class AclCommands {
         out.bulkString(HexFormat.of().formatHex(random).substring(0, digits));
     }
 
-    private static void load(Session session, Arguments arguments, RespWriter out) {
+    private static void load(Session session, Arguments arguments, ReplyWriter out) {
         throw new CommandError("ERR This Redis instance is not configured to use an ACL file."
                 + " The cluster stores its users itself; change them with ACL SETUSER.");
     }
 
-    private static void log(Session session, Arguments arguments, RespWriter out) {
+    private static void log(Session session, Arguments arguments, ReplyWriter out) {
         if (hasOption(arguments)) {
             if (arguments.is(2, "reset")) {
                 out.ok();
                 return;
             }
-            var _ = WholeNumber.parse(arguments.get(2));
+            var _ = arguments.integer(2);
         }
         out.array(0);
     }
@@ -179,11 +178,11 @@ final class AclCommands {
         return user.passwords().stream().map(AclText::id).toList();
     }
 
-    private static void names(Session session, Arguments arguments, RespWriter out) {
+    private static void names(Session session, Arguments arguments, ReplyWriter out) {
         write(users(session).stream().map(User::name).toList(), out);
     }
 
-    private static void list(Session session, Arguments arguments, RespWriter out) {
+    private static void list(Session session, Arguments arguments, ReplyWriter out) {
         write(users(session).stream().map(user -> line(session, user)).toList(), out);
     }
 
@@ -201,7 +200,7 @@ final class AclCommands {
         return String.join(" ", words);
     }
 
-    private static void getUser(Session session, Arguments arguments, RespWriter out) {
+    private static void getUser(Session session, Arguments arguments, ReplyWriter out) {
         var user = user(session, arguments.text(2));
         if (user == null) {
             out.nullBulkString();
@@ -225,7 +224,7 @@ final class AclCommands {
         out.array(0);
     }
 
-    private static void dryRun(Session session, Arguments arguments, RespWriter out) {
+    private static void dryRun(Session session, Arguments arguments, ReplyWriter out) {
         var user = user(session, arguments.text(2));
         if (user == null) throw new CommandError("ERR User '" + arguments.text(2) + "' not found");
         var tried = arguments.from(3);
@@ -245,7 +244,7 @@ final class AclCommands {
 
     /// Returns what the user may not do; null if it may run the command.
     private static @Nullable String refusedPart(Session session, Access access,
-            CommandInfo command, Arguments tried) {
+            ServedCommand command, Arguments tried) {
         var whole = "run the '" + command.name() + "' command";
         if (command.name().startsWith("flush") && !session.server().config().flushes())
             return whole;
@@ -254,13 +253,14 @@ final class AclCommands {
         return switch (denial.kind()) {
             case COMMAND -> whole;
             case CHANNEL -> "access the '" + Arguments.text(Objects
-                    .requireNonNull(command.permission().refusedChannel(access, tried)))
+                    .requireNonNull(command.rights().permission().refusedChannel(access, tried)))
                     + "' channel";
             case KEY -> {
-                if (command.keyPositions(tried).isEmpty()) yield whole;
+                var keys = command.spec().keysIn(tried);
+                if (keys.isEmpty()) yield whole;
                 // Without such a key, the command shows the value of a key that the user may only write.
-                var key = Objects.requireNonNullElse(command.refusedKey(access, tried),
-                        tried.bytes(command.keyPositions(tried).getFirst()));
+                var key = Objects.requireNonNullElse(command.rights().refusedKey(access, tried),
+                        keys.getFirst());
                 yield "access the '" + Arguments.text(key) + "' key";
             }
         };
@@ -336,7 +336,7 @@ final class AclCommands {
 
         void hashNext() {
             if (hashes.size() == digests.size()) {
-                change(request, this::applyTo, RespWriter::ok);
+                change(request, this::applyTo, ReplyWriter::ok);
                 return;
             }
             var digest = digests.get(hashes.size());

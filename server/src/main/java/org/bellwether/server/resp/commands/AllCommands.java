@@ -2,37 +2,34 @@ package org.bellwether.server.resp.commands;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.bellwether.redis.command.CommandTable;
 import org.bellwether.server.resp.cluster.ClusterCommands;
 import org.bellwether.server.resp.cluster.LeadershipCommands;
 import org.bellwether.server.resp.cluster.SentinelCommands;
 import org.bellwether.server.resp.cluster.WaitCommands;
-import org.bellwether.server.resp.connection.CommandTable;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.scripts.FunctionCommands;
 import org.bellwether.server.resp.scripts.NodeScripts;
 import org.bellwether.server.resp.scripts.ScriptCommands;
+import org.bellwether.server.resp.table.StoreCommands;
 
 /// The table of all commands.
 public final class AllCommands {
     private AllCommands() {}
 
     /// Returns a table that belongs to no node.
-    public static CommandTable table() {
+    public static CommandTable<ServedCommand> table() {
         return table(new NodeScripts());
     }
 
-    public static CommandTable table(NodeScripts scripts) {
-        return new CommandTable(Stream.of(
-                ConnectionCommands.rows(), ClientCommands.rows(), StringCommands.rows(),
-                StringSetCommands.rows(), KeyCommands.rows(), ExpiryCommands.rows(),
-                ScanCommands.rows(),
-                ObjectCommands.rows(), TransactionCommands.rows(scripts), PubSubCommands.rows(),
+    public static CommandTable<ServedCommand> table(NodeScripts scripts) {
+        return new CommandTable<>(Stream.of(
+                StoreCommands.rows(), ConnectionCommands.rows(), ClientCommands.rows(),
+                ScanCommands.rows(), TransactionCommands.rows(scripts), PubSubCommands.rows(),
                 ServerCommands.rows(), CommandCommand.rows(), ConfigCommand.rows(),
                 InfoCommand.rows(scripts), LeadershipCommands.rows(), WaitCommands.rows(),
                 ClusterCommands.rows(), SentinelCommands.rows(), AclCommands.rows(),
-                ScriptCommands.rows(scripts), FunctionCommands.rows(scripts), HashCommands.rows(),
-                ListCommands.rows(), SetCommands.rows(), SortedSetCommands.rows(),
-                StreamCommands.rows(), GeoCommands.rows(), BitmapCommands.rows(),
-                HyperLogLogCommands.rows(), AnyTypeCommands.rows(), DatabaseCommands.rows())
+                ScriptCommands.rows(scripts), FunctionCommands.rows(scripts))
                 .flatMap(List::stream).toList());
     }
 }

@@ -1,9 +1,9 @@
 package org.bellwether.server.resp.commands;
 
-import static org.bellwether.server.resp.connection.CommandFlag.ADMIN;
-import static org.bellwether.server.resp.connection.CommandFlag.LOADING;
-import static org.bellwether.server.resp.connection.CommandFlag.NOSCRIPT;
-import static org.bellwether.server.resp.connection.CommandFlag.STALE;
+import static org.bellwether.redis.command.CommandFlag.ADMIN;
+import static org.bellwether.redis.command.CommandFlag.LOADING;
+import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
+import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
@@ -13,16 +13,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import org.bellwether.api.Consistency;
-import org.bellwether.server.resp.connection.AclCategory;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandRow;
-import org.bellwether.server.resp.connection.CommandRow.Group;
-import org.bellwether.server.resp.connection.Permission;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.RespWriter;
-import org.bellwether.server.resp.protocol.WholeNumber;
+import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.table.CommandRow;
+import org.bellwether.server.resp.table.CommandRow.Group;
 import org.bellwether.server.security.User;
 
 /// `CLIENT`: names, lists and closes connections. [TrackingCommands] has the subcommands about cached keys.
@@ -32,7 +31,7 @@ final class ClientCommands {
 
     private ClientCommands() {}
 
-    static List<CommandInfo> rows() {
+    static List<ServedCommand> rows() {
         return List.of(CONTAINER.command("client", -2)
                 .subcommands(TrackingCommands.subcommands())
                 .subcommands(List.of(
@@ -88,11 +87,11 @@ final class ClientCommands {
                 .needs(Permission.ADMIN);
     }
 
-    private static void id(Session session, Arguments arguments, RespWriter out) {
+    private static void id(Session session, Arguments arguments, ReplyWriter out) {
         out.integer(session.id());
     }
 
-    private static void getName(Session session, Arguments arguments, RespWriter out) {
+    private static void getName(Session session, Arguments arguments, ReplyWriter out) {
         if (session.name().isEmpty()) {
             out.nullBulkString();
         } else {
@@ -100,23 +99,23 @@ final class ClientCommands {
         }
     }
 
-    private static void setName(Session session, Arguments arguments, RespWriter out) {
-        session.setName(arguments.name(2, "Client names"));
+    private static void setName(Session session, Arguments arguments, ReplyWriter out) {
+        session.setName(arguments.printableName(2, "Client names"));
         out.ok();
     }
 
-    private static void setInfo(Session session, Arguments arguments, RespWriter out) {
+    private static void setInfo(Session session, Arguments arguments, ReplyWriter out) {
         if (arguments.is(2, "lib-name")) {
-            session.setLibrary(arguments.name(3, "lib-name"));
+            session.setLibrary(arguments.printableName(3, "lib-name"));
         } else if (arguments.is(2, "lib-ver")) {
-            session.setLibraryVersion(arguments.name(3, "lib-ver"));
+            session.setLibraryVersion(arguments.printableName(3, "lib-ver"));
         } else {
             throw new CommandError("ERR Unrecognized option '" + arguments.text(2) + "'");
         }
         out.ok();
     }
 
-    private static void noEvict(Session session, Arguments arguments, RespWriter out) {
+    private static void noEvict(Session session, Arguments arguments, ReplyWriter out) {
         boolean on = arguments.is(2, "on");
         if (!on && !arguments.is(2, "off")) throw CommandError.syntax();
         session.setSpared(on);
@@ -124,12 +123,12 @@ final class ClientCommands {
     }
 
     /// Has no effect, because the last access to a key is not stored.
-    private static void noTouch(Session session, Arguments arguments, RespWriter out) {
+    private static void noTouch(Session session, Arguments arguments, ReplyWriter out) {
         if (!arguments.is(2, "on") && !arguments.is(2, "off")) throw CommandError.syntax();
         out.ok();
     }
 
-    private static void reply(Session session, Arguments arguments, RespWriter out) {
+    private static void reply(Session session, Arguments arguments, ReplyWriter out) {
         if (arguments.is(2, "on")) {
             session.setReplies(true);
             out.ok();
@@ -143,7 +142,7 @@ final class ClientCommands {
     }
 
     /// A command that Redis does not have. It overrides the consistency of the port, or returns the current one.
-    private static void reads(Session session, Arguments arguments, RespWriter out) {
+    private static void reads(Session session, Arguments arguments, ReplyWriter out) {
         if (arguments.count() > 3) throw CommandError.wrongNumber("client|reads");
         if (arguments.count() == 2) {
             out.bulkString(name(session.reads()));
@@ -172,18 +171,18 @@ final class ClientCommands {
 
     // Lists.
 
-    private static void info(Session session, Arguments arguments, RespWriter out) {
+    private static void info(Session session, Arguments arguments, ReplyWriter out) {
         out.verbatim(line(session, System.nanoTime()));
     }
 
-    private static void list(Session session, Arguments arguments, RespWriter out) {
+    private static void list(Session session, Arguments arguments, ReplyWriter out) {
         Predicate<Session> wanted = _ -> true;
         if (arguments.count() == 4 && arguments.is(2, "type")) {
             wanted = ofType(arguments, 3);
         } else if (arguments.count() >= 4 && arguments.is(2, "id")) {
             var ids = new ArrayList<Long>();
             for (int i = 3; i < arguments.count(); i++)
-                ids.add(clientId(arguments.get(i), "ERR Invalid client ID"));
+                ids.add(arguments.integer(i, 1, Long.MAX_VALUE, "ERR Invalid client ID"));
             wanted = each -> ids.contains(each.id());
         } else if (arguments.count() != 2) {
             throw CommandError.syntax();
@@ -247,17 +246,7 @@ final class ClientCommands {
         };
     }
 
-    private static long clientId(byte[] text, String error) {
-        try {
-            long id = WholeNumber.parse(text);
-            if (id > 0) return id;
-        } catch (CommandError none) {
-            // The message below is for both cases.
-        }
-        throw new CommandError(error);
-    }
-
-    private static void unblock(Session session, Arguments arguments, RespWriter out) {
+    private static void unblock(Session session, Arguments arguments, ReplyWriter out) {
         if (arguments.count() > 4) {
             throw new CommandError("ERR unknown subcommand or wrong number of arguments for '"
                     + arguments.text(1) + "'. Try CLIENT HELP.");
@@ -265,7 +254,7 @@ final class ClientCommands {
         boolean isError = arguments.count() == 4 && !arguments.is(3, "timeout");
         if (isError && !arguments.is(3, "error"))
             throw new CommandError("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
-        long id = WholeNumber.parse(arguments.get(2));
+        long id = arguments.integer(2);
         var error = isError ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null;
         boolean wasBlocked = false;
         for (var connection : session.server().connections()) {
@@ -276,7 +265,7 @@ final class ClientCommands {
 
     // Closing.
 
-    private static void kill(Session session, Arguments arguments, RespWriter out) {
+    private static void kill(Session session, Arguments arguments, ReplyWriter out) {
         if (arguments.count() == 3) {
             var address = arguments.text(2);
             if (close(session, each -> remote(each).equals(address)) == 0)
@@ -307,7 +296,7 @@ final class ClientCommands {
         var value = arguments.text(index + 1);
         return switch (arguments.text(index).toLowerCase(Locale.ROOT)) {
             case "id" -> {
-                long id = clientId(arguments.get(index + 1),
+                long id = arguments.integer(index + 1, 1, Long.MAX_VALUE,
                         "ERR client-id should be greater than 0");
                 yield each -> each.id() == id;
             }
@@ -322,7 +311,7 @@ final class ClientCommands {
                 yield each -> each.user().equals(value);
             }
             case "maxage" -> {
-                long age = WholeNumber.parse(arguments.get(index + 1));
+                long age = arguments.integer(index + 1);
                 long now = System.nanoTime();
                 yield each -> each.ageSeconds(now) >= age;
             }

@@ -7,18 +7,19 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
-import org.bellwether.glob.Glob;
-import org.bellwether.server.resp.connection.AclCategory;
-import org.bellwether.server.resp.connection.CommandFlag;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandRow;
-import org.bellwether.server.resp.connection.CommandRow.Group;
-import org.bellwether.server.resp.connection.CommandTable;
-import org.bellwether.server.resp.connection.KeySpec;
-import org.bellwether.server.resp.connection.KeySpec.Search;
-import org.bellwether.server.resp.connection.Permission;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.command.CommandFlag;
+import org.bellwether.redis.command.CommandTable;
+import org.bellwether.redis.command.KeySpec;
+import org.bellwether.redis.command.KeySpec.Search;
+import org.bellwether.redis.glob.Glob;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.ReplyFormats;
+import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.server.resp.connection.ServedCommand;
+import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.table.CommandRow;
+import org.bellwether.server.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
 
 /// `COMMAND`: returns the table of commands. go-redis uses it to find the commands that a replica can serve, redis-py to
@@ -28,13 +29,13 @@ final class CommandCommand {
     private static final String UNORDERED = "nondeterministic_output_order";
     private static final String PER_COMMAND = "O(N) where N is the number of commands.";
 
-    private final CommandTable table;
+    private final CommandTable<ServedCommand> table;
 
-    CommandCommand(CommandTable table) {
+    CommandCommand(CommandTable<ServedCommand> table) {
         this.table = table;
     }
 
-    static List<CommandInfo> rows() {
+    static List<ServedCommand> rows() {
         return List.of(command("command", -1).tips(UNORDERED).subcommands(List.of(
                 command("command|count", 2).since("2.8.13", "Returns the number of commands."),
                 command("command|docs", -2).tips(UNORDERED).cost(PER_COMMAND)
@@ -58,7 +59,7 @@ final class CommandCommand {
     }
 
     /// @param arguments of `COMMAND`; their number is already checked
-    void reply(Arguments arguments, RespWriter out) {
+    void reply(Arguments arguments, ReplyWriter out) {
         if (arguments.count() == 1) {
             all(out);
             return;
@@ -73,20 +74,20 @@ final class CommandCommand {
         }
     }
 
-    private void all(RespWriter out) {
+    private void all(ReplyWriter out) {
         out.array(table.list().size());
         for (var command : table.list())
             info(command, out);
     }
 
-    private void info(Arguments arguments, RespWriter out) {
+    private void info(Arguments arguments, ReplyWriter out) {
         if (arguments.count() == 2) {
             all(out);
             return;
         }
         out.array(arguments.count() - 2);
         for (int i = 2; i < arguments.count(); i++) {
-            var command = table.findByName(arguments.get(i));
+            var command = table.findByName(arguments.raw(i));
             if (command == null) {
                 out.nullBulkString();
             } else {
@@ -95,18 +96,18 @@ final class CommandCommand {
         }
     }
 
-    private static void info(CommandInfo command, RespWriter out) {
+    private static void info(ServedCommand command, ReplyWriter out) {
         out.array(10);
         out.bulkString(command.name());
-        out.integer(command.arity());
-        statuses(command.flags().stream().map(flag -> flag.word).toList(), out);
-        legacyKeys(command.keys(), out);
-        statuses(command.categories().stream().map(category -> category.word).toList(), out);
-        out.set(command.tips().size());
-        for (var tip : command.tips())
+        out.integer(command.spec().arity());
+        statuses(command.spec().flags().stream().map(flag -> flag.word).toList(), out);
+        legacyKeys(command.spec().keys(), out);
+        statuses(command.spec().categories().stream().map(category -> category.word).toList(), out);
+        out.set(command.spec().tips().size());
+        for (var tip : command.spec().tips())
             out.bulkString(tip);
-        out.set(command.keys().size());
-        for (var spec : command.keys())
+        out.set(command.spec().keys().size());
+        for (var spec : command.spec().keys())
             keySpec(spec, out);
         var subcommands = command.subcommands().list();
         out.set(subcommands.size());
@@ -115,14 +116,14 @@ final class CommandCommand {
     }
 
     /// First position, last position and step of a single range, for clients that do not know key specifications.
-    private static void legacyKeys(List<KeySpec> keys, RespWriter out) {
+    private static void legacyKeys(List<KeySpec> keys, ReplyWriter out) {
         var fixed = keys.stream().filter(KeySpec::isFixed).toList();
         out.integer(fixed.isEmpty() ? 0 : fixed.getFirst().first());
         out.integer(fixed.isEmpty() ? 0 : fixed.getLast().legacyLast());
         out.integer(fixed.isEmpty() ? 0 : fixed.getFirst().step());
     }
 
-    private static void keySpec(KeySpec spec, RespWriter out) {
+    private static void keySpec(KeySpec spec, ReplyWriter out) {
         out.map(spec.notes().isEmpty() ? 3 : 4);
         if (!spec.notes().isEmpty()) {
             out.bulkString("notes");
@@ -146,7 +147,7 @@ final class CommandCommand {
         }
     }
 
-    private static void beginSearch(KeySpec spec, RespWriter out) {
+    private static void beginSearch(KeySpec spec, ReplyWriter out) {
         switch (spec.search()) {
             case Search.Fixed _, Search.Counted _ -> {
                 typeAndSpec("index", 1, out);
@@ -158,21 +159,21 @@ final class CommandCommand {
         }
     }
 
-    private static void keyword(String keyword, int from, RespWriter out) {
+    private static void keyword(String keyword, int from, ReplyWriter out) {
         typeAndSpec("keyword", 2, out);
         field("keyword", keyword, out);
         field("startfrom", from, out);
     }
 
     /// @param limit 2 if only half of the range are keys; otherwise 0
-    private static void range(int last, int step, int limit, RespWriter out) {
+    private static void range(int last, int step, int limit, ReplyWriter out) {
         typeAndSpec("range", 3, out);
         field("lastkey", last, out);
         field("keystep", step, out);
         field("limit", limit, out);
     }
 
-    private static void typeAndSpec(String type, int fields, RespWriter out) {
+    private static void typeAndSpec(String type, int fields, ReplyWriter out) {
         out.map(2);
         out.bulkString("type");
         out.bulkString(type);
@@ -180,27 +181,27 @@ final class CommandCommand {
         out.map(fields);
     }
 
-    private static void field(String name, int value, RespWriter out) {
+    private static void field(String name, int value, ReplyWriter out) {
         out.bulkString(name);
         out.integer(value);
     }
 
-    private static void statuses(Collection<String> words, RespWriter out) {
+    private static void statuses(Collection<String> words, ReplyWriter out) {
         out.set(words.size());
         for (var word : words)
             out.simpleString(word);
     }
 
-    private void docs(Arguments arguments, RespWriter out) {
-        var asked = new ArrayList<CommandInfo>();
+    private void docs(Arguments arguments, ReplyWriter out) {
+        var asked = new ArrayList<ServedCommand>();
         for (int i = 2; i < arguments.count(); i++) {
-            var command = table.findByName(arguments.get(i));
+            var command = table.findByName(arguments.raw(i));
             if (command != null) asked.add(command);
         }
         docs(arguments.count() == 2 ? table.list() : asked, out);
     }
 
-    private static void docs(List<CommandInfo> commands, RespWriter out) {
+    private static void docs(List<ServedCommand> commands, ReplyWriter out) {
         out.map(commands.size());
         for (var command : commands) {
             out.bulkString(command.name());
@@ -208,14 +209,14 @@ final class CommandCommand {
         }
     }
 
-    private static void docs(CommandInfo command, RespWriter out) {
-        var deprecation = command.deprecation();
+    private static void docs(ServedCommand command, ReplyWriter out) {
+        var deprecation = command.spec().deprecation();
         boolean container = !command.subcommands().isEmpty();
         out.map(4 + (deprecation == null ? 0 : 3) + (container ? 1 : 0));
-        field("summary", command.summary(), out);
-        field("since", command.since(), out);
-        field("group", command.group(), out);
-        field("complexity", command.cost(), out);
+        field("summary", command.spec().summary(), out);
+        field("since", command.spec().since(), out);
+        field("group", command.spec().group(), out);
+        field("complexity", command.spec().cost(), out);
         if (deprecation != null) {
             out.bulkString("doc_flags");
             statuses(List.of("deprecated"), out);
@@ -228,12 +229,12 @@ final class CommandCommand {
         }
     }
 
-    private static void field(String name, String value, RespWriter out) {
+    private static void field(String name, String value, ReplyWriter out) {
         out.bulkString(name);
         out.bulkString(value);
     }
 
-    private void list(Arguments arguments, RespWriter out) {
+    private void list(Arguments arguments, ReplyWriter out) {
         var filter = filter(arguments);
         if (filter == null) {
             out.error("ERR syntax error");
@@ -251,40 +252,38 @@ final class CommandCommand {
             out.bulkString(name);
     }
 
-    private static @Nullable Predicate<CommandInfo> filter(Arguments arguments) {
+    private static @Nullable Predicate<ServedCommand> filter(Arguments arguments) {
         if (arguments.count() == 2) return _ -> true;
         if (arguments.count() != 5 || !arguments.is(2, "filterby")) return null;
         if (arguments.is(3, "module")) return _ -> false;
         if (arguments.is(3, "aclcat")) {
             var word = "@" + arguments.text(4).toLowerCase(Locale.ROOT);
-            return command -> command.categories().stream()
+            return command -> command.spec().categories().stream()
                     .anyMatch(category -> category.word.equals(word));
         }
         if (!arguments.is(3, "pattern")) return null;
-        var pattern = Glob.compileIgnoringCase(arguments.get(4));
+        var pattern = Glob.compileIgnoringCase(arguments.raw(4));
         return pattern == null
                 ? _ -> false
                 : command -> pattern.matches(command.name()
                         .getBytes(ISO_8859_1));
     }
 
-    private void getKeys(Arguments asked, RespWriter out) {
+    private void getKeys(Arguments asked, ReplyWriter out) {
         var command = table.find(asked);
         if (command == null) {
             out.error("ERR Invalid command specified");
-        } else if (command.keys().isEmpty()) {
+        } else if (command.spec().keys().isEmpty()) {
             out.error("ERR The command has no key arguments");
-        } else if (!command.accepts(asked.count())) {
+        } else if (!command.spec().accepts(asked.count())) {
             out.error("ERR Invalid number of arguments specified for command");
         } else {
-            var positions = command.keyPositions(asked);
-            if (positions.isEmpty() && !command.is(CommandFlag.NO_MANDATORY_KEYS)) {
+            var keys = command.spec().keysIn(asked);
+            if (keys.isEmpty() && !command.is(CommandFlag.NO_MANDATORY_KEYS)) {
                 out.error("ERR Invalid arguments specified for command");
-                return;
+            } else {
+                ReplyFormats.writeKeys(keys, out);
             }
-            out.array(positions.size());
-            for (int at : positions)
-                out.bulkString(asked.get(at));
         }
     }
 }

@@ -1,10 +1,10 @@
 package org.bellwether.server.resp.commands;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.bellwether.server.resp.connection.CommandFlag.ADMIN;
-import static org.bellwether.server.resp.connection.CommandFlag.LOADING;
-import static org.bellwether.server.resp.connection.CommandFlag.NOSCRIPT;
-import static org.bellwether.server.resp.connection.CommandFlag.STALE;
+import static org.bellwether.redis.command.CommandFlag.ADMIN;
+import static org.bellwether.redis.command.CommandFlag.LOADING;
+import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
+import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,19 +16,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
-import org.bellwether.glob.Glob;
+import org.bellwether.machine.number.Integers;
+import org.bellwether.redis.glob.Glob;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.connections.KeepAlive;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandRow;
-import org.bellwether.server.resp.connection.CommandRow.Group;
-import org.bellwether.server.resp.connection.Permission;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.ServerState;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.RespWriter;
-import org.bellwether.server.resp.protocol.WholeNumber;
 import org.bellwether.server.resp.pubsub.KeyspaceEvents;
+import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.table.CommandRow;
+import org.bellwether.server.resp.table.CommandRow.Group;
 
 /// `CONFIG`. The parameters have the values with which Redis would behave like this node. Two of them can be set: the
 /// timeout of idle clients, and the keyspace events.
@@ -48,7 +48,7 @@ final class ConfigCommand {
 
     private ConfigCommand() {}
 
-    static List<CommandInfo> rows() {
+    static List<ServedCommand> rows() {
         return List.of(SERVER.command("config", -2).subcommands(List.of(
                 subcommand("get", -3).cost("O(N) where N is the number of parameters.")
                         .immediate(ConfigCommand::get)
@@ -99,10 +99,10 @@ final class ConfigCommand {
         return all;
     }
 
-    private static void get(Session session, Arguments arguments, RespWriter out) {
+    private static void get(Session session, Arguments arguments, ReplyWriter out) {
         var patterns = new ArrayList<Glob>();
         for (int i = 2; i < arguments.count(); i++) {
-            var pattern = Glob.compileIgnoringCase(arguments.get(i));
+            var pattern = Glob.compileIgnoringCase(arguments.raw(i));
             if (pattern != null) patterns.add(pattern);
         }
         var found = new ArrayList<Map.Entry<String, String>>();
@@ -124,7 +124,7 @@ final class ConfigCommand {
     }
 
     /// Sets all of the parameters, or none.
-    private static void set(Session session, Arguments arguments, RespWriter out) {
+    private static void set(Session session, Arguments arguments, ReplyWriter out) {
         if (arguments.count() % 2 != 0) throw CommandError.wrongNumber("config|set");
         var all = all(session.server());
         var idleTimeout = session.server().idleTimeout();
@@ -133,7 +133,7 @@ final class ConfigCommand {
         for (int i = 2; i < arguments.count(); i += 2) {
             var name = arguments.text(i).toLowerCase(Locale.ROOT);
             if (name.equals(TIMEOUT)) {
-                idleTimeout = idleTimeout(arguments.get(i + 1));
+                idleTimeout = idleTimeout(arguments.raw(i + 1));
             } else if (name.equals(KeyspaceEvents.PARAMETER)) {
                 flags = flags(arguments.text(i + 1));
             }
@@ -161,10 +161,8 @@ final class ConfigCommand {
     }
 
     private static Duration idleTimeout(byte[] given) {
-        long seconds;
-        try {
-            seconds = WholeNumber.parse(given);
-        } catch (CommandError none) {
+        var seconds = Integers.parse(given);
+        if (seconds == null) {
             throw new CommandError(
                     failed(TIMEOUT, "argument couldn't be parsed into an integer"));
         }
@@ -188,7 +186,7 @@ final class ConfigCommand {
         return "ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + why;
     }
 
-    private static void resetStat(Session session, Arguments arguments, RespWriter out) {
+    private static void resetStat(Session session, Arguments arguments, ReplyWriter out) {
         session.server().counters().reset();
         out.ok();
     }

@@ -1,30 +1,31 @@
 package org.bellwether.server.resp.commands;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.bellwether.server.resp.connection.CommandFlag.ALLOW_BUSY;
-import static org.bellwether.server.resp.connection.CommandFlag.FAST;
-import static org.bellwether.server.resp.connection.CommandFlag.LOADING;
-import static org.bellwether.server.resp.connection.CommandFlag.NOSCRIPT;
-import static org.bellwether.server.resp.connection.CommandFlag.NO_AUTH;
-import static org.bellwether.server.resp.connection.CommandFlag.STALE;
+import static org.bellwether.redis.command.CommandFlag.ALLOW_BUSY;
+import static org.bellwether.redis.command.CommandFlag.FAST;
+import static org.bellwether.redis.command.CommandFlag.LOADING;
+import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
+import static org.bellwether.redis.command.CommandFlag.NO_AUTH;
+import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.command.CommandFlag;
+import org.bellwether.redis.key.DatabaseNumbers;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.cluster.Replicas;
-import org.bellwether.server.resp.connection.AclCategory;
 import org.bellwether.server.resp.connection.CommandContext;
-import org.bellwether.server.resp.connection.CommandFlag;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandRow;
-import org.bellwether.server.resp.connection.CommandRow.Group;
-import org.bellwether.server.resp.connection.Permission;
 import org.bellwether.server.resp.connection.RespConfig;
 import org.bellwether.server.resp.connection.RespRequest;
+import org.bellwether.server.resp.connection.ServedCommand;
+import org.bellwether.server.resp.connection.ServedCommand.Trait;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.RespWriter;
-import org.bellwether.server.resp.protocol.WholeNumber;
+import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.table.CommandRow;
+import org.bellwether.server.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
 
 /// The commands about the client's own connection, except `CLIENT`.
@@ -34,7 +35,7 @@ final class ConnectionCommands {
 
     private ConnectionCommands() {}
 
-    static List<CommandInfo> rows() {
+    static List<ServedCommand> rows() {
         return List.of(
                 command("auth", -2, NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
                         .cost("O(N) where N is the number of passwords of the user.")
@@ -49,21 +50,25 @@ final class ConnectionCommands {
                         .since("6.0.0", "Chooses the protocol and can authenticate the client."),
                 command("ping", -1, FAST)
                         .tips("request_policy:all_shards", "response_policy:all_succeeded")
-                        .simple(ConnectionCommands::ping)
+                        .with(Trait.WHILE_SUBSCRIBED).simple(ConnectionCommands::ping)
                         .since("1.0.0", "Returns PONG, or its argument."),
                 command("quit", -1, NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
+                        .with(Trait.WHILE_SUBSCRIBED, Trait.NEVER_QUEUED)
                         .immediate(ConnectionCommands::quit)
                         .since("1.0.0", "Closes the connection."),
                 command("reset", 1, NOSCRIPT, LOADING, STALE, FAST, NO_AUTH, ALLOW_BUSY)
+                        .with(Trait.WHILE_SUBSCRIBED, Trait.NEVER_QUEUED)
                         .immediate(ConnectionCommands::reset)
-                        .since("6.2.0", "Restores the state of a new connection."));
+                        .since("6.2.0", "Restores the state of a new connection."),
+                command("select", 2, LOADING, STALE, FAST).simple(ConnectionCommands::select)
+                        .since("1.0.0", "Selects the database for the following commands."));
     }
 
     private static CommandRow command(String name, int arity, CommandFlag... flags) {
         return CONNECTION.command(name, arity, flags).needs(Permission.LOGIN);
     }
 
-    private static void ping(CommandContext context, Arguments arguments, RespWriter out) {
+    private static void ping(CommandContext context, Arguments arguments, ReplyWriter out) {
         if (arguments.count() > 2) throw CommandError.wrongNumber("ping");
         if (!out.isResp3() && context.hasSubscriptions()) {
             // The form of a message, because the client expects nothing else.
@@ -75,20 +80,20 @@ final class ConnectionCommands {
         if (arguments.count() == 1) {
             out.simpleString("PONG");
         } else {
-            out.bulkString(arguments.get(1));
+            out.bulkString(arguments.raw(1));
         }
     }
 
-    private static void echo(CommandContext context, Arguments arguments, RespWriter out) {
-        out.bulkString(arguments.get(1));
+    private static void echo(CommandContext context, Arguments arguments, ReplyWriter out) {
+        out.bulkString(arguments.raw(1));
     }
 
-    private static void quit(Session session, Arguments arguments, RespWriter out) {
+    private static void quit(Session session, Arguments arguments, ReplyWriter out) {
         out.ok();
         session.connection().endAfterThis();
     }
 
-    private static void reset(Session session, Arguments arguments, RespWriter out) {
+    private static void reset(Session session, Arguments arguments, ReplyWriter out) {
         session.reset();
         out.simpleString("RESET");
     }
@@ -98,13 +103,13 @@ final class ConnectionCommands {
         static Credentials ofAuth(Session session, Arguments arguments) {
             if (arguments.count() > 3) throw CommandError.syntax();
             if (arguments.count() == 3)
-                return new Credentials(arguments.get(1), arguments.get(2));
+                return new Credentials(arguments.raw(1), arguments.raw(2));
             var server = session.server();
             if (server.config().password() == null && server.security().settings() == null) {
                 throw new CommandError("ERR AUTH <password> called without any password configured"
                         + " for the default user. Are you sure your configuration is correct?");
             }
-            return new Credentials(DEFAULT_USER, arguments.get(1));
+            return new Credentials(DEFAULT_USER, arguments.raw(1));
         }
 
         /// @throws CommandError if the password is wrong, or is that of a user, whose check takes too long for a transaction
@@ -126,7 +131,7 @@ final class ConnectionCommands {
         }));
     }
 
-    private static void authInTransaction(Session session, Arguments arguments, RespWriter out) {
+    private static void authInTransaction(Session session, Arguments arguments, ReplyWriter out) {
         Credentials.ofAuth(session, arguments).logInWithinTransaction(session);
         out.ok();
     }
@@ -139,15 +144,15 @@ final class ConnectionCommands {
 
         Greeting(Session session, Arguments arguments) {
             protocol = arguments.count() > 1
-                    ? protocol(arguments.get(1))
+                    ? protocol(arguments)
                     : session.connection().isResp3() ? 3 : 2;
             for (int i = 2; i < arguments.count(); i++) {
                 int left = arguments.count() - 1 - i;
                 if (arguments.is(i, "auth") && left >= 2) {
-                    credentials = new Credentials(arguments.get(i + 1), arguments.get(i + 2));
+                    credentials = new Credentials(arguments.raw(i + 1), arguments.raw(i + 2));
                     i += 2;
                 } else if (arguments.is(i, "setname") && left >= 1) {
-                    name = arguments.name(++i, "Client names");
+                    name = arguments.printableName(++i, "Client names");
                 } else {
                     throw new CommandError("ERR Syntax error in HELLO option '" + arguments.text(i)
                             + "'");
@@ -155,7 +160,7 @@ final class ConnectionCommands {
             }
         }
 
-        void answer(Session session, RespWriter out) {
+        void answer(Session session, ReplyWriter out) {
             if (!session.isAuthenticated()) {
                 out.error("NOAUTH HELLO must be called with the client already authenticated,"
                         + " otherwise the HELLO <proto> AUTH <user> <pass> option can be used to"
@@ -164,7 +169,7 @@ final class ConnectionCommands {
                 return;
             }
             if (name != null) session.setName(name);
-            out.setResp3(protocol == 3);
+            session.connection().out().setResp3(protocol == 3);
             writeProperties(session, protocol, out);
         }
     }
@@ -185,21 +190,21 @@ final class ConnectionCommands {
         }));
     }
 
-    private static void helloInTransaction(Session session, Arguments arguments, RespWriter out) {
+    private static void helloInTransaction(Session session, Arguments arguments, ReplyWriter out) {
         var greeting = new Greeting(session, arguments);
         if (greeting.credentials != null) greeting.credentials.logInWithinTransaction(session);
         greeting.answer(session, out);
     }
 
-    private static int protocol(byte[] text) {
-        int version = WholeNumber.parse(text, Integer.MIN_VALUE, Integer.MAX_VALUE,
+    private static int protocol(Arguments arguments) {
+        int version = (int) arguments.integer(1, Integer.MIN_VALUE, Integer.MAX_VALUE,
                 "ERR Protocol version is not an integer or out of range");
         if (version < 2 || version > 3)
             throw new CommandError("NOPROTO unsupported protocol version");
         return version;
     }
 
-    private static void writeProperties(Session session, int protocol, RespWriter out) {
+    private static void writeProperties(Session session, int protocol, ReplyWriter out) {
         out.map(7);
         out.bulkString("server");
         out.bulkString("redis");
@@ -215,5 +220,10 @@ final class ConnectionCommands {
         out.bulkString(Replicas.asSeenBy(session.server()).isMaster() ? "master" : "replica");
         out.bulkString("modules");
         out.array(0);
+    }
+
+    private static void select(CommandContext context, Arguments arguments, ReplyWriter out) {
+        context.select(DatabaseNumbers.selected(context, arguments));
+        out.ok();
     }
 }

@@ -10,21 +10,21 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.command.CommandFlag;
+import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.connections.ProcessUsage;
 import org.bellwether.server.resp.cluster.Replicas;
-import org.bellwether.server.resp.connection.AclCategory;
-import org.bellwether.server.resp.connection.CommandFlag;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandPlan;
-import org.bellwether.server.resp.connection.CommandRow.Group;
-import org.bellwether.server.resp.connection.Permission;
 import org.bellwether.server.resp.connection.RespConfig;
 import org.bellwether.server.resp.connection.RespConnection;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.ServerState;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.server.resp.rights.Permission;
 import org.bellwether.server.resp.scripts.NodeScripts;
+import org.bellwether.server.resp.table.CommandRow.Group;
 import org.bellwether.server.security.Right;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +52,7 @@ final class InfoCommand {
         this.showsKeys = session.access().allows(Right.READ, Bytes.EMPTY);
     }
 
-    static List<CommandInfo> rows(NodeScripts scripts) {
+    static List<ServedCommand> rows(NodeScripts scripts) {
         return List
                 .of(new Group("server").command("info", -1, CommandFlag.LOADING, CommandFlag.STALE)
                         .in(AclCategory.DANGEROUS)
@@ -64,7 +64,7 @@ final class InfoCommand {
                         .since("1.0.0", "Returns the state and the counters of this node."));
     }
 
-    private void write(Arguments arguments, RespWriter out) {
+    private void write(Arguments arguments, ReplyWriter out) {
         var wanted = new ArrayList<String>();
         for (int i = 1; i < arguments.count(); i++)
             wanted.add(arguments.text(i).toLowerCase(Locale.ROOT));

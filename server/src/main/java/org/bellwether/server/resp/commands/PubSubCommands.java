@@ -1,29 +1,30 @@
 package org.bellwether.server.resp.commands;
 
-import static org.bellwether.server.resp.connection.CommandFlag.FAST;
-import static org.bellwether.server.resp.connection.CommandFlag.LOADING;
-import static org.bellwether.server.resp.connection.CommandFlag.NOSCRIPT;
-import static org.bellwether.server.resp.connection.CommandFlag.PUBSUB;
-import static org.bellwether.server.resp.connection.CommandFlag.STALE;
+import static org.bellwether.redis.command.CommandFlag.FAST;
+import static org.bellwether.redis.command.CommandFlag.LOADING;
+import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
+import static org.bellwether.redis.command.CommandFlag.PUBSUB;
+import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
-import org.bellwether.glob.Glob;
+import org.bellwether.redis.glob.Glob;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyFormats;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.CommandContext;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandRow;
-import org.bellwether.server.resp.connection.CommandRow.Group;
-import org.bellwether.server.resp.connection.Permission;
+import org.bellwether.server.resp.connection.ServedCommand;
+import org.bellwether.server.resp.connection.ServedCommand.Trait;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.ReplyFormats;
-import org.bellwether.server.resp.protocol.RespWriter;
 import org.bellwether.server.resp.pubsub.ChannelRights;
+import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.table.CommandRow;
+import org.bellwether.server.resp.table.CommandRow.Group;
 
 /// `PUBLISH`, `SUBSCRIBE` and the other commands about channels.
 final class PubSubCommands {
@@ -32,7 +33,7 @@ final class PubSubCommands {
 
     private PubSubCommands() {}
 
-    static List<CommandInfo> rows() {
+    static List<ServedCommand> rows() {
         return List.of(
                 subscription("psubscribe", -2, Permission.PATTERNS, PubSubCommands::psubscribe)
                         .since("2.0.0", "Subscribes to the channels that match patterns."),
@@ -59,7 +60,7 @@ final class PubSubCommands {
     private static CommandRow subscription(String name, int arity, Permission permission,
             Action.Answer answer) {
         return CHANNELS.command(name, arity, PUBSUB, NOSCRIPT, LOADING, STALE).immediate(answer)
-                .needs(permission)
+                .with(Trait.WHILE_SUBSCRIBED).needs(permission)
                 .cost(PER_CHANNEL);
     }
 
@@ -68,28 +69,28 @@ final class PubSubCommands {
                 .needs(Permission.LOGIN);
     }
 
-    private static void subscribe(Session session, Arguments arguments, RespWriter out) {
+    private static void subscribe(Session session, Arguments arguments, ReplyWriter out) {
         session.subscriptions().subscribe(arguments.allBytes(), out);
     }
 
-    private static void psubscribe(Session session, Arguments arguments, RespWriter out) {
+    private static void psubscribe(Session session, Arguments arguments, ReplyWriter out) {
         session.subscriptions().subscribePatterns(arguments.allBytes(), out);
     }
 
-    private static void unsubscribe(Session session, Arguments arguments, RespWriter out) {
+    private static void unsubscribe(Session session, Arguments arguments, ReplyWriter out) {
         if (arguments.count() == 1) session.subscriptions().unsubscribeAll(out);
         for (int i = 1; i < arguments.count(); i++)
             session.subscriptions().unsubscribe(arguments.bytes(i), out);
     }
 
-    private static void punsubscribe(Session session, Arguments arguments, RespWriter out) {
+    private static void punsubscribe(Session session, Arguments arguments, ReplyWriter out) {
         if (arguments.count() == 1) session.subscriptions().unsubscribeAllPatterns(out);
         for (int i = 1; i < arguments.count(); i++)
             session.subscriptions().unsubscribePattern(arguments.bytes(i), out);
     }
 
     /// Replies with the number of subscribers on this node; as in Redis Cluster, those of other nodes are not counted.
-    private static void publish(CommandContext context, Arguments arguments, RespWriter out) {
+    private static void publish(CommandContext context, Arguments arguments, ReplyWriter out) {
         var channel = arguments.bytes(1);
         var message = arguments.bytes(2);
         long bytes = (long) channel.length() + message.length();
@@ -102,12 +103,12 @@ final class PubSubCommands {
         out.integer(context.publish(channel, message));
     }
 
-    private static void channels(Session session, Arguments arguments, RespWriter out) {
+    private static void channels(Session session, Arguments arguments, ReplyWriter out) {
         if (arguments.count() > 3) {
             throw new CommandError("ERR unknown subcommand or wrong number of arguments for '"
                     + arguments.text(1) + "'. Try PUBSUB HELP.");
         }
-        var pattern = arguments.count() == 3 ? Glob.compile(arguments.get(2)) : null;
+        var pattern = arguments.count() == 3 ? Glob.compile(arguments.raw(2)) : null;
         var names = new ArrayList<Bytes>();
         long bytes = 0;
         for (var name : session.server().channels().names()) {
@@ -124,12 +125,12 @@ final class PubSubCommands {
         ReplyFormats.writeKeys(names, out);
     }
 
-    private static void numpat(Session session, Arguments arguments, RespWriter out) {
+    private static void numpat(Session session, Arguments arguments, ReplyWriter out) {
         out.integer(session.server().channels().patternCount());
     }
 
-    private static void numsub(Session session, Arguments arguments, RespWriter out) {
-        out.array(2 * (arguments.count() - 2));
+    private static void numsub(Session session, Arguments arguments, ReplyWriter out) {
+        out.array(2L * (arguments.count() - 2));
         for (int i = 2; i < arguments.count(); i++) {
             var channel = arguments.bytes(i);
             out.bulkString(channel);

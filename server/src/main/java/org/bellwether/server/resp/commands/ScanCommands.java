@@ -1,6 +1,6 @@
 package org.bellwether.server.resp.commands;
 
-import static org.bellwether.server.resp.connection.CommandFlag.READONLY;
+import static org.bellwether.redis.command.CommandFlag.READONLY;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -12,19 +12,18 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
-import org.bellwether.glob.Glob;
-import org.bellwether.server.resp.connection.AclCategory;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandPlan;
-import org.bellwether.server.resp.connection.CommandRow.Group;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.glob.Glob;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.server.resp.connection.CursorSearch;
 import org.bellwether.server.resp.connection.KeyListing;
-import org.bellwether.server.resp.connection.Permission;
 import org.bellwether.server.resp.connection.ReadablePage;
 import org.bellwether.server.resp.connection.RespRequest;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.ReplyFormats;
-import org.bellwether.server.resp.protocol.WholeNumber;
+import org.bellwether.server.resp.connection.ServedCommand;
+import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.table.CommandRow.Group;
 import org.bellwether.server.security.Right;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,7 @@ final class ScanCommands {
 
     private ScanCommands() {}
 
-    static List<CommandInfo> rows() {
+    static List<ServedCommand> rows() {
         return List.of(
                 KEY.command("keys", 2, READONLY).in(AclCategory.DANGEROUS)
                         .tips("request_policy:all_shards", "nondeterministic_output_order")
@@ -57,29 +56,29 @@ final class ScanCommands {
 
     private static Glob compile(byte[] pattern) {
         var glob = Glob.compile(pattern);
-        if (glob == null) throw new CommandError(Glob.TOO_LONG);
+        if (glob == null) throw new CommandError(Glob.TOO_LONG.error());
         return glob;
     }
 
     private static void keys(RespRequest request) {
-        var pattern = compile(request.arguments().get(1));
+        var pattern = compile(request.arguments().raw(1));
         KeyListing.list(request, pattern.prefix(), pattern::matches);
     }
 
     private static void scan(RespRequest request) {
         var arguments = request.arguments();
         var cursors = request.session().server().cursors();
-        long cursor = cursor(arguments.get(1));
+        long cursor = arguments.integer(1, 0, Long.MAX_VALUE, "ERR invalid cursor");
         long count = DEFAULT_COUNT;
         var pattern = ALL;
         String type = null;
         for (int i = 2; i < arguments.count(); i += 2) {
             boolean hasNext = i + 1 < arguments.count();
             if (hasNext && arguments.is(i, "count")) {
-                count = WholeNumber.parse(arguments.get(i + 1));
+                count = arguments.integer(i + 1);
                 if (count < 1) throw CommandError.syntax();
             } else if (hasNext && arguments.is(i, "match")) {
-                pattern = compile(arguments.get(i + 1));
+                pattern = compile(arguments.raw(i + 1));
             } else if (hasNext && arguments.is(i, "type")) {
                 type = arguments.text(i + 1);
             } else {
@@ -109,16 +108,6 @@ final class ScanCommands {
     /// All users share the cursors and the last random key. Where a reply continues would tell about a key of another user.
     private static @Nullable Bytes ifReadable(RespRequest request, @Nullable Bytes key) {
         return key != null && request.session().access().allows(Right.READ, key) ? key : null;
-    }
-
-    private static long cursor(byte[] text) {
-        try {
-            long cursor = WholeNumber.parse(text);
-            if (cursor >= 0) return cursor;
-        } catch (CommandError none) {
-            // The message below is for both cases.
-        }
-        throw new CommandError("ERR invalid cursor");
     }
 
     private static List<Bytes> matching(Result.TypedPage page, Glob pattern,

@@ -1,21 +1,21 @@
 package org.bellwether.server.resp.commands;
 
-import static org.bellwether.server.resp.connection.CommandFlag.ADMIN;
-import static org.bellwether.server.resp.connection.CommandFlag.FAST;
-import static org.bellwether.server.resp.connection.CommandFlag.LOADING;
-import static org.bellwether.server.resp.connection.CommandFlag.NOSCRIPT;
-import static org.bellwether.server.resp.connection.CommandFlag.STALE;
+import static org.bellwether.redis.command.CommandFlag.ADMIN;
+import static org.bellwether.redis.command.CommandFlag.FAST;
+import static org.bellwether.redis.command.CommandFlag.LOADING;
+import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
+import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.time.Instant;
 import java.util.List;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.CommandContext;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandRow;
-import org.bellwether.server.resp.connection.CommandRow.Group;
-import org.bellwether.server.resp.connection.Permission;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.table.CommandRow;
+import org.bellwether.server.resp.table.CommandRow.Group;
 
 /// `TIME`, `LATENCY` and `SLOWLOG`. Slow commands and events are not recorded here; `bell status` shows what slows a node
 /// down.
@@ -28,7 +28,7 @@ final class ServerCommands {
 
     private ServerCommands() {}
 
-    static List<CommandInfo> rows() {
+    static List<ServedCommand> rows() {
         return List.of(
                 SERVER.command("latency", -2).subcommands(List.of(
                         latency("history", 3).tips(NONDETERMINISTIC, ALL_NODES,
@@ -70,22 +70,22 @@ final class ServerCommands {
                 .needs(Permission.ADMIN);
     }
 
-    private static void time(CommandContext context, Arguments arguments, RespWriter out) {
+    private static void time(CommandContext context, Arguments arguments, ReplyWriter out) {
         var now = Instant.now();
         out.array(2);
         out.bulkString(now.getEpochSecond());
         out.bulkString(now.getNano() / NANOS_PER_MICRO);
     }
 
-    private static void emptyArray(Session session, Arguments arguments, RespWriter out) {
+    private static void emptyArray(Session session, Arguments arguments, ReplyWriter out) {
         out.array(0);
     }
 
-    private static void zero(Session session, Arguments arguments, RespWriter out) {
+    private static void zero(Session session, Arguments arguments, ReplyWriter out) {
         out.integer(0);
     }
 
-    private static void ok(Session session, Arguments arguments, RespWriter out) {
+    private static void ok(Session session, Arguments arguments, ReplyWriter out) {
         out.ok();
     }
 }

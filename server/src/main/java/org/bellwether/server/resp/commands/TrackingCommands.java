@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
-import org.bellwether.server.resp.connection.CommandInfo;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.server.resp.connection.ServedCommand;
+import org.bellwether.server.resp.connection.ServedCommand.Trait;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.RespWriter;
-import org.bellwether.server.resp.protocol.WholeNumber;
 import org.bellwether.server.resp.pubsub.PushConnection;
 import org.bellwether.server.resp.pubsub.Tracking;
 import org.bellwether.server.resp.pubsub.Tracking.Mode;
@@ -23,14 +23,16 @@ final class TrackingCommands {
 
     private TrackingCommands() {}
 
-    static List<CommandInfo> subcommands() {
+    static List<ServedCommand> subcommands() {
         return List.of(
-                ClientCommands.own("caching", 3).immediate(TrackingCommands::caching).since("6.0.0",
-                        "Sets whether the client caches the keys of its next command."),
+                // Whether reads are tracked is decided for a whole transaction, before it runs.
+                ClientCommands.own("caching", 3).with(Trait.NOT_IN_TRANSACTION)
+                        .immediate(TrackingCommands::caching).since("6.0.0",
+                                "Sets whether the client caches the keys of its next command."),
                 ClientCommands.own("getredir", 2).immediate(TrackingCommands::getRedirect).since(
                         "6.0.0",
                         "Returns the id of the connection that receives the invalidations."),
-                ClientCommands.own("tracking", -3)
+                ClientCommands.own("tracking", -3).with(Trait.NOT_IN_TRANSACTION)
                         .cost("O(1). Some options may introduce additional complexity.")
                         .immediate(TrackingCommands::tracking).since("6.0.0",
                                 "Sets whether the client receives invalidations of cached keys."),
@@ -58,7 +60,7 @@ final class TrackingCommands {
             for (int i = 3; i < arguments.count(); i++) {
                 boolean hasNext = i + 1 < arguments.count();
                 if (arguments.is(i, "redirect") && hasNext) {
-                    redirect(arguments.get(++i));
+                    redirect(++i);
                 } else if (arguments.is(i, "prefix") && hasNext) {
                     prefixes.add(arguments.bytes(++i));
                 } else if (arguments.is(i, "bcast")) {
@@ -75,10 +77,10 @@ final class TrackingCommands {
             }
         }
 
-        private void redirect(byte[] id) {
+        private void redirect(int at) {
             if (redirect != null)
                 throw new CommandError("ERR A client can only redirect to a single other client");
-            long wanted = WholeNumber.parse(id);
+            long wanted = arguments.integer(at);
             redirect = session.server().connections().stream()
                     .filter(each -> each.session().id() == wanted
                             && each.hasSameUser(session.connection()))
@@ -144,11 +146,11 @@ final class TrackingCommands {
         }
 
         private static String text(Bytes prefix) {
-            return new Arguments(prefix.array()).text(0);
+            return Arguments.of(prefix.array()).text(0);
         }
     }
 
-    private static void tracking(Session session, Arguments arguments, RespWriter out) {
+    private static void tracking(Session session, Arguments arguments, ReplyWriter out) {
         var parser = new Parser(session, arguments);
         parser.parse();
         var tracking = session.tracking();
@@ -162,7 +164,7 @@ final class TrackingCommands {
         out.ok();
     }
 
-    private static void caching(Session session, Arguments arguments, RespWriter out) {
+    private static void caching(Session session, Arguments arguments, ReplyWriter out) {
         var options = session.tracking().options();
         if (options == null) {
             throw new CommandError("ERR CLIENT CACHING can be called only when the client is in"
@@ -182,7 +184,7 @@ final class TrackingCommands {
         out.ok();
     }
 
-    private static void getRedirect(Session session, Arguments arguments, RespWriter out) {
+    private static void getRedirect(Session session, Arguments arguments, ReplyWriter out) {
         out.integer(redirect(session));
     }
 
@@ -200,7 +202,7 @@ final class TrackingCommands {
                 + (options.mode() == Mode.BCAST ? "B" : "");
     }
 
-    private static void info(Session session, Arguments arguments, RespWriter out) {
+    private static void info(Session session, Arguments arguments, ReplyWriter out) {
         var options = session.tracking().options();
         out.map(3);
         out.bulkString("flags");

@@ -11,16 +11,17 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
+import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.key.DatabaseNumbers;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.OutcomeErrors;
+import org.bellwether.redis.toolkit.ReplyFormat;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.Action;
-import org.bellwether.server.resp.connection.CommandPlan;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.Session;
 import org.bellwether.server.resp.connection.WatchedKey;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.OutcomeErrors;
-import org.bellwether.server.resp.protocol.ReplyFormat;
-import org.bellwether.server.resp.protocol.RespWriter;
 import org.bellwether.server.resp.scripts.ClientProgram;
 import org.bellwether.server.resp.scripts.NodeScripts;
 import org.bellwether.server.resp.scripts.ScriptCommands;
@@ -85,7 +86,7 @@ final class Transaction implements ReplyFormat {
         var denial = queued.denial();
         if (denial != null) return new Part.Refused(denial.errorInTransaction());
         if (queued.name().equals(ScriptCommands.LOAD)) {
-            loadedScriptBytes += queued.arguments().get(2).length;
+            loadedScriptBytes += queued.arguments().raw(2).length;
             if (loadedScriptBytes > LOADED_SCRIPT_BYTES_MAX) {
                 return new Part.Refused("ERR a transaction loads at most "
                         + LOADED_SCRIPT_BYTES_MAX + " bytes of scripts");
@@ -94,7 +95,7 @@ final class Transaction implements ReplyFormat {
         if (program != null && program.add(queued)) return new Part.InProgram();
         try {
             if (queued.name().equals("select"))
-                session.select(DatabaseCommands.selected(session, queued.arguments()));
+                session.select(DatabaseNumbers.selected(session, queued.arguments()));
             return switch (queued.action()) {
                 case Action.Reads(var planner) ->
                     inStore(planner.planInDatabase(session, queued.arguments()));
@@ -138,7 +139,7 @@ final class Transaction implements ReplyFormat {
     }
 
     @Override
-    public void applied(Result result, RespWriter out) {
+    public void applied(Result result, ReplyWriter out) {
         if (program == null) {
             write(((Result.Steps) result).outcomes(), out);
         } else if (program.accept(result, out)) {
@@ -147,7 +148,7 @@ final class Transaction implements ReplyFormat {
     }
 
     @Override
-    public void conditionFailed(@Nullable Versioned current, RespWriter out) {
+    public void conditionFailed(@Nullable Versioned current, ReplyWriter out) {
         out.nullArray();
     }
 
@@ -160,7 +161,7 @@ final class Transaction implements ReplyFormat {
                 : error;
     }
 
-    private void write(List<Outcome> outcomes, RespWriter out) {
+    private void write(List<Outcome> outcomes, ReplyWriter out) {
         var next = outcomes.iterator();
         int start = out.pendingBytes();
         out.array(parts.size());
@@ -181,7 +182,7 @@ final class Transaction implements ReplyFormat {
         }
     }
 
-    private void write(Part.Immediate immediate, RespWriter out) {
+    private void write(Part.Immediate immediate, ReplyWriter out) {
         int start = out.pendingBytes();
         try {
             immediate.answer.write(session, immediate.arguments, out);

@@ -1,11 +1,11 @@
 package org.bellwether.server.resp.commands;
 
-import static org.bellwether.server.resp.connection.CommandFlag.ALLOW_BUSY;
-import static org.bellwether.server.resp.connection.CommandFlag.FAST;
-import static org.bellwether.server.resp.connection.CommandFlag.LOADING;
-import static org.bellwether.server.resp.connection.CommandFlag.NOSCRIPT;
-import static org.bellwether.server.resp.connection.CommandFlag.SKIP_SLOWLOG;
-import static org.bellwether.server.resp.connection.CommandFlag.STALE;
+import static org.bellwether.redis.command.CommandFlag.ALLOW_BUSY;
+import static org.bellwether.redis.command.CommandFlag.FAST;
+import static org.bellwether.redis.command.CommandFlag.LOADING;
+import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
+import static org.bellwether.redis.command.CommandFlag.SKIP_SLOWLOG;
+import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
@@ -13,20 +13,21 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
-import org.bellwether.server.resp.connection.AclCategory;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandPlan;
-import org.bellwether.server.resp.connection.CommandRow;
-import org.bellwether.server.resp.connection.CommandRow.Group;
-import org.bellwether.server.resp.connection.KeyFlag;
-import org.bellwether.server.resp.connection.Permission;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.command.KeyFlag;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyFormats;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.RespRequest;
+import org.bellwether.server.resp.connection.ServedCommand;
+import org.bellwether.server.resp.connection.ServedCommand.Trait;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.ReplyFormats;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.server.resp.rights.Permission;
 import org.bellwether.server.resp.scripts.NodeScripts;
+import org.bellwether.server.resp.table.CommandRow;
+import org.bellwether.server.resp.table.CommandRow.Group;
 import org.jspecify.annotations.Nullable;
 
 /// `MULTI`, `WATCH` and the other commands about transactions. [Transaction] runs `EXEC`.
@@ -35,21 +36,22 @@ final class TransactionCommands {
 
     private TransactionCommands() {}
 
-    static List<CommandInfo> rows(NodeScripts scripts) {
+    static List<ServedCommand> rows(NodeScripts scripts) {
         return List.of(
-                command("discard", 1).immediate(TransactionCommands::discard)
+                command("discard", 1).with(Trait.NEVER_QUEUED)
+                        .immediate(TransactionCommands::discard)
                         .cost("O(N) where N is the number of queued commands.")
                         .since("2.0.0", "Discards the transaction."),
                 TRANSACTION.command("exec", 1, NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG)
-                        .needs(Permission.KEYS)
+                        .needs(Permission.KEYS).with(Trait.NEVER_QUEUED)
                         .exclusive(request -> Transaction.execute(request, scripts))
                         .cost("Depends on commands in the transaction")
                         .since("1.2.0", "Runs the queued commands atomically."),
-                command("multi", 1).immediate(TransactionCommands::multi)
+                command("multi", 1).with(Trait.NEVER_QUEUED).immediate(TransactionCommands::multi)
                         .since("1.2.0", "Begins a transaction."),
                 command("unwatch", 1).immediate(TransactionCommands::unwatch)
                         .since("2.2.0", "Stops watching all keys."),
-                command("watch", -2).keysEvery(1, KeyFlag.RO)
+                command("watch", -2).with(Trait.NEVER_QUEUED).keysEvery(1, KeyFlag.RO)
                         .needs(Permission.KEYS).exclusive(TransactionCommands::watch)
                         .cost("O(1) for every key.")
                         .since("2.2.0", "Makes the next transaction fail if one of the keys"
@@ -61,18 +63,18 @@ final class TransactionCommands {
                 .needs(Permission.LOGIN);
     }
 
-    private static void multi(Session session, Arguments arguments, RespWriter out) {
+    private static void multi(Session session, Arguments arguments, ReplyWriter out) {
         session.multi().begin();
         out.ok();
     }
 
-    private static void discard(Session session, Arguments arguments, RespWriter out) {
+    private static void discard(Session session, Arguments arguments, ReplyWriter out) {
         if (!session.multi().isOpen()) throw new CommandError("ERR DISCARD without MULTI");
         session.multi().end();
         out.ok();
     }
 
-    private static void unwatch(Session session, Arguments arguments, RespWriter out) {
+    private static void unwatch(Session session, Arguments arguments, ReplyWriter out) {
         session.multi().unwatch();
         out.ok();
     }
@@ -128,7 +130,7 @@ final class TransactionCommands {
                     : failure);
         }
 
-        private void watch(RespWriter out) {
+        private void watch(ReplyWriter out) {
             var multi = request.session().multi();
             for (int i = 0; i < modified.length; i++)
                 multi.watch(database, keys.get(i), modified[i]);

@@ -1,7 +1,10 @@
 package org.bellwether.server.resp.connection;
 
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.redis.command.CommandDefinition;
+import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.jspecify.annotations.Nullable;
 
 /// How a command runs, and which other requests of its connection may run at the same time.
@@ -20,11 +23,18 @@ public sealed interface Action {
 
     record Reads(CommandPlan.Planner planner) implements Action {}
 
-    /// @param withoutOptions the action of a command that only writes with an option; null for all others
-    record Writes(CommandPlan.Planner planner, @Nullable Reads withoutOptions) implements Action {}
+    /// @param readForm null unless the command is a read with certain arguments
+    record Writes(CommandPlan.Planner planner,
+            CommandDefinition.@Nullable ReadForm readForm) implements Action {}
 
     /// Runs a script: together with reads if the script cannot write, otherwise together with writes.
     record RunsScript(ScriptStarter starter) implements Action {}
+
+    /// Returns null unless the action is one request to the store.
+    static CommandPlan.@Nullable Planner plannerOf(Action action) {
+        if (action instanceof Reads(var planner)) return planner;
+        return action instanceof Writes(var planner, var _) ? planner : null;
+    }
 
     /// Starts the script that a request names.
     interface ScriptStarter extends Task {
@@ -39,10 +49,10 @@ public sealed interface Action {
     @FunctionalInterface
     interface SimpleAnswer extends Answer {
         /// @throws CommandError as the reply, if nothing is written yet
-        void writeIn(CommandContext context, Arguments arguments, RespWriter out);
+        void writeIn(CommandContext context, Arguments arguments, ReplyWriter out);
 
         @Override
-        default void write(Session session, Arguments arguments, RespWriter out) {
+        default void write(Session session, Arguments arguments, ReplyWriter out) {
             writeIn(session, arguments, out);
         }
     }
@@ -51,7 +61,7 @@ public sealed interface Action {
     @FunctionalInterface
     interface Answer {
         /// @throws CommandError as the reply, if nothing is written yet
-        void write(Session session, Arguments arguments, RespWriter out);
+        void write(Session session, Arguments arguments, ReplyWriter out);
     }
 
     /// Answers a request once, now or later.

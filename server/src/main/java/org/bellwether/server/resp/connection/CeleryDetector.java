@@ -1,7 +1,7 @@
 package org.bellwether.server.resp.connection;
 
 import java.util.List;
-import org.bellwether.server.resp.protocol.Arguments;
+import org.bellwether.redis.toolkit.Arguments;
 
 /// Recognizes a connection of Celery by the keys in its first requests, because Celery does not name its connections.
 ///
@@ -23,7 +23,7 @@ final class CeleryDetector {
         if (requests == REQUESTS_MAX) return;
         requests++;
         for (int at = 1; at <= KEYS_MAX && at < arguments.count(); at++) {
-            if (arguments.get(at).length <= KEY_BYTES_MAX)
+            if (arguments.raw(at).length <= KEY_BYTES_MAX)
                 isCelery |= PARTS_OF_KEYS.stream().anyMatch(arguments.text(at)::contains);
         }
     }

@@ -6,9 +6,10 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.RedisCall;
 import org.bellwether.api.Result;
 import org.bellwether.api.Wait;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.ReplyFormat;
+import org.bellwether.redis.command.HandledCommand;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyFormat;
 import org.jspecify.annotations.Nullable;
 
 /// The blocking command of one connection, such as `BLPOP`. It runs alone, and the requests behind it wait.
@@ -40,12 +41,7 @@ public final class ConnectionWait {
 
     /// Returns the call of a request; null if it never waits.
     static @Nullable RedisCall callOf(Action action, Arguments arguments, boolean isResp3) {
-        var planner = switch (action) {
-            case Action.Reads reads -> reads.planner();
-            case Action.Writes writes -> writes.planner();
-            case Action.Exclusive _, Action.Immediate _, Action.RunsScript _ -> null;
-        };
-        if (!(planner instanceof CallPlanner(var command))) return null;
+        if (!(Action.plannerOf(action) instanceof HandledCommand command)) return null;
         var call = new RedisCall(command, arguments.allBytes(), isResp3);
         return BlockingCall.mayWait(call) ? call : null;
     }

@@ -10,7 +10,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.server.resp.protocol.ReplyFormats;
+import org.bellwether.redis.toolkit.ReplyFormats;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -91,8 +92,8 @@ public final class KeyListing implements Consumer<Outcome> {
         bytes += key.length() + RespRequest.KEY_BYTES;
     }
 
-    private void writePages(Result pages, RespWriter out) {
-        out.array((int) count);
+    private void writePages(Result pages, ReplyWriter out) {
+        out.array(count);
         for (var each : ((Result.Batch) pages).results())
             out.encoded(((Result.Output) each).bytes().array());
     }

@@ -8,9 +8,9 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Watch;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
 
 /// The commands that a connection has queued since `MULTI`, and the keys that it watches. Watching needs no state in the
 /// store: the revision of each key is remembered here, and compared when the transaction is applied.
@@ -75,7 +75,7 @@ public final class Multi {
     }
 
     /// Queues a request instead of running it.
-    void queue(RespRequest request, RespWriter out) {
+    void queue(RespRequest request, ReplyWriter out) {
         try {
             request.requireQueueable();
             if (request.bytes() > limits.respArgumentBytesMax()) requireShort(request.arguments());

@@ -1,8 +1,9 @@
 package org.bellwether.server.resp.connection;
 
 import java.util.List;
+import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.server.connections.RequestStatistics.Operation;
-import org.bellwether.server.resp.protocol.CommandError;
 import org.bellwether.server.resp.protocol.RespWriter;
 
 /// Starts the requests of one connection. Each is refused, redirected, queued for a transaction, answered at once, or passed

@@ -8,8 +8,8 @@ import java.util.Deque;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
+import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.server.connections.LongValueQuota.Reservation;
-import org.bellwether.server.resp.protocol.Arguments;
 import org.bellwether.server.resp.protocol.Parsed;
 import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.protocol.RequestParser;
@@ -150,7 +150,9 @@ final class RequestReader {
         var table = server.commands();
         var command = table.find(request.names());
         together.add(RespRequest.tooLarge(connection, command, request.names(),
-                table.refusal(command, request, server.store().limits())));
+                command == null
+                        ? table.unknownCommand(request.names())
+                        : OversizedRequests.error(command, request, server.store().limits())));
         return together.size() < TOGETHER_MAX;
     }
 

@@ -2,7 +2,7 @@ package org.bellwether.server.resp.connection;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bellwether.api.Ack;
@@ -15,14 +15,19 @@ import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.redis.command.CommandFlag;
+import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyFormat;
+import org.bellwether.redis.toolkit.ReplyFormats;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.connections.LongValueQuota.Reservation;
 import org.bellwether.server.connections.RequestStatistics.Ending;
 import org.bellwether.server.connections.RequestStatistics.Operation;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.ReplyFormat;
-import org.bellwether.server.resp.protocol.ReplyFormats;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.server.resp.connection.ServedCommand.Trait;
+import org.bellwether.server.resp.rights.Denial;
+import org.bellwether.server.security.CommandKind;
 import org.bellwether.server.security.Right;
 import org.jspecify.annotations.Nullable;
 
@@ -46,19 +51,14 @@ public final class RespRequest implements ReadCaller {
 
     private static final String EXEC = "exec";
     private static final String WATCH = "watch";
-    private static final Set<String> ALLOWED_WHILE_SUBSCRIBED = Set.of("subscribe", "unsubscribe",
-            "psubscribe", "punsubscribe", "ping", "quit", "reset");
-    private static final Set<String> NEVER_QUEUED = Set.of("multi", EXEC, "discard", WATCH,
-            "quit", "reset");
-    private static final Set<String> TRACKING = Set.of("client|tracking", "client|caching");
 
     private final RespConnection connection;
     private final Arguments arguments;
     /// Null if the request names no command, or has the wrong number of arguments.
-    private final @Nullable CommandInfo command;
+    private final @Nullable ServedCommand command;
     private final Action action;
-    /// The positions of the keys that the client may cache.
-    private final List<KeySpec> readKeys;
+    /// Whether the client may cache the keys that the request names.
+    private final boolean isCacheable;
     /// At least 1, also for commands without keys.
     private final int keyCount;
     private final int bytes;
@@ -84,20 +84,19 @@ public final class RespRequest implements ReadCaller {
     /// Writes a reply that is not the result of a single command of the store.
     @FunctionalInterface
     public interface Reply {
-        void write(RespWriter out);
+        void write(ReplyWriter out);
     }
 
     /// @throws IllegalArgumentException if the command only has subcommands
-    RespRequest(RespConnection connection, CommandInfo command, Arguments arguments) {
+    RespRequest(RespConnection connection, ServedCommand command, Arguments arguments) {
         this.connection = connection;
         this.arguments = arguments;
         this.command = command;
         this.action = command.actionFor(arguments);
         // A script reports the keys that it has read.
-        this.readKeys = command.is(CommandFlag.READONLY) && !(action instanceof Action.RunsScript)
-                ? command.keys()
-                : List.of();
-        this.keyCount = keyCount(command.keys(), arguments.count());
+        this.isCacheable = command.is(CommandFlag.READONLY)
+                && !(action instanceof Action.RunsScript) && !command.spec().keys().isEmpty();
+        this.keyCount = command.spec().repeatedKeys(arguments.count());
         this.bytes = bytes(arguments);
         this.isExec = command.name().equals(EXEC);
         this.blocks = command.is(CommandFlag.BLOCKING)
@@ -109,13 +108,13 @@ public final class RespRequest implements ReadCaller {
     ///
     /// @param command the command that it names; null if there is none
     /// @param refusal the error reply
-    RespRequest(RespConnection connection, @Nullable CommandInfo command, Arguments arguments,
+    RespRequest(RespConnection connection, @Nullable ServedCommand command, Arguments arguments,
             String refusal) {
         this(connection, command, arguments, refusal, (_, _, out) -> out.error(refusal));
     }
 
     /// Creates a request that exceeds a limit. An `EXEC` after a `WATCH` of this kind fails, because the keys are not watched.
-    static RespRequest tooLarge(RespConnection connection, @Nullable CommandInfo command,
+    static RespRequest tooLarge(RespConnection connection, @Nullable ServedCommand command,
             Arguments names, String refusal) {
         boolean isWatch = command != null && command.name().equals(WATCH);
         return new RespRequest(connection, command, names, refusal, (session, _, out) -> {
@@ -124,14 +123,14 @@ public final class RespRequest implements ReadCaller {
         });
     }
 
-    private RespRequest(RespConnection connection, @Nullable CommandInfo command,
+    private RespRequest(RespConnection connection, @Nullable ServedCommand command,
             Arguments arguments, String refusal, Action.Answer answer) {
         boolean isExec = command != null && command.name().equals(EXEC);
         this.connection = connection;
         this.arguments = arguments;
         this.command = null;
         this.action = new Action.Immediate(isExec ? Multi.aborted(refusal) : answer);
-        this.readKeys = List.of();
+        this.isCacheable = false;
         this.keyCount = 1;
         this.bytes = bytes(arguments);
         this.isExec = isExec;
@@ -139,14 +138,8 @@ public final class RespRequest implements ReadCaller {
         this.refusal = refusal;
     }
 
-    private static int keyCount(List<KeySpec> specs, int arguments) {
-        if (specs.isEmpty() || specs.getFirst().last() >= 0) return 1;
-        var spec = specs.getFirst();
-        return Math.max(1, (arguments - spec.first()) / spec.step());
-    }
-
     private static int bytes(Arguments arguments) {
-        return arguments.bytes() + ARGUMENT_BYTES * arguments.count();
+        return arguments.totalBytes() + ARGUMENT_BYTES * arguments.count();
     }
 
     // For commands.
@@ -161,7 +154,7 @@ public final class RespRequest implements ReadCaller {
 
     /// Whether the reply may contain values that the client caches.
     boolean isRead() {
-        return !readKeys.isEmpty() || hasEffectsInReply();
+        return isCacheable || hasEffectsInReply();
     }
 
     /// Tracks the keys that these requests read, because the client may cache them.
@@ -174,8 +167,9 @@ public final class RespRequest implements ReadCaller {
     }
 
     private Stream<Bytes> readKeys() {
-        return readKeys.stream()
-                .flatMap(spec -> spec.positions(arguments).mapToObj(arguments::bytes));
+        return isCacheable && command != null
+                ? command.spec().keysIn(arguments).stream()
+                : Stream.empty();
     }
 
     public void write(Command command, ReplyFormat format) {
@@ -236,7 +230,7 @@ public final class RespRequest implements ReadCaller {
         if (why == null) return null;
         return new Outcome.Refused(command == null
                 ? why
-                : new Refusal.Forbidden(command.describe(why).text()));
+                : new Refusal.Forbidden(command.rights().describe(why).text()));
     }
 
     private boolean isLeaderless(Consistency consistency) {
@@ -296,11 +290,11 @@ public final class RespRequest implements ReadCaller {
         if (refusal != null) throw new CommandError(refusal);
         var denial = denial();
         if (denial != null) throw new CommandError(denial.error());
-        if (name().startsWith("flush")) session().requireFlushAllowed();
-        // Whether reads are tracked is decided for the whole transaction, before it runs.
-        if (TRACKING.contains(name()))
-            throw new CommandError("ERR Command not allowed inside a transaction");
-        if (action instanceof Action.Exclusive(var _, var inTransaction) && inTransaction == null)
+        var kind = Objects.requireNonNull(command).rights().kind();
+        if (kind == CommandKind.FLUSHALL || kind == CommandKind.FLUSHDB)
+            session().requireFlushAllowed();
+        if (command.is(Trait.NOT_IN_TRANSACTION)
+                || action instanceof Action.Exclusive(var _, var queued) && queued == null)
             throw new CommandError("ERR Command not allowed inside a transaction");
     }
 
@@ -317,7 +311,7 @@ public final class RespRequest implements ReadCaller {
     Denial denialBeforeStart() {
         return command == null
                 ? null
-                : command.denialBeforeStart(session().access(), arguments);
+                : command.rights().denialBeforeStart(session().access(), arguments);
     }
 
     public void answer(Reply reply) {
@@ -494,11 +488,11 @@ public final class RespRequest implements ReadCaller {
 
     /// Null if the command has no keys.
     public byte @Nullable [] firstKey() {
-        if (command == null || command.keys().isEmpty()) return null;
-        var spec = command.keys().getFirst();
-        if (spec.isFixed()) return arguments.get(spec.first());
-        var first = spec.positions(arguments).findFirst();
-        return first.isPresent() ? arguments.get(first.getAsInt()) : null;
+        if (command == null || command.spec().keys().isEmpty()) return null;
+        var spec = command.spec().keys().getFirst();
+        if (spec.isFixed()) return arguments.raw(spec.first());
+        var keys = command.spec().keysIn(arguments);
+        return keys.isEmpty() ? null : keys.getFirst().array();
     }
 
     boolean isAllowedBeforeAuth() {
@@ -507,7 +501,7 @@ public final class RespRequest implements ReadCaller {
 
     /// Whether a RESP2 client may send the request while it has subscriptions.
     boolean isAllowedWhileSubscribed() {
-        return command == null || ALLOWED_WHILE_SUBSCRIBED.contains(command.name());
+        return command == null || command.is(Trait.WHILE_SUBSCRIBED);
     }
 
     /// Memory of the arguments, in bytes.
@@ -531,7 +525,7 @@ public final class RespRequest implements ReadCaller {
 
     /// Whether the request runs at once even between `MULTI` and `EXEC`.
     boolean isNeverQueued() {
-        return command == null ? isExec : NEVER_QUEUED.contains(command.name());
+        return command == null ? isExec : command.is(Trait.NEVER_QUEUED);
     }
 
     void setArrived(long nanos) {
@@ -583,7 +577,7 @@ public final class RespRequest implements ReadCaller {
         return outcome != null || reply != null;
     }
 
-    void writeReply(RespWriter out) {
+    void writeReply(ReplyWriter out) {
         if (reply != null) {
             reply.write(out);
         } else {
@@ -591,7 +585,7 @@ public final class RespRequest implements ReadCaller {
         }
     }
 
-    private void writeOutcome(RespWriter out) {
+    private void writeOutcome(ReplyWriter out) {
         var format = this.format;
         var result = outcome;
         if (format == null || result == null) throw new IllegalStateException("not answered");

@@ -18,6 +18,7 @@ import org.bellwether.api.Messages;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
+import org.bellwether.redis.command.CommandTable;
 import org.bellwether.server.connections.ClientMemory;
 import org.bellwether.server.connections.ClientPort;
 import org.bellwether.server.connections.RateLimitedLogger;
@@ -76,7 +77,8 @@ public final class ServerState {
 
     /// @param version     of this program
     /// @param redirection decides which requests of Redis Cluster clients belong to another node
-    public record Setup(String version, RespConfig config, RespBounds bounds, CommandTable commands,
+    public record Setup(String version, RespConfig config, RespBounds bounds,
+            CommandTable<ServedCommand> commands,
             Redirection redirection) {}
 
     /// Finds the node that must serve a request of a Redis Cluster client.
@@ -342,7 +344,7 @@ public final class ServerState {
         return setup.bounds();
     }
 
-    public CommandTable commands() {
+    public CommandTable<ServedCommand> commands() {
         return setup.commands();
     }
 

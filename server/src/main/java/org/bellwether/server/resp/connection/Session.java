@@ -11,7 +11,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
-import org.bellwether.server.resp.protocol.CommandError;
+import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.server.resp.pubsub.Subscriptions;
 import org.bellwether.server.resp.pubsub.Tracking;
 import org.bellwether.server.security.Access;

@@ -2,6 +2,7 @@ package org.bellwether.server.resp.connection;
 
 import org.bellwether.api.Read;
 import org.bellwether.api.Watch;
+import org.bellwether.redis.command.CommandPlan;
 
 /// A key that a client watches, in the database that was selected at `WATCH`.
 public record WatchedKey(int database, Watch watch) {

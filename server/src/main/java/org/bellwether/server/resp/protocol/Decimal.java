@@ -28,7 +28,7 @@ final class Decimal {
     }
 
     /// The number of characters, including the sign.
-    static int length(long value) {
+    private static int length(long value) {
         int length = value < 0 ? 2 : 1;
         for (long left = value / 10; left != 0; left /= 10)
             length++;

@@ -1,5 +1,6 @@
 package org.bellwether.server.resp.protocol;
 
+import org.bellwether.redis.toolkit.Arguments;
 /// The result of parsing.
 public sealed interface Parsed {
     /// All bytes are consumed, and the current request is not complete.

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Locale;
 import org.bellwether.api.Limits;
+import org.bellwether.redis.toolkit.Arguments;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the requests of one connection from its bytes as they arrive: arrays of bulk strings, and inline commands (Redis
@@ -283,7 +284,7 @@ public final class RequestParser {
 
     private Parsed tooLarge() {
         var names = arguments.length == 0 ? new byte[][]{EMPTY} : arguments;
-        var parsed = new Parsed.TooLarge(new Arguments(names), longArgument, longArgumentBytes,
+        var parsed = new Parsed.TooLarge(Arguments.of(names), longArgument, longArgumentBytes,
                 argumentsAnnounced, bytesAnnounced);
         arguments = NO_ARGUMENTS;
         argumentsAnnounced = 0;
@@ -342,7 +343,7 @@ public final class RequestParser {
     }
 
     private Parsed request(byte[][] array) {
-        var request = new Arguments(array);
+        var request = Arguments.of(array);
         if (request.is(0, "post") || request.is(0, "host:")) {
             return stop(new Parsed.CrossProtocol(new String(array[0], ISO_8859_1)));
         }

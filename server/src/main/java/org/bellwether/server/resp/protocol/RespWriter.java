@@ -4,15 +4,12 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import org.bellwether.api.Bytes;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the replies of one connection in RESP2, or in RESP3 after `HELLO 3`. RESP2 has fewer types; as in Redis, a map is
-/// then written as a flat array, for example.
-///
-/// All replies of one turn of the event loop go into one buffer, which [#take] returns. Strings are Latin-1: each char is
-/// one byte, so an error can quote any argument.
-public final class RespWriter {
+/// Writes the replies of one connection in RESP2, or in RESP3 after `HELLO 3`. All replies of one
+/// turn of the event loop go into one buffer, which [#take] returns.
+public final class RespWriter extends ReplyWriter {
     private static final int INITIAL_BYTES = 256;
     private static final int COPIED_BYTES_MAX = 1024 * 1024;
     private static final int KEPT_BYTES_MAX = 64 * 1024;
@@ -49,6 +46,7 @@ public final class RespWriter {
         this.resp3 = resp3;
     }
 
+    @Override
     public boolean isResp3() {
         return resp3;
     }
@@ -71,139 +69,37 @@ public final class RespWriter {
         if (buffer != null) buffer.writerIndex(buffer.readerIndex() + bytes);
     }
 
+    @Override
     public int pendingBytes() {
         return buffer == null ? 0 : buffer.readableBytes();
     }
 
-    public void ok() {
-        simpleString("OK");
+    @Override
+    protected void line(char type, String text) {
+        if (type == '-') errorCount++;
+        int length = text.length();
+        var out = out().writeByte(type).ensureWritable(length);
+        int start = out.writerIndex();
+        for (int i = 0; i < length; i++)
+            out.setByte(start + i, text.charAt(i));
+        lineEnd(out.writerIndex(start + length));
     }
 
-    /// @param text line ends are replaced by spaces
-    public void simpleString(String text) {
-        var out = out();
-        out.writeByte('+');
-        line(out, text);
+    @Override
+    protected void line(char type, long number) {
+        var out = out().writeByte(type);
+        Decimal.write(out, number);
+        lineEnd(out);
     }
 
-    /// @param text begins with an error code, as in `ERR syntax error`; line ends are replaced by spaces
-    public void error(String text) {
-        var out = out();
-        out.writeByte('-');
-        line(out, text);
-        errorCount++;
-    }
-
-    public void integer(long value) {
-        header(':', value);
-    }
-
-    public void bulkString(byte[] bytes) {
-        header('$', bytes.length);
+    @Override
+    protected void blob(char type, byte[] bytes) {
+        line(type, bytes.length);
         append(bytes);
         lineEnd(out());
     }
 
-    public void bulkString(Bytes bytes) {
-        bulkString(bytes.array());
-    }
-
-    public void bulkString(String text) {
-        var out = header('$', text.length());
-        text(out, text);
-        lineEnd(out);
-    }
-
-    /// Writes a number where clients expect a string.
-    public void bulkString(long value) {
-        var out = header('$', Decimal.length(value));
-        Decimal.write(out, value);
-        lineEnd(out);
-    }
-
-    /// Writes the reply for a missing value.
-    public void nullBulkString() {
-        text(out(), resp3 ? "_\r\n" : "$-1\r\n");
-    }
-
-    /// Writes the reply for a missing array, for example of an `EXEC` after a watched key has changed.
-    public void nullArray() {
-        text(out(), resp3 ? "_\r\n" : "*-1\r\n");
-    }
-
-    /// Begins an array. The caller then writes `count` elements.
-    public void array(int count) {
-        header('*', count);
-    }
-
-    /// Begins a map. The caller then writes each key and its value.
-    public void map(int pairs) {
-        if (resp3) {
-            header('%', pairs);
-        } else {
-            header('*', 2L * pairs);
-        }
-    }
-
-    public void set(int count) {
-        header(resp3 ? '~' : '*', count);
-    }
-
-    /// Begins a message that replies to no request. The caller then writes `count` elements.
-    public void push(int count) {
-        header(resp3 ? '>' : '*', count);
-    }
-
-    /// Writes text for human readers.
-    public void verbatim(String text) {
-        if (!resp3) {
-            bulkString(text);
-            return;
-        }
-        var out = header('=', text.length() + 4);
-        text(out, "txt:");
-        text(out, text);
-        lineEnd(out);
-    }
-
-    /// @param format three characters, such as `txt`
-    public void verbatim(String format, byte[] text) {
-        if (!resp3) {
-            bulkString(text);
-            return;
-        }
-        var out = header('=', text.length + 4L);
-        text(out, format + ":");
-        lineEnd(out.writeBytes(text));
-    }
-
-    public void bool(boolean value) {
-        if (resp3) {
-            text(out(), value ? "#t\r\n" : "#f\r\n");
-        } else {
-            integer(value ? 1 : 0);
-        }
-    }
-
-    /// Writes a number with a fraction.
-    public void fraction(String digits) {
-        number(',', digits);
-    }
-
-    /// Writes an integer of any length.
-    public void bigNumber(String digits) {
-        number('(', digits.replace('\r', ' ').replace('\n', ' '));
-    }
-
-    private void number(char type, String digits) {
-        if (resp3) {
-            line(out().writeByte(type), digits);
-        } else {
-            bulkString(digits);
-        }
-    }
-
-    /// Writes a complete reply that another writer has made for the same protocol.
+    @Override
     public void encoded(byte[] reply) {
         append(reply);
         if (reply[0] == '-') errorCount++;
@@ -221,14 +117,6 @@ public final class RespWriter {
                 .addComponent(false, Unpooled.wrappedBuffer(new byte[INITIAL_BYTES]));
     }
 
-    private ByteBuf header(char type, long number) {
-        var out = out();
-        out.writeByte(type);
-        Decimal.write(out, number);
-        lineEnd(out);
-        return out;
-    }
-
     private ByteBuf out() {
         var out = buffer;
         if (out == null) {
@@ -236,26 +124,6 @@ public final class RespWriter {
             buffer = out;
         }
         return out;
-    }
-
-    private static void line(ByteBuf out, String text) {
-        int start = out.writerIndex();
-        text(out, text);
-        // Otherwise a client could forge replies with line ends in a quoted argument.
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '\r' || c == '\n') out.setByte(start + i, ' ');
-        }
-        lineEnd(out);
-    }
-
-    private static void text(ByteBuf out, String text) {
-        int length = text.length();
-        out.ensureWritable(length);
-        int start = out.writerIndex();
-        for (int i = 0; i < length; i++)
-            out.setByte(start + i, text.charAt(i));
-        out.writerIndex(start + length);
     }
 
     private static void lineEnd(ByteBuf out) {

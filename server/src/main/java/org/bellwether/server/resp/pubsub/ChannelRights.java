@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
-import org.bellwether.glob.Glob;
+import org.bellwether.redis.glob.Glob;
 import org.bellwether.server.security.Access;
 import org.bellwether.server.security.Right;
 

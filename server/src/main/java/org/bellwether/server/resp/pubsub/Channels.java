@@ -9,8 +9,8 @@ import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Messages;
-import org.bellwether.glob.Glob;
-import org.bellwether.server.resp.protocol.CommandError;
+import org.bellwether.redis.glob.Glob;
+import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
 /// The channels and patterns to which clients of this node subscribe. Delivers the messages that any node publishes.
@@ -56,7 +56,7 @@ public final class Channels implements Messages.Listener {
     public Glob compile(Bytes pattern) {
         var known = patterns.get(pattern);
         var glob = known == null ? Glob.compile(pattern.array()) : known.glob;
-        if (glob == null) throw new CommandError(Glob.TOO_LONG);
+        if (glob == null) throw new CommandError(Glob.TOO_LONG.error());
         return glob;
     }
 

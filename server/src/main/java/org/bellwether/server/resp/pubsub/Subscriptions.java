@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
-import org.bellwether.glob.Glob;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.redis.glob.Glob;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.jspecify.annotations.Nullable;
 
 /// The subscriptions of one connection. Messages are written between its replies. In RESP2 a message looks like a reply,
@@ -59,7 +59,7 @@ public final class Subscriptions implements Channels.Subscriber {
     /// Subscribes to all of the channels, or to none.
     ///
     /// @throws CommandError if a limit would be exceeded
-    public void subscribe(List<Bytes> names, RespWriter out) {
+    public void subscribe(List<Bytes> names, ReplyWriter out) {
         var added = without(names, channels);
         requireRoom(added.size(), bytesOf(added));
         for (var channel : names) {
@@ -69,7 +69,7 @@ public final class Subscriptions implements Channels.Subscriber {
         largestCount = Math.max(largestCount, count());
     }
 
-    public void unsubscribe(Bytes channel, RespWriter out) {
+    public void unsubscribe(Bytes channel, ReplyWriter out) {
         all.unsubscribe(channel, this);
         if (channels.remove(channel)) bytes -= channel.length();
         confirm("unsubscribe", channel, out);
@@ -78,7 +78,7 @@ public final class Subscriptions implements Channels.Subscriber {
     /// Subscribes to all of the patterns, or to none.
     ///
     /// @throws CommandError if a limit would be exceeded
-    public void subscribePatterns(List<Bytes> texts, RespWriter out) {
+    public void subscribePatterns(List<Bytes> texts, ReplyWriter out) {
         var added = compile(without(texts, patterns.keySet()));
         for (var pattern : texts) {
             var glob = added.get(pattern);
@@ -111,7 +111,7 @@ public final class Subscriptions implements Channels.Subscriber {
         return (long) pattern.length() + glob.tableBytes();
     }
 
-    public void unsubscribePattern(Bytes pattern, RespWriter out) {
+    public void unsubscribePattern(Bytes pattern, ReplyWriter out) {
         all.unsubscribePattern(pattern, this);
         var glob = patterns.remove(pattern);
         if (glob != null) bytes -= bytesOf(pattern, glob);
@@ -119,14 +119,14 @@ public final class Subscriptions implements Channels.Subscriber {
     }
 
     /// Confirms each channel, or replies once if there is none.
-    public void unsubscribeAll(RespWriter out) {
+    public void unsubscribeAll(ReplyWriter out) {
         if (channels.isEmpty()) confirm("unsubscribe", null, out);
         for (var channel : List.copyOf(channels))
             unsubscribe(channel, out);
     }
 
     /// Confirms each pattern, or replies once if there is none.
-    public void unsubscribeAllPatterns(RespWriter out) {
+    public void unsubscribeAllPatterns(ReplyWriter out) {
         if (patterns.isEmpty()) confirm("punsubscribe", null, out);
         for (var pattern : List.copyOf(patterns.keySet()))
             unsubscribePattern(pattern, out);
@@ -171,7 +171,7 @@ public final class Subscriptions implements Channels.Subscriber {
         }
     }
 
-    private void confirm(String what, @Nullable Bytes name, RespWriter out) {
+    private void confirm(String what, @Nullable Bytes name, ReplyWriter out) {
         connection.writeAlways(_ -> {
             out.push(3);
             out.bulkString(what);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.security.Right;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +57,7 @@ public final class Tracking {
             bytes = 0;
         }
 
-        void write(RespWriter out) {
+        void write(ReplyWriter out) {
             out.push(out.isResp3() ? 2 : 3);
             out.bulkString(out.isResp3() ? "invalidate" : "message");
             if (!out.isResp3()) out.bulkString(CHANNEL);
@@ -263,7 +263,7 @@ public final class Tracking {
         }
     }
 
-    private void writeRedirectBroken(RespWriter out) {
+    private void writeRedirectBroken(ReplyWriter out) {
         out.push(2);
         out.bulkString("tracking-redir-broken");
         out.integer(redirectId);

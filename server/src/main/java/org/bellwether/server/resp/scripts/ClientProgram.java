@@ -10,12 +10,12 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.Session;
 import org.bellwether.server.resp.connection.WatchedKey;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.RespWriter;
 
 /// A program on the node that its client has asked: one script, or the commands of an `EXEC` with scripts. It makes the code, and
 /// later writes the replies and does what had to wait for the commit.
@@ -64,8 +64,8 @@ public final class ClientProgram {
 
     private ProgramCode.Call scriptCall(EvalCommand command, Arguments arguments) {
         var sha = switch (command.source()) {
-            case TEXT -> Script.sha1(arguments.get(1));
-            case SHA -> Script.normalize(arguments.get(1));
+            case TEXT -> Script.sha1(arguments.raw(1));
+            case SHA -> Script.normalize(arguments.raw(1));
             case FUNCTION -> Bytes.EMPTY;
         };
         if (command.source() != EvalCommand.Source.SHA || scripts.loaded(store).script(sha) != null)
@@ -88,7 +88,7 @@ public final class ClientProgram {
     /// Takes the result of the store.
     ///
     /// @return true if each command has a reply; otherwise this has written one reply for all of them
-    public boolean accept(Result result, RespWriter out) {
+    public boolean accept(Result result, ReplyWriter out) {
         switch (decode(((Result.Output) result).bytes())) {
             case ProgramOutput.Finished(var all, var readKeys, var readAt) -> {
                 replies = all;
@@ -122,7 +122,7 @@ public final class ClientProgram {
     }
 
     /// Writes the reply to the next command that was [added][#add], and publishes its messages.
-    public void writeNextReply(RespWriter out) {
+    public void writeNextReply(ReplyWriter out) {
         var call = calls.get(repliesWritten);
         var reply = replies.get(repliesWritten++);
         // Then `EVALSHA` works on this node after the leader has changed.

@@ -6,13 +6,12 @@ import org.bellwether.api.Command;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.ReplyFormat;
-import org.bellwether.server.resp.protocol.WholeNumber;
 import org.jspecify.annotations.Nullable;
 
 /// One of the six commands that run a script.
@@ -44,13 +43,13 @@ record EvalCommand(NodeScripts scripts, Source source,
         return switch (source) {
             case TEXT -> {
                 try {
-                    yield Script.flagsOf(arguments.get(1));
+                    yield Script.flagsOf(arguments.raw(1));
                 } catch (CommandError repeatedWhenItRuns) {
                     yield null;
                 }
             }
             case SHA -> {
-                var script = scripts.find(store, Script.normalize(arguments.get(1)));
+                var script = scripts.find(store, Script.normalize(arguments.raw(1)));
                 yield script == null ? null : script.flags();
             }
             case FUNCTION -> {
@@ -93,11 +92,11 @@ record EvalCommand(NodeScripts scripts, Source source,
 
     /// @throws CommandError if the arguments are invalid
     int keyCount(Arguments arguments) {
-        if (source == Source.SHA && arguments.get(1).length != Script.SHA_DIGITS)
+        if (source == Source.SHA && arguments.raw(1).length != Script.SHA_DIGITS)
             throw new CommandError(NO_SCRIPT);
         long count;
         try {
-            count = WholeNumber.parse(arguments.get(2));
+            count = arguments.integer(2);
         } catch (CommandError none) {
             throw source == Source.FUNCTION
                     ? new CommandError("ERR Bad number of keys provided")

@@ -1,9 +1,9 @@
 package org.bellwether.server.resp.scripts;
 
-import static org.bellwether.server.resp.connection.CommandFlag.ALLOW_BUSY;
-import static org.bellwether.server.resp.connection.CommandFlag.DENYOOM;
-import static org.bellwether.server.resp.connection.CommandFlag.NOSCRIPT;
-import static org.bellwether.server.resp.connection.CommandFlag.WRITE;
+import static org.bellwether.redis.command.CommandFlag.ALLOW_BUSY;
+import static org.bellwether.redis.command.CommandFlag.DENYOOM;
+import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
+import static org.bellwether.redis.command.CommandFlag.WRITE;
 import static org.bellwether.server.resp.scripts.ScriptCommands.ALL_SHARDS;
 import static org.bellwether.server.resp.scripts.ScriptCommands.ALL_SUCCEEDED;
 import static org.bellwether.server.resp.scripts.ScriptCommands.PER_BYTE;
@@ -15,17 +15,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
-import org.bellwether.glob.Glob;
-import org.bellwether.server.resp.connection.AclCategory;
-import org.bellwether.server.resp.connection.CommandFlag;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandRow;
-import org.bellwether.server.resp.connection.Permission;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.command.CommandFlag;
+import org.bellwether.redis.glob.Glob;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.RespRequest;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.table.CommandRow;
 
 /// `FUNCTION`: loads, lists and removes libraries of functions.
 public final class FunctionCommands {
@@ -38,13 +38,13 @@ public final class FunctionCommands {
         this.scripts = scripts;
     }
 
-    public static List<CommandInfo> rows(NodeScripts scripts) {
+    public static List<ServedCommand> rows(NodeScripts scripts) {
         return List.of(ScriptCommands.CONTAINER.command("function", -2)
                 .subcommands(new FunctionCommands(scripts).subcommands())
                 .help(SINCE, AclCategory.SCRIPTING).since(SINCE, "Commands about functions."));
     }
 
-    private List<CommandInfo> subcommands() {
+    private List<ServedCommand> subcommands() {
         return List.of(
                 change("delete", 3, WRITE, NOSCRIPT).exclusive(this::delete)
                         .since(SINCE, "Removes a library."),
@@ -125,7 +125,7 @@ public final class FunctionCommands {
             var kept = new LinkedHashMap<>(loaded.libraries());
             if (kept.remove(name) == null) throw new CommandError("ERR Library not found");
             loaded.setLibraries(kept.values(), List.of());
-        }, RespWriter::ok);
+        }, ReplyWriter::ok);
     }
 
     private void flush(RespRequest request) {
@@ -134,7 +134,7 @@ public final class FunctionCommands {
         if (arguments.count() == 3 && !ScriptCommands.isFlushMode(arguments, 2))
             throw new CommandError("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
         scripts.changes().make(request, loaded -> loaded.setLibraries(List.of(), List.of()),
-                RespWriter::ok);
+                ReplyWriter::ok);
     }
 
     private void restore(RespRequest request) {
@@ -146,24 +146,24 @@ public final class FunctionCommands {
             throw new CommandError("ERR Wrong restore policy given, value should be either FLUSH,"
                     + " APPEND or REPLACE.");
         }
-        var added = scripts.engine().load(FunctionDump.decode(arguments.get(2)));
+        var added = scripts.engine().load(FunctionDump.decode(arguments.raw(2)));
         scripts.changes().make(request, loaded -> {
             for (var library : added) {
                 if (appends && loaded.libraries().containsKey(library.name()))
                     throw new CommandError("ERR Library " + library.name() + " already exists");
             }
             loaded.setLibraries(flushes ? List.of() : loaded.libraries().values(), added);
-        }, RespWriter::ok);
+        }, ReplyWriter::ok);
     }
 
     // Questions.
 
-    private void dump(Session session, Arguments arguments, RespWriter out) {
+    private void dump(Session session, Arguments arguments, ReplyWriter out) {
         out.bulkString(FunctionDump.encode(
                 loaded(session).libraries().values().stream().map(Library::code).toList()));
     }
 
-    private void stats(Session session, Arguments arguments, RespWriter out) {
+    private void stats(Session session, Arguments arguments, ReplyWriter out) {
         var loaded = loaded(session);
         out.map(2);
         out.bulkString("running_script");
@@ -178,7 +178,7 @@ public final class FunctionCommands {
         out.integer(loaded.functionCount());
     }
 
-    private void list(Session session, Arguments arguments, RespWriter out) {
+    private void list(Session session, Arguments arguments, ReplyWriter out) {
         boolean withCode = false;
         Glob pattern = null;
         for (int i = 2; i < arguments.count(); i++) {
@@ -187,8 +187,8 @@ public final class FunctionCommands {
             } else if (pattern == null && arguments.is(i, "libraryname")) {
                 if (++i == arguments.count())
                     throw new CommandError("ERR library name argument was not given");
-                pattern = Glob.compileIgnoringCase(arguments.get(i));
-                if (pattern == null) throw new CommandError(Glob.TOO_LONG);
+                pattern = Glob.compileIgnoringCase(arguments.raw(i));
+                if (pattern == null) throw new CommandError(Glob.TOO_LONG.error());
             } else {
                 throw new CommandError("ERR Unknown argument " + arguments.text(i));
             }
@@ -202,7 +202,7 @@ public final class FunctionCommands {
             write(library, withCode, out);
     }
 
-    private static void write(Library library, boolean withCode, RespWriter out) {
+    private static void write(Library library, boolean withCode, ReplyWriter out) {
         out.map(withCode ? 4 : 3);
         out.bulkString("library_name");
         out.bulkString(library.name());
@@ -217,7 +217,7 @@ public final class FunctionCommands {
         out.bulkString(library.code());
     }
 
-    private static void write(Library.Export function, RespWriter out) {
+    private static void write(Library.Export function, ReplyWriter out) {
         var description = function.description();
         out.map(3);
         out.bulkString("name");

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
-import org.bellwether.rdb.RdbFormatException;
-import org.bellwether.rdb.RdbReader;
-import org.bellwether.rdb.RdbWriter;
-import org.bellwether.server.resp.protocol.CommandError;
+import org.bellwether.redis.rdb.RdbFormatException;
+import org.bellwether.redis.rdb.RdbReader;
+import org.bellwether.redis.rdb.RdbWriter;
+import org.bellwether.redis.toolkit.CommandError;
 
 /// The payload of `FUNCTION DUMP` and `FUNCTION RESTORE` in the format of Redis 7, so that libraries can move both ways. Each
 /// library is a type byte and an RDB string.

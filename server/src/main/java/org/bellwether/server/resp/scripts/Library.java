@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.bellwether.api.Bytes;
-import org.bellwether.server.resp.protocol.CommandError;
+import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
 /// The code of one `FUNCTION LOAD`, and the functions that it registers. With their names and flags stored, a node needs Lua only

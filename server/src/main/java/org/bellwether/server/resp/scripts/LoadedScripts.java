@@ -12,10 +12,11 @@ import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.ScriptRecord;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
 /// The scripts and libraries that all nodes have: the content of a [ScriptRecord]. A change is made on a [copy][#copy], and a

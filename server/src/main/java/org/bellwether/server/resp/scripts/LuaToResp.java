@@ -5,7 +5,7 @@ import org.bellwether.lua.value.LuaNumbers;
 import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaString;
 import org.bellwether.lua.value.LuaTable;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the result of a script as a reply, as Redis does. Tables are read without their metatables, so no Lua code runs.
@@ -17,11 +17,11 @@ final class LuaToResp {
 
     private final LuaState state;
     private final boolean isScriptResp3;
-    private final RespWriter out;
+    private final ReplyWriter out;
     private int depth;
 
     /// @param isScriptResp3 whether the script has called `redis.setresp(3)`; the client's protocol is that of `out`
-    LuaToResp(LuaState state, boolean isScriptResp3, RespWriter out) {
+    LuaToResp(LuaState state, boolean isScriptResp3, ReplyWriter out) {
         this.state = state;
         this.isScriptResp3 = isScriptResp3;
         this.out = out;

@@ -5,8 +5,9 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Watch;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.server.resp.connection.WatchedKey;
-import org.bellwether.server.resp.protocol.Arguments;
+import org.bellwether.server.security.ClusterSecurity;
 import org.jspecify.annotations.Nullable;
 
 /// Commands of one client that run as one program, with all that another node needs to run them. `docs/formats.md` has the
@@ -41,7 +42,8 @@ record ProgramCode(Options options, String user, List<WatchedKey> watches, List<
     Bytes encode() {
         int size = 14 + user.length();
         for (var call : calls) {
-            size += 10 + 4 * call.arguments.count() + call.arguments.bytes() + call.sha.length()
+            size += 10 + 4 * call.arguments.count() + call.arguments.totalBytes()
+                    + call.sha.length()
                     + (call.text == null ? 0 : 4 + call.text.length());
         }
         var out = new FieldWriter(size).u8(FORMAT).u8(options.bits()).text(user)
@@ -52,7 +54,7 @@ record ProgramCode(Options options, String user, List<WatchedKey> watches, List<
         for (var call : calls) {
             out.u8(call.database).i32(call.arguments.count());
             for (int i = 0; i < call.arguments.count(); i++)
-                out.bytes(call.arguments.get(i));
+                out.bytes(call.arguments.raw(i));
             out.bytes(call.sha).bool(call.text != null);
             if (call.text != null) out.bytes(call.text);
         }
@@ -78,7 +80,7 @@ record ProgramCode(Options options, String user, List<WatchedKey> watches, List<
     private static Call readCall(FieldReader in) {
         int database = in.u8();
         var arguments = in.list(4, "arguments", () -> in.bytes().array());
-        return new Call(database, new Arguments(arguments.toArray(new byte[0][])), in.bytes(),
+        return new Call(database, Arguments.of(arguments.toArray(new byte[0][])), in.bytes(),
                 in.bool() ? in.bytes() : null);
     }
 }

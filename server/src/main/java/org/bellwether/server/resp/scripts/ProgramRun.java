@@ -12,17 +12,17 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
-import org.bellwether.glob.Glob;
+import org.bellwether.redis.command.CommandFlag;
+import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.glob.Glob;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.CommandContext;
-import org.bellwether.server.resp.connection.CommandFlag;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandPlan;
-import org.bellwether.server.resp.connection.Denial;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.WatchedKey;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.server.resp.rights.Denial;
 import org.bellwether.server.security.Access;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,6 @@ final class ProgramRun implements CommandContext {
     private static final String NO_WRITES = "ERR Write commands are not allowed from read-only"
             + " scripts.";
     private static final String NOT_ALLOWED = "ERR This Redis command is not allowed from script";
-    private static final Refusal PATTERN_TOO_LONG = new Refusal.Rejected(Glob.TOO_LONG);
     /// Commands that scripts can call in Redis, and that the command table lacks.
     private static final List<String> MISSING = List.of("lastsave", "lolwut", "migrate", "spublish",
             "substr");
@@ -107,8 +106,8 @@ final class ProgramRun implements CommandContext {
     ///
     /// @throws CommandError           as the reply
     /// @throws ScriptStoppedException if the command exceeds a limit
-    void performQueued(CommandInfo command, Arguments arguments, RespWriter out) {
-        var planner = plannerOf(command.actionFor(arguments));
+    void performQueued(ServedCommand command, Arguments arguments, ReplyWriter out) {
+        var planner = Action.plannerOf(command.actionFor(arguments));
         if (planner == null) throw new IllegalArgumentException(command.name() + " has no plan");
         isResp3 = out.isResp3();
         CommandPlan plan;
@@ -142,7 +141,7 @@ final class ProgramRun implements CommandContext {
     ///
     /// @return false if the reply is an error that Redis does not have
     /// @throws ScriptStoppedException if the command exceeds a limit
-    boolean call(Arguments arguments, RespWriter out) {
+    boolean call(Arguments arguments, ReplyWriter out) {
         charge(COMMAND_STEPS);
         var command = host.commands().find(arguments);
         if (command == null) {
@@ -158,20 +157,20 @@ final class ProgramRun implements CommandContext {
         }
     }
 
-    private boolean call(CommandInfo command, Arguments arguments, RespWriter out) {
-        if (!command.accepts(arguments.count()))
+    private boolean call(ServedCommand command, Arguments arguments, ReplyWriter out) {
+        if (!command.spec().accepts(arguments.count()))
             throw new CommandError("ERR Wrong number of args calling Redis command from script");
         if (command.is(CommandFlag.NOSCRIPT)) throw new CommandError(NOT_ALLOWED);
-        var denial = command.denialBeforeStart(access, arguments);
+        var denial = command.rights().denialBeforeStart(access, arguments);
         if (denial != null) throw denied(denial.kind());
         var action = command.actionFor(arguments);
         if (action instanceof Action.Immediate(Action.SimpleAnswer answer)) {
             answer.writeIn(this, arguments, out);
             return true;
         }
-        var planner = plannerOf(action);
+        var planner = Action.plannerOf(action);
         if (planner == null) {
-            boolean listsKeys = command.is(CommandFlag.READONLY) && command.keys().isEmpty();
+            boolean listsKeys = command.is(CommandFlag.READONLY) && command.spec().keys().isEmpty();
             throw CommandError
                     .unsupported(NOT_ALLOWED + (listsKeys ? ": scripts cannot list keys" : ""));
         }
@@ -190,7 +189,7 @@ final class ProgramRun implements CommandContext {
     private static boolean existsInRedis(Refusal refusal) {
         return switch (refusal) {
             case Refusal.ConditionFailed _, Refusal.Arithmetic _, Refusal.Forbidden _ -> true;
-            case Refusal.Rejected _ -> !refusal.equals(PATTERN_TOO_LONG);
+            case Refusal.Rejected _ -> !refusal.equals(Glob.TOO_LONG);
             case Refusal.Malformed _ -> refusal.equals(Refusal.WRONG_TYPE);
             case Refusal.OverLimit _, Refusal.Conflict _, Refusal.StorageFull _, Refusal.Lost _, Refusal.Forgotten _ ->
                 false;
@@ -203,17 +202,12 @@ final class ProgramRun implements CommandContext {
         charge(COMMAND_STEPS);
         var command = host.commands().find(arguments);
         if (command == null) return null;
-        if (command.accepts(arguments.count()))
+        if (command.spec().accepts(arguments.count()))
             return command.denial(access, this, arguments) == null;
-        return command.kind() == null || access.allows(command.kind());
+        return command.rights().kind() == null || access.allows(command.rights().kind());
     }
 
-    private static CommandPlan.@Nullable Planner plannerOf(Action action) {
-        if (action instanceof Action.Reads(var planner)) return planner;
-        return action instanceof Action.Writes(var planner, var _) ? planner : null;
-    }
-
-    private Outcome perform(Step step, CommandInfo command) {
+    private Outcome perform(Step step, ServedCommand command) {
         var outcome = draft.perform(step);
         charge(0);
         if (outcome instanceof Outcome.Refused(Refusal.OverLimit over)) stopAtLimit(over, command);
@@ -221,7 +215,7 @@ final class ProgramRun implements CommandContext {
     }
 
     /// A limit also stops a script that uses `redis.pcall`: going on would keep only a part of the writes that belong together.
-    private static void stopAtLimit(Refusal.@Nullable OverLimit over, CommandInfo command) {
+    private static void stopAtLimit(Refusal.@Nullable OverLimit over, ServedCommand command) {
         if (over != null) throw ScriptStoppedException.limit(over, command.name());
     }
 

@@ -9,10 +9,10 @@ import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaString;
 import org.bellwether.lua.value.LuaTable;
 import org.bellwether.lua.value.LuaValues;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.server.connections.RateLimitedLogger;
 import org.bellwether.server.resp.connection.RespConfig;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
 import org.bellwether.server.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -162,7 +162,7 @@ final class RedisApi {
             state.chargeSteps(text.length() / ARGUMENT_BYTES_PER_STEP);
             words[i] = text.bytes();
         }
-        return new Arguments(words);
+        return Arguments.of(words);
     }
 
     private Object aclCheck(LuaArguments arguments) {

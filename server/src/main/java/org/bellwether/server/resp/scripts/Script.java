@@ -8,8 +8,8 @@ import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.Set;
 import org.bellwether.api.Bytes;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
 /// The text of a script for `EVAL`.

@@ -1,7 +1,7 @@
 package org.bellwether.server.resp.scripts;
 
 import org.bellwether.api.Bytes;
-import org.bellwether.server.resp.protocol.Arguments;
+import org.bellwether.redis.toolkit.Arguments;
 
 /// One run of a script or a function.
 ///

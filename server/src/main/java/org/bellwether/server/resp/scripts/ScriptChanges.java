@@ -13,8 +13,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.ScriptRecord;
+import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.server.resp.connection.RespRequest;
-import org.bellwether.server.resp.protocol.CommandError;
 import org.jspecify.annotations.Nullable;
 
 /// Replicates the changes of the cluster's scripts that clients of this node ask for. The node sends one change at a time, and

@@ -1,29 +1,29 @@
 package org.bellwether.server.resp.scripts;
 
-import static org.bellwether.server.resp.connection.CommandFlag.ALLOW_BUSY;
-import static org.bellwether.server.resp.connection.CommandFlag.NOSCRIPT;
-import static org.bellwether.server.resp.connection.CommandFlag.NO_MANDATORY_KEYS;
-import static org.bellwether.server.resp.connection.CommandFlag.READONLY;
-import static org.bellwether.server.resp.connection.CommandFlag.SKIP_MONITOR;
-import static org.bellwether.server.resp.connection.CommandFlag.STALE;
+import static org.bellwether.redis.command.CommandFlag.ALLOW_BUSY;
+import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
+import static org.bellwether.redis.command.CommandFlag.NO_MANDATORY_KEYS;
+import static org.bellwether.redis.command.CommandFlag.READONLY;
+import static org.bellwether.redis.command.CommandFlag.SKIP_MONITOR;
+import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
-import org.bellwether.server.resp.connection.AclCategory;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.command.KeyFlag;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.Action;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandRow;
-import org.bellwether.server.resp.connection.CommandRow.Group;
-import org.bellwether.server.resp.connection.KeyFlag;
-import org.bellwether.server.resp.connection.Permission;
 import org.bellwether.server.resp.connection.RespRequest;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.server.resp.rights.Permission;
 import org.bellwether.server.resp.scripts.EvalCommand.Source;
+import org.bellwether.server.resp.table.CommandRow;
+import org.bellwether.server.resp.table.CommandRow.Group;
 
 /// `EVAL`, `FCALL` and their forms, and `SCRIPT`.
 public final class ScriptCommands {
@@ -43,7 +43,7 @@ public final class ScriptCommands {
         this.scripts = scripts;
     }
 
-    public static List<CommandInfo> rows(NodeScripts scripts) {
+    public static List<ServedCommand> rows(NodeScripts scripts) {
         var commands = new ScriptCommands(scripts);
         return List.of(
                 commands.writing("eval", Source.TEXT).note(UNKNOWN_USE + "RW and UPDATE")
@@ -76,7 +76,7 @@ public final class ScriptCommands {
                 .runsScript(new EvalCommand(scripts, source, true));
     }
 
-    private List<CommandInfo> subcommands() {
+    private List<ServedCommand> subcommands() {
         return List.of(
                 SCRIPTING.command("script|debug", 3, NOSCRIPT).needs(Permission.LOGIN)
                         .immediate(ScriptCommands::debug)
@@ -97,7 +97,7 @@ public final class ScriptCommands {
     }
 
     /// A script never runs while another command does, so there is none to stop.
-    static CommandInfo kill(String name, String since) {
+    static ServedCommand kill(String name, String since) {
         return SCRIPTING.command(name, 2, NOSCRIPT, ALLOW_BUSY)
                 .tips(ALL_SHARDS, "response_policy:one_succeeded").needs(Permission.LOGIN)
                 .immediate((_, _, out) -> out.error("NOTBUSY No scripts in execution right now."))
@@ -119,17 +119,17 @@ public final class ScriptCommands {
         return arguments.is(index, "sync") || arguments.is(index, "async");
     }
 
-    private static void debug(Session session, Arguments arguments, RespWriter out) {
+    private static void debug(Session session, Arguments arguments, ReplyWriter out) {
         if (arguments.is(2, "yes") || arguments.is(2, "sync"))
             throw new CommandError("ERR there is no debugger for scripts");
         if (!arguments.is(2, "no")) throw new CommandError("ERR Use SCRIPT DEBUG YES/SYNC/NO");
         out.ok();
     }
 
-    private void exists(Session session, Arguments arguments, RespWriter out) {
+    private void exists(Session session, Arguments arguments, ReplyWriter out) {
         out.array(arguments.count() - 2);
         for (int i = 2; i < arguments.count(); i++) {
-            var script = scripts.find(session.server().store(), Script.normalize(arguments.get(i)));
+            var script = scripts.find(session.server().store(), Script.normalize(arguments.raw(i)));
             out.integer(script == null ? 0 : 1);
         }
     }
@@ -139,7 +139,7 @@ public final class ScriptCommands {
         if (arguments.count() > 3 || arguments.count() == 3 && !isFlushMode(arguments, 2))
             throw new CommandError("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
         scripts.dropLocal();
-        scripts.changes().make(request, LoadedScripts::flushScripts, RespWriter::ok);
+        scripts.changes().make(request, LoadedScripts::flushScripts, ReplyWriter::ok);
     }
 
     private void load(RespRequest request) {
@@ -157,7 +157,7 @@ public final class ScriptCommands {
     }
 
     /// The reply cannot wait, so the other nodes get the script a little later.
-    private void loadInTransaction(Session session, Arguments arguments, RespWriter out) {
+    private void loadInTransaction(Session session, Arguments arguments, ReplyWriter out) {
         var store = session.server().store();
         var script = compile(arguments);
         scripts.keep(store, script);

@@ -17,9 +17,9 @@ import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaString;
 import org.bellwether.lua.value.LuaTable;
 import org.bellwether.lua.value.LuaValues;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
-import org.bellwether.server.resp.protocol.RespWriter;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.jspecify.annotations.Nullable;
 
 /// Compiles and runs scripts and functions, with the globals and the error messages of Redis.
@@ -175,7 +175,7 @@ final class ScriptEngine {
     /// Writes the reply of a script, which may be an error.
     ///
     /// @throws ScriptStoppedException if the script exceeds a limit, or ends with another error that Redis does not have
-    void runScript(Compiled script, ScriptCall call, RespWriter out) {
+    void runScript(Compiled script, ScriptCall call, ReplyWriter out) {
         run(scriptGlobals, call, out, () -> {
             lua.setGlobal(KEYS, keys(call));
             lua.setGlobal(ARGV, otherArguments(call));
@@ -184,7 +184,7 @@ final class ScriptEngine {
     }
 
     /// Like [#runScript].
-    void runFunction(LoadedScripts.Callable callable, ScriptCall call, RespWriter out) {
+    void runFunction(LoadedScripts.Callable callable, ScriptCall call, ReplyWriter out) {
         var library = callable.library();
         var chunk = compileLibrary(library.sha(), library.code(), call.run()).chunk;
         run(libraryGlobals, call, out, () -> {
@@ -194,7 +194,7 @@ final class ScriptEngine {
         });
     }
 
-    private void run(LuaGlobals globals, ScriptCall call, RespWriter out,
+    private void run(LuaGlobals globals, ScriptCall call, ReplyWriter out,
             Supplier<@Nullable Object> body) {
         var run = call.run();
         run.charge(0);
@@ -256,7 +256,7 @@ final class ScriptEngine {
     private LuaTable strings(Arguments arguments, int first, int count) {
         var table = state.newTable(count, 0);
         for (int i = 0; i < count; i++)
-            table.set(i + 1, LuaString.wrap(arguments.get(first + i)));
+            table.set(i + 1, LuaString.wrap(arguments.raw(first + i)));
         return table;
     }
 }

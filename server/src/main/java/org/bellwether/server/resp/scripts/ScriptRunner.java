@@ -6,10 +6,10 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Draft;
 import org.bellwether.api.Limits;
 import org.bellwether.api.ProgramRunner;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.server.connections.RateLimitedLogger;
 import org.bellwether.server.resp.connection.Action;
-import org.bellwether.server.resp.protocol.Arguments;
-import org.bellwether.server.resp.protocol.CommandError;
 import org.bellwether.server.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -82,7 +82,7 @@ public final class ScriptRunner implements ProgramRunner {
         var command = host.commands().find(arguments);
         var refusal = host.commands().refusal(command, arguments);
         if (command == null || refusal != null) throw new CommandError(String.valueOf(refusal));
-        var denial = command.denialBeforeStart(run.access(), arguments);
+        var denial = command.rights().denialBeforeStart(run.access(), arguments);
         if (denial != null) throw new CommandError(denial.error());
         if (!(command.action() instanceof Action.RunsScript(EvalCommand eval))) {
             run.performQueued(command, arguments, out);

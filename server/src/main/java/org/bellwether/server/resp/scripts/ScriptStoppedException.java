@@ -3,6 +3,7 @@ package org.bellwether.server.resp.scripts;
 import java.io.Serial;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Refusal.OverLimit.Subject;
 
 /// Stops a program and drops its writes. A script cannot catch it.
 ///
@@ -25,12 +26,10 @@ final class ScriptStoppedException extends RuntimeException {
     /// @param command that has exceeded the limit
     static ScriptStoppedException limit(Refusal.OverLimit over, String command) {
         var amount = over.limit() + " " + over.unit();
-        return limit(switch (over.what()) {
-            case "transaction" -> amount + " in its writes";
-            case "answer" -> amount + " in the replies to its commands";
-            default -> "%s in '%s' (%s of %d %s)".formatted(amount, command, over.what(),
-                    over.actual(), over.unit());
-        });
+        if (over.isAbout(Subject.TRANSACTION)) return limit(amount + " in its writes");
+        if (over.isAbout(Subject.ANSWER)) return limit(amount + " in the replies to its commands");
+        return limit("%s in '%s' (%s of %d %s)".formatted(amount, command, over.what(),
+                over.actual(), over.unit()));
     }
 
     static ScriptStoppedException steps() {

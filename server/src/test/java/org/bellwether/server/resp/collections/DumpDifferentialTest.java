@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
-import org.bellwether.rdb.RdbWriter;
+import org.bellwether.redis.rdb.RdbWriter;
 import org.bellwether.server.resp.RespClient;
 import org.bellwether.server.resp.collections.DocumentedCommand.Parameter;
 import org.junit.jupiter.api.Tag;

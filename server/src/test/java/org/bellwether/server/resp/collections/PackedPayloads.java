@@ -7,8 +7,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import org.bellwether.rdb.Listpack;
-import org.bellwether.rdb.RdbWriter;
+import org.bellwether.redis.rdb.Listpack;
+import org.bellwether.redis.rdb.RdbWriter;
 
 /// Payloads for `RESTORE` that Redis 7.0 does not write. In their texts each char is one byte.
 final class PackedPayloads {

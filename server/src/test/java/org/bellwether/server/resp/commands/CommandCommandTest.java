@@ -7,16 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
+import org.bellwether.redis.command.CommandTable;
+import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.server.resp.RespReader;
-import org.bellwether.server.resp.connection.CommandTable;
-import org.bellwether.server.resp.protocol.Arguments;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.protocol.RespWriterTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 public class CommandCommandTest {
-    private static final CommandTable TABLE = AllCommands.table();
+    private static final CommandTable<ServedCommand> TABLE = AllCommands.table();
 
     static String reply(boolean resp3, String line) {
         return RespWriterTest.written(resp3, out -> {

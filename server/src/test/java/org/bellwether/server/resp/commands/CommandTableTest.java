@@ -1,5 +1,6 @@
 package org.bellwether.server.resp.commands;
 
+import java.util.StringJoiner;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,26 +11,26 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.bellwether.server.resp.connection.AclCategory;
-import org.bellwether.server.resp.connection.CommandFlag;
-import org.bellwether.server.resp.connection.CommandInfo;
-import org.bellwether.server.resp.connection.CommandTable;
-import org.bellwether.server.resp.protocol.Arguments;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.command.CommandFlag;
+import org.bellwether.redis.command.CommandTable;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.server.resp.connection.ServedCommand;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 public class CommandTableTest {
-    private static final CommandTable TABLE = AllCommands.table();
+    private static final CommandTable<ServedCommand> TABLE = AllCommands.table();
 
     private static @Nullable String refusal(String... words) {
         var arguments = Arguments.of(words);
         return TABLE.refusal(TABLE.find(arguments), arguments);
     }
 
-    public static List<CommandInfo> everything() {
-        var all = new ArrayList<CommandInfo>();
+    public static List<ServedCommand> everything() {
+        var all = new ArrayList<ServedCommand>();
         for (var command : TABLE.list()) {
             all.add(command);
             all.addAll(command.subcommands().list());
@@ -85,14 +86,14 @@ public class CommandTableTest {
     void rowsAreComplete() {
         for (var command : everything()) {
             var name = command.name();
-            assertTrue(command.summary().endsWith("."), name);
-            assertTrue(command.since().matches("\\d\\.\\d+\\.\\d+"), name);
-            assertTrue(command.arity() != 0, name);
+            assertTrue(command.spec().summary().endsWith("."), name);
+            assertTrue(command.spec().since().matches("\\d\\.\\d+\\.\\d+"), name);
+            assertTrue(command.spec().arity() != 0, name);
             assertFalse(command.is(CommandFlag.WRITE) && command.is(CommandFlag.READONLY), name);
             assertEquals(command.is(CommandFlag.FAST),
-                    !command.categories().contains(AclCategory.SLOW), name);
+                    !command.spec().categories().contains(AclCategory.SLOW), name);
             if (command.is(CommandFlag.WRITE)) {
-                assertTrue(command.categories().contains(AclCategory.WRITE), name);
+                assertTrue(command.spec().categories().contains(AclCategory.WRITE), name);
             }
         }
     }
@@ -140,15 +141,17 @@ public class CommandTableTest {
             "'COPY a b', '1 2'", "'RENAME a b', '1 2'", "'OBJECT ENCODING k', 2",
             "'WATCH a b', '1 2'", "'EVAL s 2 a b c', '3 4'", "'EVAL s 0 a', ''",
             "'FCALL f 2 a', ''",
-            "'SET k v GET', 1", "PING, ''"})
+            "'SET k v GET', 1", "PING, ''", "'GEORADIUSBYMEMBER g store 10 km', 1",
+            "'GEORADIUS g 0 0 1 km STORE storedist ASC', '1 7'",
+            "'GEORADIUS g 0 0 1 km STORE a STORE b', '1 7 9'", "'SORT k BY store GET x', 1",
+            "'XREADGROUP COUNT 1 GROUP streams c STREAMS k >', 7"})
     void keyPositions(String line, String positions) {
         var arguments = Arguments.of(line.split(" ", -1));
         var command = TABLE.find(arguments);
         assertNotNull(command);
-        var found = new StringBuilder();
-        for (int at : command.keyPositions(arguments)) {
-            found.append(found.isEmpty() ? "" : " ").append(at);
-        }
+        var found = new StringJoiner(" ");
+        for (var keys : command.spec().keys())
+            keys.forEach(arguments, at -> found.add(Integer.toString(at)));
         assertEquals(positions, found.toString());
     }
 }

@@ -1,5 +1,6 @@
 package org.bellwether.server.resp.protocol;
 
+import org.bellwether.redis.toolkit.Arguments;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.nio.ByteBuffer;

@@ -10,6 +10,7 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import java.lang.management.ManagementFactory;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,7 +38,7 @@ public class RespWriterTest {
 
     @Test
     void typesOfBothProtocols() {
-        assertReply("+OK\r\n", RespWriter::ok);
+        assertReply("+OK\r\n", ReplyWriter::ok);
         assertReply("+PONG\r\n", w -> w.simpleString("PONG"));
         assertReply("-ERR syntax error\r\n", w -> w.error("ERR syntax error"));
         assertReply(":0\r\n", w -> w.integer(0));

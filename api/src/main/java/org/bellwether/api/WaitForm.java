@@ -1,0 +1,17 @@
+package org.bellwether.api;
+
+/// The arguments of a command that can wait for data, in a [BlockingCall].
+public enum WaitForm {
+    /// The command never waits.
+    NONE,
+    /// Keys, then a timeout, as in `BLPOP`.
+    POP,
+    /// A source, a target, options, then a timeout, as in `BLMOVE`.
+    MOVE,
+    /// A timeout, the number of keys, the keys, a side and `COUNT`, as in `BLMPOP`.
+    MULTI_POP,
+    /// Those of `XREAD`.
+    STREAM_READ,
+    /// Those of `XREADGROUP`.
+    GROUP_READ
+}

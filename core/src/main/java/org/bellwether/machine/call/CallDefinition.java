@@ -1,0 +1,30 @@
+package org.bellwether.machine.call;
+
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisSignature;
+import org.bellwether.api.Result;
+import org.bellwether.api.Step;
+import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.scope.CommandScope;
+import org.bellwether.machine.scope.RefusalException;
+import org.jspecify.annotations.Nullable;
+
+/// A command that the state machine performs from its arguments. All methods are pure.
+public interface CallDefinition extends RedisSignature {
+    /// Reads and changes keys in the scope. The changes, the result and the counted work are rules of
+    /// the state machine: they must be the same on all nodes, and in all later programs.
+    ///
+    /// @throws RefusalException then none of the changes count
+    Result perform(RedisCall call, CommandScope scope);
+
+    /// Returns what the leader needs to estimate the work before it appends the call.
+    CallCost cost(RedisCall call);
+
+    /// Returns the type whose elements the command [waits][#waitForm] for.
+    ValueType awaitedType();
+
+    /// Returns the typed command or read that replaces the call under rules without collections and
+    /// databases; null if there is none.
+    @Nullable
+    Step beforeCollections(RedisCall call);
+}

@@ -1,0 +1,55 @@
+package org.bellwether.machine.call;
+
+import org.bellwether.api.Bytes;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisSignature;
+import org.bellwether.api.WaitForm;
+import org.bellwether.fields.NamedCall;
+import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.scope.CommandScope;
+import org.jspecify.annotations.Nullable;
+
+/// The calls of a state machine, and what it needs to know of the collections that they store. It
+/// has no state, so any thread may use it.
+public interface CallTable {
+    /// Returns the command with this [RedisSignature#name]; null if there is none.
+    @Nullable
+    CallDefinition find(String name);
+
+    /// Returns what a collection of this type does when its timer is due; null if it sets none.
+    @Nullable
+    CollectionTimer timerOf(ValueType type);
+
+    /// Returns how many entries of a stream are new to a group; -1 if there is no such group.
+    long undeliveredEntries(CommandScope scope, Bytes key, Bytes group);
+
+    /// Returns the ID of a stream's last entry, as an argument for a call that waits for the next.
+    Bytes lastEntryId(CommandScope scope, Bytes key);
+
+    /// @throws IllegalArgumentException if the name or the number of arguments is wrong
+    default RedisCall resolve(NamedCall call) {
+        return new RedisCall(require(call.name()), call.arguments(), call.isResp3());
+    }
+
+    /// Returns the definition for a call, which a user of the `api` may have made with a signature
+    /// of its own.
+    ///
+    /// @throws IllegalArgumentException if the call does not fit a definition
+    default CallDefinition definitionOf(RedisCall call) {
+        var given = call.signature();
+        var defined = require(given.name());
+        if (defined.equals(given)) return defined;
+        var resolved = resolve(NamedCall.of(call));
+        if (given.writes() != defined.writes() || given.waitForm() != defined.waitForm()
+                || given.firstVersion(call.arguments()) != defined.firstVersion(call.arguments())
+                || !call.keys().equals(resolved.keys()) && given.waitForm() != WaitForm.NONE)
+            throw new IllegalArgumentException("this is not the signature of " + given.name());
+        return defined;
+    }
+
+    private CallDefinition require(String name) {
+        var defined = find(name);
+        if (defined == null) throw new IllegalArgumentException("no call is named " + name);
+        return defined;
+    }
+}

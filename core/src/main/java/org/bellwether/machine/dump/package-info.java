@@ -1,5 +1,0 @@
-/// The commands on Redis's format for single values: `DUMP` and `RESTORE`.
-@NullMarked
-package org.bellwether.machine.dump;
-
-import org.jspecify.annotations.NullMarked;

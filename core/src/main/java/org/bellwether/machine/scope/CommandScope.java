@@ -1,0 +1,98 @@
+package org.bellwether.machine.scope;
+
+import java.util.Objects;
+import org.bellwether.api.Limits;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.Keyspace;
+import org.bellwether.machine.tree.Work;
+import org.bellwether.storage.Stamp;
+
+/// The keys, the clocks and the work of one run of a command or a timer.
+public class CommandScope {
+    private final Setting setting;
+    private final StagedKeys staged;
+    private final StagedDatabase database;
+
+    /// The inputs of a command beside its arguments.
+    ///
+    /// @param nowMillis     see [CommandScope#nowMillis]
+    /// @param seed          of random numbers; for a write it is the same on all nodes
+    /// @param replyBytesMax the last string may exceed it
+    public record Setting(int database, long nowMillis, long seed, Work work, int replyBytesMax,
+            Limits limits) {}
+
+    public CommandScope(Keyspace keyspace, Setting setting) {
+        this.setting = setting;
+        this.staged = new StagedKeys(keyspace, setting.work);
+        this.database = new StagedDatabase(staged, setting.database);
+    }
+
+    /// Creates another way to the same changes and the same work.
+    protected CommandScope(CommandScope same) {
+        this.setting = same.setting;
+        this.staged = same.staged;
+        this.database = same.database;
+    }
+
+    /// Returns a scope that counts no work. It sees none of the changes in this one.
+    public final CommandScope uncounted() {
+        return new CommandScope(staged.keyspace, new Setting(setting.database, setting.nowMillis,
+                setting.seed, new Work(Long.MAX_VALUE), setting.replyBytesMax, setting.limits));
+    }
+
+    /// Makes the changes of a command that has ended.
+    public final void commit(ChangedKeyspace keyspace) {
+        staged.commit(keyspace);
+    }
+
+    /// Like [#commit], if only the form in which collections are stored has changed. It takes no
+    /// revision, so a client that watches the keys sees no change.
+    public final void commitSameContents(ChangedKeyspace keyspace) {
+        staged.commitSameContents(keyspace);
+    }
+
+    /// Returns the database that the client has selected.
+    public final StagedDatabase keys() {
+        return database;
+    }
+
+    public final StagedDatabase database(int number) {
+        return new StagedDatabase(staged, Objects.checkIndex(number, Limits.DATABASES));
+    }
+
+    /// Returns the keys without staging, for a write that changes whole databases and nothing else.
+    public final ChangedKeyspace wholeDatabases() {
+        return (ChangedKeyspace) staged.keyspace;
+    }
+
+    /// Trees and the reply count their own work. A command adds that of its loops, sorting and
+    /// parsing, and the memory of what it collects.
+    public final Work work() {
+        return setting.work;
+    }
+
+    public final Limits limits() {
+        return setting.limits;
+    }
+
+    /// Returns the version of the rules in effect. A write that is corrected must keep its behaviour
+    /// under older versions, so that all nodes apply a log alike.
+    public final int rulesVersion() {
+        return staged.keyspace.rulesVersion();
+    }
+
+    /// Returns the clocks of the last applied entry, which decide what has expired.
+    public final Stamp clocks() {
+        return staged.keyspace.now();
+    }
+
+    /// Returns the time in milliseconds since 1970: that of its entry for a write, and the node's
+    /// estimate for a read. It can go back if the leader's clock does.
+    public final long nowMillis() {
+        return setting.nowMillis;
+    }
+
+    protected final Setting setting() {
+        return setting;
+    }
+}

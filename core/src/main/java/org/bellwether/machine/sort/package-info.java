@@ -1,5 +1,0 @@
-/// The commands on the order of elements: `SORT`.
-@NullMarked
-package org.bellwether.machine.sort;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The commands on streams.
-@NullMarked
-package org.bellwether.machine.stream;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,75 @@
+package org.bellwether.request;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.api.Command;
+import org.bellwether.api.Read;
+import org.bellwether.api.Step;
+import org.bellwether.api.StoreRequest;
+import org.bellwether.api.Upload;
+
+/// A request, taken apart: the commands and reads in it, each with its database and its keys. Rights,
+/// queues, estimates of work and read-ahead all use this, so none of them knows how transactions,
+/// batches and databases wrap each other.
+///
+/// @param parts in their order; watched keys come first, as [Read.Unchanged]
+public record RequestDescription(StoreRequest request, List<RequestPart> parts) {
+    public static RequestDescription of(StoreRequest request) {
+        var parts = new ArrayList<RequestPart>(1);
+        add(0, request, parts);
+        return new RequestDescription(request, parts);
+    }
+
+    private static void add(int database, StoreRequest request, List<RequestPart> parts) {
+        switch (request) {
+            case Command.Single _, Command.Call _, Command.Edit _, Command.Expire _ ->
+                parts.add(new RequestPart(database, request));
+            case Command.InDatabase(int other, var command) -> add(other, command, parts);
+            case Read.InDatabase(int other, var read) -> add(other, read, parts);
+            case Command.Batch(var commands) -> {
+                for (var command : commands)
+                    add(database, command, parts);
+            }
+            case Command.Transaction(var watches, var steps) -> {
+                for (var watch : watches)
+                    add(database, new Read.Unchanged(watch), parts);
+                for (var step : steps)
+                    add(database, step, parts);
+            }
+            case Upload.Finish finish -> parts.add(new RequestPart(finish.database(), finish));
+            case Read.ScanDatabase(int other, var scan) -> add(other, scan, parts);
+            case Command.Rename _, Command.Copy _, Command.Clear _, Command.Change _, Command.Program _, Upload.Piece _, Read _ ->
+                parts.add(new RequestPart(database, request));
+        }
+    }
+
+    /// See [RulesVersion#neededBy].
+    public int rulesVersion() {
+        return RulesVersion.neededBy(request);
+    }
+
+    /// Returns the number of commands and keys that the request counts as in an entry.
+    public int weight() {
+        if (request instanceof Step step) return step.parts();
+        int weight = 1;
+        if (request instanceof Command.Transaction transaction) {
+            for (var step : transaction.steps())
+                weight += step.parts();
+        }
+        return weight;
+    }
+
+    /// Returns how many stored values the result of a write may contain. The value in a failed
+    /// condition counts only in a transaction; otherwise clients do not get it. Most calls and
+    /// programs return a number, and the leader limits their outputs of one turn together.
+    public long returnedValuesMax() {
+        long values = 0;
+        if (request instanceof Command.Transaction transaction) {
+            for (var step : transaction.steps())
+                values += step.valuesMax();
+        } else if (parts.size() == 1 && parts.getFirst().returnsValue()) {
+            values = 1;
+        }
+        return values;
+    }
+}

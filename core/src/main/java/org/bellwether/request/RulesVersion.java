@@ -1,0 +1,69 @@
+package org.bellwether.request;
+
+import java.util.List;
+import org.bellwether.api.Command;
+import org.bellwether.api.Expiry;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Read;
+import org.bellwether.api.StoreRequest;
+import org.bellwether.api.Upload;
+
+/// The versions of the rules by which commands change the state. Every program supports all versions
+/// up to its newest one, so that a log has the same effect everywhere. A new version comes into
+/// effect through a log entry, when all nodes support it. A new cluster starts with the newest.
+public final class RulesVersion {
+    /// The typed commands on strings, and the changes of the membership.
+    public static final int V1 = 1;
+    /// Lease reads. The first release has this version.
+    public static final int V3 = 3;
+    /// Collections, databases, long strings, scripts, users, and expiry times that are far away.
+    public static final int V4 = 4;
+    /// Options that version 4 does not know. No program applies it. Reads with such an option work
+    /// all the same, because they stay out of the log.
+    public static final int V5 = 5;
+
+    /// The newest version that this program applies.
+    public static final int NEWEST = V4;
+
+    private RulesVersion() {}
+
+    /// Returns the first version in which the log can contain this request. It allocates nothing,
+    /// because every node asks for each command that it applies.
+    public static int neededBy(StoreRequest request) {
+        return switch (request) {
+            case Command.Put put -> neededBy(put.expiry());
+            case Command.Expire expire -> neededBy(expire.expiry());
+            case Command.Call(var call) -> call.signature().firstVersion(call.arguments());
+            case Read.Query query ->
+                query.call().signature().firstVersion(query.call().arguments());
+            case Command.InDatabase(var _, var command) -> Math.max(V4, neededBy(command));
+            case Read.InDatabase(var _, var read) -> Math.max(V4, neededBy(read));
+            case Command.Batch(var commands) -> neededByAll(commands);
+            case Command.Transaction(var _, var steps) -> neededByAll(steps);
+            case Command.Delete _, Command.Edit _, Command.Rename _, Command.Copy _ -> V1;
+            case Command.Clear _, Read.Get _, Read.GetMany _, Read.Count _, Read.Size _ -> V1;
+            case Command.Join _, Command.Remove _, Command.Move _, Command.SetVoters _ -> V1;
+            case Command.Transfer _, Command.Upgrade _, Read.Scan _ -> V1;
+            case Command.SetLeaseReads _ -> V3;
+            case Command.SetSecurity _, Command.SetScripts _, Command.Program _ -> V4;
+            case Upload.Piece _, Upload.Finish _, Read.Describe _, Read.Unchanged _ -> V4;
+            case Read.Program _, Read.ScanDatabase _ -> V4;
+        };
+    }
+
+    private static int neededByAll(List<? extends StoreRequest> requests) {
+        int version = V1;
+        for (int i = 0; i < requests.size(); i++)
+            version = Math.max(version, neededBy(requests.get(i)));
+        return version;
+    }
+
+    private static int neededBy(Expiry expiry) {
+        boolean isFar = switch (expiry) {
+            case Expiry.Never _, Expiry.Keep _ -> false;
+            case Expiry.At(long millis) -> millis > Limits.EXPIRY_MILLIS_MAX;
+            case Expiry.In(long millis) -> millis > Limits.EXPIRY_MILLIS_MAX;
+        };
+        return isFar ? V4 : V1;
+    }
+}

@@ -1,0 +1,197 @@
+package org.bellwether.redis.bits;
+
+import static org.bellwether.redis.command.CommandFlag.DENYOOM;
+import static org.bellwether.redis.command.CommandFlag.FAST;
+import static org.bellwether.redis.command.CommandFlag.READONLY;
+import static org.bellwether.redis.command.CommandFlag.WRITE;
+import static org.bellwether.redis.command.Family.BITMAP;
+import static org.bellwether.redis.command.KeyFlag.ACCESS;
+import static org.bellwether.redis.command.KeyFlag.OW;
+import static org.bellwether.redis.command.KeyFlag.RO;
+import static org.bellwether.redis.command.KeyFlag.RW;
+import static org.bellwether.redis.command.KeyFlag.UPDATE;
+import static org.bellwether.redis.command.KeyFlag.VARIABLE_FLAGS;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.bellwether.machine.call.Growth;
+import org.bellwether.machine.keyspace.StringPieces;
+import org.bellwether.machine.scope.StagedDatabase;
+import org.bellwether.machine.scope.StringValue;
+import org.bellwether.redis.command.CommandDefinition;
+import org.bellwether.redis.command.Invocation;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.request.RulesVersion;
+
+/// The commands on the bits of strings. Bit 0 is the highest bit of the first byte.
+public final class BitmapCommands {
+    static final String INVALID_OFFSET = "ERR bit offset is not an integer or out of range";
+    /// The last bit of Redis's longest string. Reads accept it, although strings are shorter here.
+    static final long OFFSET_MAX = (1L << 32) - 1;
+
+    private enum Operator {
+        AND, OR, XOR, NOT
+    }
+
+    private BitmapCommands() {}
+
+    public static List<CommandDefinition> definitions() {
+        return List.of(
+                BITMAP.command("setbit", 4, WRITE, DENYOOM).key(RW, ACCESS, UPDATE)
+                        .bounded().grows(BitmapCommands::growth)
+                        .handledBy(RulesVersion.V4, BitmapCommands::setBit)
+                        .since("2.2.0", "Sets one bit, and returns its previous value."),
+                BITMAP.command("getbit", 3, READONLY, FAST).key(RO, ACCESS)
+                        .handledBy(RulesVersion.V4, BitmapCommands::getBit)
+                        .since("2.2.0", "Returns one bit."),
+                BITMAP.command("bitop", -4, WRITE, DENYOOM).key(2, OW, UPDATE)
+                        .keyRange(3, -1, RO, ACCESS).linearIn("bytes of all strings")
+                        .handledBy(RulesVersion.V4, BitmapCommands::combine)
+                        .since("2.6.0", "Combines strings bit by bit, and stores the result."),
+                BITMAP.command("bitcount", -2, READONLY).key(RO, ACCESS).linearIn("bytes")
+                        .handledBy(RulesVersion.V4, BitRanges::count)
+                        .since("2.6.0", "Counts the bits that are 1."),
+                BITMAP.command("bitpos", -3, READONLY).key(RO, ACCESS)
+                        .linearIn("bytes searched")
+                        .handledBy(RulesVersion.V4, BitRanges::position)
+                        .since("2.8.7", "Returns the position of the first bit that is 0 or 1."),
+                BITMAP.command("bitfield", -2, WRITE, DENYOOM)
+                        .key(RW, ACCESS, UPDATE, VARIABLE_FLAGS).linearIn("operations given")
+                        .keyUse(BitFields::keyUse).grows(BitmapCommands::growth)
+                        .handledBy(RulesVersion.V4, BitFields::perform)
+                        .since("3.2.0", "Reads and changes integers at any bit position."),
+                BITMAP.command("bitfield_ro", -2, READONLY, FAST).key(RO, ACCESS)
+                        .linearIn("operations given")
+                        .handledBy(RulesVersion.V4, BitFields::perform)
+                        .since("6.0.0", "Reads integers at any bit position."));
+    }
+
+    private static void setBit(Invocation call) {
+        long offset = call.integer(2, 0, OFFSET_MAX, INVALID_OFFSET);
+        boolean isSet = call.integer(3, 0, 1, "ERR bit is not an integer or out of range") == 1;
+        var value = StringValue.findOrCreate(call, call.key(1));
+        long index = offset / Byte.SIZE;
+        var bytes = value.read(index, 1);
+        boolean wasSet = (bytes[0] & mask(offset)) != 0;
+        if (isSet != wasSet || index >= value.length()) {
+            if (isSet != wasSet) bytes[0] = (byte) (bytes[0] ^ mask(offset));
+            value.write(index, bytes);
+            call.keys().announce(call.key(1), "setbit");
+        }
+        call.reply().flag(wasSet);
+    }
+
+    private static void getBit(Invocation call) {
+        long offset = call.integer(2, 0, OFFSET_MAX, INVALID_OFFSET);
+        var value = StringValue.find(call, call.key(1));
+        call.reply().flag(
+                value != null && (value.read(offset / Byte.SIZE, 1)[0] & mask(offset)) != 0);
+    }
+
+    /// Returns the mask of a bit within its byte.
+    static int mask(long offset) {
+        return 0x80 >> (int) (offset % Byte.SIZE);
+    }
+
+    private static void combine(Invocation call) {
+        var operator = operator(call);
+        if (operator == Operator.NOT && call.count() != 4)
+            throw new CommandError("ERR BITOP NOT must be called with a single source key.");
+        var sources = new ArrayList<StringValue>();
+        int shortest = Integer.MAX_VALUE;
+        int longest = 0;
+        for (int i = 3; i < call.count(); i++) {
+            var source = StringValue.find(call, call.key(i));
+            int length = source == null ? 0 : source.length();
+            shortest = Math.min(shortest, length);
+            longest = Math.max(longest, length);
+            call.work().addBytes(length);
+            if (source != null) sources.add(source);
+        }
+        call.work().addBytes(longest);
+        call.work().hold(1, longest);
+        var result = new byte[longest];
+        if (operator == Operator.AND) Arrays.fill(result, 0, shortest, (byte) -1);
+        for (var source : sources) {
+            int end = operator == Operator.AND ? shortest : source.length();
+            for (int at = 0; at < end; at += StringPieces.PIECE_BYTES) {
+                apply(operator, source.read(at, Math.min(StringPieces.PIECE_BYTES, end - at)),
+                        result, at);
+            }
+        }
+        store(call, result);
+    }
+
+    private static Operator operator(Invocation call) {
+        if (call.is(1, "and")) return Operator.AND;
+        if (call.is(1, "or")) return Operator.OR;
+        if (call.is(1, "xor")) return Operator.XOR;
+        if (call.is(1, "not")) return Operator.NOT;
+        throw CommandError.syntax();
+    }
+
+    /// Each operator has its own loop, so that the JIT compiler can use vector instructions.
+    private static void apply(Operator operator, byte[] piece, byte[] result, int at) {
+        switch (operator) {
+            case AND -> {
+                for (int i = 0; i < piece.length; i++)
+                    result[at + i] &= piece[i];
+            }
+            case OR -> {
+                for (int i = 0; i < piece.length; i++)
+                    result[at + i] |= piece[i];
+            }
+            case XOR -> {
+                for (int i = 0; i < piece.length; i++)
+                    result[at + i] ^= piece[i];
+            }
+            case NOT -> {
+                for (int i = 0; i < piece.length; i++)
+                    result[at + i] = (byte) ~piece[i];
+            }
+        }
+    }
+
+    private static void store(Invocation call, byte[] result) {
+        var target = call.key(2);
+        // This also removes the expiry time.
+        boolean existed = call.keys().delete(target);
+        if (result.length > 0) {
+            StringValue.replace(call, target, result);
+            call.keys().announce(target, "set");
+        } else if (existed) {
+            call.keys().announce(target, StagedDatabase.GENERIC_EVENT, "del");
+        }
+        call.reply().integer(result.length);
+    }
+
+    /// An offset follows the key of `SETBIT`, or a type such as `u8`. With `#`, it counts fields of at
+    /// most 8 bytes.
+    private static Growth growth(Arguments arguments) {
+        long length = 0;
+        for (int i = 2; i < arguments.count(); i++) {
+            if (i > 2 && !isWrittenType(arguments, i - 1)) continue;
+            var offset = arguments.raw(i);
+            boolean countsFields = offset.length > 0 && offset[0] == '#';
+            long number = leadingNumber(offset, countsFields ? 1 : 0);
+            length = Math.max(length, countsFields ? number * Long.BYTES : number / Byte.SIZE);
+        }
+        return new Growth.Extends(arguments.bytes(1), length);
+    }
+
+    private static boolean isWrittenType(Arguments arguments, int at) {
+        var word = arguments.raw(at);
+        return word.length > 1 && (word[0] == 'i' || word[0] == 'u') && word[1] <= '9'
+                && !arguments.is(at - 1, "get");
+    }
+
+    /// Returns 0 if the text does not begin with a digit; the command then fails.
+    private static long leadingNumber(byte[] text, int from) {
+        long number = 0;
+        for (int at = from; at < text.length && text[at] >= '0' && text[at] <= '9'; at++)
+            number = Math.min(10 * number + text[at] - '0', 1L << Integer.SIZE);
+        return number;
+    }
+}

@@ -1,0 +1,5 @@
+/// The commands on the bits of strings.
+@NullMarked
+package org.bellwether.redis.bits;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,31 @@
+package org.bellwether.redis.command;
+
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.RedisCall;
+import org.bellwether.redis.toolkit.Arguments;
+
+/// The arguments of a [RedisCall], which keeps the command's name apart from the others.
+record CallArguments(String name, List<Bytes> allBytes) implements Arguments {
+    @Override
+    public int count() {
+        return allBytes.size() + 1;
+    }
+
+    @Override
+    public Bytes bytes(int index) {
+        return index == 0 ? Bytes.utf8(name) : allBytes.get(index - 1);
+    }
+
+    @Override
+    public byte[] raw(int index) {
+        return bytes(index).array();
+    }
+
+    long bytesAfterName() {
+        long bytes = 0;
+        for (var argument : allBytes)
+            bytes += argument.length();
+        return bytes;
+    }
+}

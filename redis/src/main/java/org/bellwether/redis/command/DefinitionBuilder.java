@@ -1,0 +1,134 @@
+package org.bellwether.redis.command;
+
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.bellwether.api.KeyUse;
+import org.bellwether.api.RedisSignature;
+import org.bellwether.api.Step;
+import org.bellwether.api.WaitForm;
+import org.bellwether.machine.call.CallCost;
+import org.bellwether.machine.call.Growth;
+import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.request.RulesVersion;
+import org.jspecify.annotations.Nullable;
+
+/// Builds a [CommandDefinition]. [#since] completes it. A command runs in one of two ways:
+///
+/// * [#plannedBy] translates it into a typed command or read, which HTTP and Java use too.
+/// * [#handledBy] puts its name and arguments into the log, and a [Handler] performs it.
+public final class DefinitionBuilder extends SpecBuilder<DefinitionBuilder> {
+    private final CallTraits traits = new CallTraits();
+    private List<CommandDefinition> subcommands = List.of();
+    private CommandPlan.@Nullable Planner planner;
+    private CommandDefinition.@Nullable ReadForm readForm;
+    private @Nullable Handler handler;
+
+    DefinitionBuilder(String group, String name, int arity, CommandFlag... flags) {
+        super(group, name, arity, flags);
+    }
+
+    @Override
+    protected DefinitionBuilder self() {
+        return this;
+    }
+
+    DefinitionBuilder subcommands(List<CommandDefinition> all) {
+        subcommands = all;
+        return cost("Depends on subcommand.");
+    }
+
+    /// With a handler too, the planner decides whether the command becomes a call.
+    public DefinitionBuilder plannedBy(CommandPlan.Planner typed) {
+        planner = typed;
+        return this;
+    }
+
+    /// With arguments that meet the condition, a command that can write is this read.
+    public DefinitionBuilder readsIf(Predicate<Arguments> condition, CommandPlan.Planner read) {
+        readForm = new CommandDefinition.ReadForm(condition, read);
+        return this;
+    }
+
+    /// @param rulesVersion the first [RulesVersion] that knows the command. A node with an older
+    ///                     program could not apply it, so the log never contains it before
+    public DefinitionBuilder handledBy(int rulesVersion, Handler performer) {
+        handler = performer;
+        traits.firstVersion = _ -> rulesVersion;
+        return this;
+    }
+
+    /// Follows [#handledBy], for an option that only later rules know.
+    public DefinitionBuilder optionSince(int rulesVersion, Predicate<Arguments> hasOption) {
+        var without = traits.firstVersion;
+        traits.firstVersion = arguments -> Math.max(without.applyAsInt(arguments),
+                hasOption.test(arguments) ? rulesVersion : 0);
+        return this;
+    }
+
+    /// Gives the call a typed replacement under rules without collections and databases.
+    public DefinitionBuilder beforeCollections(Function<Arguments, Step> replacement) {
+        traits.beforeCollections = replacement;
+        return this;
+    }
+
+    /// Corrects which keys the call reads and writes, where Redis's flags do not tell it exactly.
+    public DefinitionBuilder keyUse(BiFunction<Arguments, KeyUse, KeyUse> correction) {
+        traits.keyUse = correction;
+        return this;
+    }
+
+    /// The call waits if it finds no element of this type.
+    public DefinitionBuilder waits(WaitForm form, ValueType type) {
+        traits.waitForm = form;
+        traits.awaitedType = type;
+        return this;
+    }
+
+    /// See [RedisSignature#takesPayload].
+    public DefinitionBuilder takesPayload() {
+        traits.takesPayload = true;
+        return this;
+    }
+
+    /// See [CallCost#isBounded]. Without this, the leader puts fewer such calls into one entry.
+    public DefinitionBuilder bounded() {
+        traits.isBounded = _ -> true;
+        return this;
+    }
+
+    /// Like [#bounded], if the key is the only argument.
+    public DefinitionBuilder boundedWithoutCount() {
+        traits.isBounded = arguments -> arguments.count() == 2;
+        return this;
+    }
+
+    /// See [CallCost#multiplies].
+    public DefinitionBuilder multipliesIf(Predicate<Arguments> condition) {
+        traits.multiplies = condition;
+        return this;
+    }
+
+    /// For a call that stores something else than its arguments, or a result made of its other keys.
+    public DefinitionBuilder grows(Function<Arguments, Growth> growth) {
+        traits.growth = growth;
+        return this;
+    }
+
+    /// Completes the definition.
+    ///
+    /// @param version the first version of Redis or Valkey with this command
+    /// @throws IllegalStateException if it does not say how the command runs, or whether it writes
+    public CommandDefinition since(String version, String summary) {
+        var spec = spec(version, summary, !subcommands.isEmpty());
+        var handled = handler == null ? null : new HandledCommand(spec, handler, traits);
+        var first = planner == null ? handled : planner;
+        if (subcommands.isEmpty() && (first == null
+                || spec.is(CommandFlag.WRITE) == spec.is(CommandFlag.READONLY)))
+            throw new IllegalStateException("the definition of " + spec.name() + " is incomplete");
+        return new CommandDefinition(spec, new CommandNames<>(subcommands), first, readForm,
+                handled);
+    }
+}

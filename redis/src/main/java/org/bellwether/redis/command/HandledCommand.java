@@ -1,0 +1,171 @@
+package org.bellwether.redis.command;
+
+import java.util.List;
+import java.util.Locale;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.KeyUse;
+import org.bellwether.api.Read;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.Result;
+import org.bellwether.api.Step;
+import org.bellwether.api.WaitForm;
+import org.bellwether.machine.call.CallCost;
+import org.bellwether.machine.call.CallDefinition;
+import org.bellwether.machine.call.Growth;
+import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.scope.CommandScope;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.ReplyFormat;
+import org.bellwether.redis.toolkit.ReplyWriter;
+import org.jspecify.annotations.Nullable;
+
+/// A command that reaches the state machine as the client has sent it, and whose reply reaches the
+/// client as its [Handler] has written it.
+public final class HandledCommand implements CallDefinition, CommandPlan.Planner, ReplyFormat {
+    private final CommandSpec spec;
+    private final Handler handler;
+    private final CallTraits traits;
+    private final String name;
+    private final boolean writes;
+    private final boolean onlyRemoves;
+    /// Whether it writes some keys and only reads others.
+    private final boolean stores;
+    private final boolean hasOnlyFirstKey;
+
+    HandledCommand(CommandSpec spec, Handler handler, CallTraits traits) {
+        this.spec = spec;
+        this.handler = handler;
+        this.traits = traits;
+        var keys = spec.keys();
+        this.name = spec.name().toUpperCase(Locale.ROOT).replace('|', '_');
+        this.writes = spec.is(CommandFlag.WRITE);
+        this.onlyRemoves = writes && !spec.is(CommandFlag.DENYOOM)
+                && keys.stream().noneMatch(key -> key.flags().contains(KeyFlag.INSERT));
+        this.stores = writes && keys.stream().anyMatch(KeySpec::isReadOnly)
+                && !keys.stream().allMatch(KeySpec::isReadOnly);
+        this.hasOnlyFirstKey = keys.size() == 1 && keys.getFirst().isFixed()
+                && keys.getFirst().first() == 1 && keys.getFirst().last() == 0;
+    }
+
+    // For a front end.
+
+    @Override
+    public CommandPlan plan(PlanContext context, Arguments arguments) {
+        var call = new RedisCall(this, arguments.allBytes(), context.isResp3());
+        return new CommandPlan(writes
+                ? new Command.Call(call)
+                : new Read.Query(call, context.clusterMillis(), context.randomSeed()), this);
+    }
+
+    @Override
+    public void applied(Result result, ReplyWriter out) {
+        if (result instanceof Result.Output(var reply)) {
+            out.encoded(reply.array());
+        } else if (traits.waitForm == WaitForm.MOVE) {
+            out.nullBulkString();
+        } else {
+            out.nullArray();
+        }
+    }
+
+    // The signature.
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public String redisName() {
+        return spec.name();
+    }
+
+    @Override
+    public int arity() {
+        return spec.arity();
+    }
+
+    @Override
+    public boolean writes() {
+        return writes;
+    }
+
+    @Override
+    public boolean onlyRemoves() {
+        return onlyRemoves;
+    }
+
+    @Override
+    public boolean takesPayload() {
+        return traits.takesPayload;
+    }
+
+    @Override
+    public WaitForm waitForm() {
+        return traits.waitForm;
+    }
+
+    @Override
+    public int firstVersion(List<Bytes> arguments) {
+        return traits.firstVersion.applyAsInt(named(arguments));
+    }
+
+    @Override
+    public List<Bytes> keys(List<Bytes> arguments) {
+        return hasOnlyFirstKey ? List.of(arguments.getFirst()) : spec.keysIn(named(arguments));
+    }
+
+    @Override
+    public KeyUse keyUse(List<Bytes> arguments) {
+        var all = named(arguments);
+        return traits.keyUse.apply(all, writes
+                ? new KeyUse(spec.keysIn(all, KeySpec::showsValues),
+                        spec.keysIn(all, key -> !key.isReadOnly()))
+                : KeyUse.reading(keys(arguments)));
+    }
+
+    // For the state machine.
+
+    @Override
+    public Result perform(RedisCall call, CommandScope scope) {
+        var invocation = new Invocation(this, call, scope);
+        handler.perform(invocation);
+        return invocation.result();
+    }
+
+    @Override
+    public CallCost cost(RedisCall call) {
+        var arguments = named(call.arguments());
+        return new CallCost(traits.isBounded.test(arguments), traits.multiplies.test(arguments),
+                growth(arguments));
+    }
+
+    private Growth growth(CallArguments arguments) {
+        if (traits.growth != null) return traits.growth.apply(arguments);
+        if (stores) return Growth.ofResult(keyUse(arguments.allBytes()));
+        return spec.is(CommandFlag.DENYOOM)
+                ? new Growth.Adds(keys(arguments.allBytes()), arguments.bytesAfterName())
+                : Growth.NONE;
+    }
+
+    @Override
+    public ValueType awaitedType() {
+        return traits.awaitedType;
+    }
+
+    @Override
+    public @Nullable Step beforeCollections(RedisCall call) {
+        var replacement = traits.beforeCollections;
+        return replacement == null ? null : replacement.apply(named(call.arguments()));
+    }
+
+    private CallArguments named(List<Bytes> arguments) {
+        return new CallArguments(spec.name(), arguments);
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}

@@ -1,0 +1,68 @@
+package org.bellwether.redis.command;
+
+import org.bellwether.api.Bytes;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisSignature;
+import org.bellwether.api.Result;
+import org.bellwether.machine.scope.CommandScope;
+import org.bellwether.redis.toolkit.Arguments;
+
+/// One run of a [Handler]: the arguments, the keys, and the reply.
+public final class Invocation extends CommandScope implements Arguments {
+    private final RedisSignature command;
+    private final CallArguments arguments;
+    private final CallReply reply;
+    private long randomState;
+
+    Invocation(RedisSignature command, RedisCall call, CommandScope scope) {
+        super(scope);
+        this.command = command;
+        this.arguments = new CallArguments(command.redisName(), call.arguments());
+        this.reply = new CallReply(call.isResp3(), work(), setting().replyBytesMax());
+        this.randomState = setting().seed();
+    }
+
+    /// Returns the result of a handler that has returned. A blocking command that finds nothing
+    /// writes no reply.
+    Result result() {
+        return reply.isEmpty() ? Result.Absent.ABSENT : new Result.Output(reply.toBytes());
+    }
+
+    /// Returns the command's name as errors and events show it, such as `hset` or `xgroup|create`.
+    public String name() {
+        return arguments.name();
+    }
+
+    /// Whether the command may change data.
+    public boolean writes() {
+        return command.writes();
+    }
+
+    @Override
+    public int count() {
+        return arguments.count();
+    }
+
+    @Override
+    public byte[] raw(int index) {
+        return arguments.raw(index);
+    }
+
+    /// Returns an argument that names a key.
+    public Bytes key(int index) {
+        return arguments.bytes(index);
+    }
+
+    public CallReply reply() {
+        return reply;
+    }
+
+    /// Returns a number from 0 to `bound`, exclusive. For a write it is the same on all nodes
+    /// (SplitMix64).
+    public long random(long bound) {
+        randomState += 0x9E3779B97F4A7C15L;
+        long bits = (randomState ^ randomState >>> 30) * 0xBF58476D1CE4E5B9L;
+        bits = (bits ^ bits >>> 27) * 0x94D049BB133111EBL;
+        return Math.unsignedMultiplyHigh(bits ^ bits >>> 31, bound);
+    }
+}

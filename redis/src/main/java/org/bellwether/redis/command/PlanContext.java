@@ -1,0 +1,35 @@
+package org.bellwether.redis.command;
+
+import org.bellwether.redis.toolkit.CommandError;
+
+/// What a command knows of its client, on a connection or inside a script.
+public interface PlanContext {
+    /// Returns the number of the selected database.
+    int database();
+
+    /// See [org.bellwether.api.KeyValueStore#clusterMillis].
+    long clusterMillis();
+
+    /// Returns the seed for a read that chooses elements at random.
+    long randomSeed();
+
+    /// Whether the reply is written in version 3 of the protocol.
+    boolean isResp3();
+
+    /// Whether the client uses the port for Redis Cluster clients.
+    boolean isOnClusterPort();
+
+    /// Whether the client's port allows `FLUSHALL` and `FLUSHDB`.
+    boolean allowsFlush();
+
+    /// Because a single mistaken command would delete every key of the cluster, on all nodes.
+    ///
+    /// @throws CommandError unless the operator allows it
+    default void requireFlushAllowed() {
+        if (!allowsFlush()) {
+            throw CommandError
+                    .unsupported("NOPERM FLUSHALL and FLUSHDB remove every key of the cluster;"
+                            + " nodes started with --resp-flush allow it");
+        }
+    }
+}

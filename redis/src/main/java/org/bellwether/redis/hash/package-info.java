@@ -1,0 +1,5 @@
+/// The commands on hashes.
+@NullMarked
+package org.bellwether.redis.hash;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/// The commands on HyperLogLogs.
+@NullMarked
+package org.bellwether.redis.hyperloglog;
+
+import org.jspecify.annotations.NullMarked;

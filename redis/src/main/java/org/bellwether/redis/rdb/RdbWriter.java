@@ -1,0 +1,63 @@
+package org.bellwether.redis.rdb;
+
+/// Writes a payload for [RdbReader] or for Redis. It compresses nothing.
+public final class RdbWriter {
+    /// The version of Redis 7.0.
+    public static final int VERSION = 10;
+    /// The bytes that [#finish] adds.
+    public static final int FOOTER_BYTES = Short.BYTES + Long.BYTES;
+
+    private final ByteOutput out = new ByteOutput();
+
+    /// Returns the number of bytes so far.
+    public int length() {
+        return out.length();
+    }
+
+    public void writeByte(int value) {
+        out.add(value);
+    }
+
+    public void writeBytes(byte[] bytes) {
+        out.add(bytes);
+    }
+
+    /// Writes 8 bytes, little-endian: a time or the bits of a `double`.
+    public void writeFixed(long bits) {
+        out.littleEndian(bits, Long.BYTES);
+    }
+
+    /// Writes an unsigned number of up to 64 bits.
+    public void writeNumber(long number) {
+        if (number >>> 6 == 0) {
+            out.add(number);
+        } else if (number >>> 14 == 0) {
+            out.bigEndian((RdbReader.LENGTH_14 << Byte.SIZE) | number, Short.BYTES);
+        } else if (number >>> Integer.SIZE == 0) {
+            out.add(RdbReader.LENGTH_32);
+            out.bigEndian(number, Integer.BYTES);
+        } else {
+            out.add(RdbReader.LENGTH_64);
+            out.bigEndian(number, Long.BYTES);
+        }
+    }
+
+    public void writeString(byte[] string) {
+        writeNumber(string.length);
+        out.add(string);
+    }
+
+    /// Writes the string that consists of the digits of this number.
+    public void writeDigits(int number) {
+        int size = number == (byte) number ? 0 : number == (short) number ? 1 : 2;
+        out.add(RdbReader.INTEGER_8 + size);
+        out.littleEndian(number, 1 << size);
+    }
+
+    /// Adds the version and the checksum, and returns the payload.
+    public byte[] finish(int version) {
+        out.littleEndian(version, Short.BYTES);
+        out.littleEndian(out.checksum(), Long.BYTES);
+        return out.toArray();
+    }
+}

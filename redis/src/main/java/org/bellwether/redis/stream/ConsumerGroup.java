@@ -1,0 +1,291 @@
+package org.bellwether.redis.stream;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.machine.tree.Element;
+import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.TreeCursor;
+import org.bellwether.redis.stream.StreamKeys.Span;
+import org.jspecify.annotations.Nullable;
+
+/// A consumer group with its consumers and its pending entries: those that were delivered and are not acknowledged. Each
+/// pending entry is two elements, one in the order of the group and one in that of its consumer.
+final class ConsumerGroup {
+    private final StoredStream stream;
+    private final Tree tree;
+    private final byte[] name;
+    private final long number;
+    private final byte[] pendingPrefix;
+    private StreamId lastId = StreamId.MIN;
+    private long entriesRead;
+
+    /// @param seenMillis when the consumer last read or claimed entries
+    @SuppressWarnings("ArrayRecordComponent")
+    record Consumer(byte[] name, long number, long seenMillis) {}
+
+    /// A pending entry.
+    ///
+    /// @param consumer the number of the consumer that has received it
+    record Delivery(StreamId id, long consumer, long atMillis, long count) {}
+
+    ConsumerGroup(StoredStream stream, byte[] name, long number) {
+        this.stream = stream;
+        this.tree = stream.tree;
+        this.name = name;
+        this.number = number;
+        this.pendingPrefix = StreamKeys.prefix(StreamKeys.GROUP_PENDING, number);
+    }
+
+    static ConsumerGroup decode(StoredStream stream, byte[] name, byte[] value) {
+        var from = ByteBuffer.wrap(value);
+        var group = new ConsumerGroup(stream, name, from.getLong());
+        group.setPosition(StreamId.read(from), from.getLong());
+        return group;
+    }
+
+    StoredStream stream() {
+        return stream;
+    }
+
+    byte[] name() {
+        return name;
+    }
+
+    /// Removes the group with everything that belongs to it, in logarithmic time.
+    void destroy() {
+        tree.remove(StreamKeys.group(name));
+        for (byte kind = StreamKeys.CONSUMER; kind <= StreamKeys.CONSUMER_PENDING; kind++)
+            remove(StreamKeys.withPrefix(tree, StreamKeys.prefix(kind, number)));
+    }
+
+    private void remove(Span span) {
+        tree.removeRange(span.from(), span.to());
+    }
+
+    private void put(Element element) {
+        tree.put(element.key(), element.value());
+    }
+
+    // The position in the stream. A change is stored by `save`.
+
+    /// Returns the ID of the last delivered entry.
+    StreamId lastId() {
+        return lastId;
+    }
+
+    /// Returns the number of entries that were added up to [#lastId], or [StoredStream#UNKNOWN].
+    long entriesRead() {
+        return entriesRead;
+    }
+
+    void setPosition(StreamId id, long read) {
+        lastId = id;
+        entriesRead = read;
+    }
+
+    /// Moves on to the next entry.
+    void advanceTo(StreamId id) {
+        if (entriesRead != StoredStream.UNKNOWN && !stream.hasGapFrom(id)) {
+            entriesRead++;
+        } else if (stream.entriesAdded() != 0) {
+            entriesRead = stream.addedThrough(id);
+        }
+        lastId = id;
+    }
+
+    /// Returns the number of entries that are not delivered yet; null if it is unknown.
+    @Nullable
+    Long lag() {
+        if (stream.entriesAdded() == 0) return 0L;
+        long read = entriesRead != StoredStream.UNKNOWN && !stream.hasGapFrom(lastId)
+                ? entriesRead
+                : stream.addedThrough(lastId);
+        return read == StoredStream.UNKNOWN ? null : Long.valueOf(stream.entriesAdded() - read);
+    }
+
+    void save() {
+        put(element());
+    }
+
+    Element element() {
+        var value = ByteBuffer.allocate(2 * Long.BYTES + StreamId.BYTES).putLong(number);
+        return new Element(StreamKeys.group(name),
+                lastId.write(value).putLong(entriesRead).array());
+    }
+
+    // Consumers.
+
+    @Nullable
+    Consumer consumer(byte[] consumerName) {
+        var value = tree.get(consumerKey(consumerName));
+        return value == null ? null : decodeConsumer(consumerName, value);
+    }
+
+    /// Returns the consumers in the order of their names.
+    List<Consumer> consumers() {
+        var consumers = new ArrayList<Consumer>();
+        var span = consumerSpan();
+        for (var cursor = tree.at(span.from()); cursor.position() < span.to(); cursor.next()) {
+            var consumerName = StreamKeys.consumerName(cursor.key());
+            stream.scope.work().hold(2, consumerName.length);
+            consumers.add(decodeConsumer(consumerName, cursor.value()));
+        }
+        return consumers;
+    }
+
+    Span consumerSpan() {
+        return StreamKeys.withPrefix(tree, StreamKeys.prefix(StreamKeys.CONSUMER, number));
+    }
+
+    byte[] nameOf(long consumer) {
+        var found = tree.get(nameKey(consumer));
+        if (found == null) throw new IllegalStateException("a pending entry has no consumer");
+        return found;
+    }
+
+    /// Notes that a consumer is active. Creates it if necessary, and announces that for the stream's key.
+    Consumer touch(byte[] consumerName, Bytes key) {
+        var known = consumer(consumerName);
+        var consumer = new Consumer(consumerName,
+                known == null ? stream.newNumber() : known.number, stream.scope.nowMillis());
+        if (known == null || known.seenMillis != consumer.seenMillis) put(element(consumer));
+        if (known == null) {
+            put(nameElement(consumer));
+            stream.scope.keys().announce(key, "xgroup-createconsumer");
+        }
+        return consumer;
+    }
+
+    /// Removes a consumer, and returns the number of its pending entries, which go with it.
+    long delete(Consumer consumer) {
+        var own = pendingOf(consumer);
+        var runs = runsInGroup(own);
+        // From the last position to the first, so the others stay valid.
+        remove(own);
+        for (var run : runs.reversed())
+            remove(run);
+        tree.remove(nameKey(consumer.number));
+        tree.remove(consumerKey(consumer.name));
+        return own.size();
+    }
+
+    /// Finds a consumer's pending entries among those of the group. Neighbours form one span, which is removed at once.
+    private List<Span> runsInGroup(Span own) {
+        var runs = new ArrayList<Span>();
+        var cursor = tree.at(own.from());
+        while (cursor.position() < own.to()) {
+            long from = tree.rank(StreamKeys.join(pendingPrefix, StreamId.atEndOf(cursor.key())));
+            var inGroup = tree.at(from);
+            do {
+                cursor.next();
+                inGroup.next();
+            } while (cursor.position() < own.to()
+                    && StreamId.atEndOf(cursor.key()).equals(StreamId.atEndOf(inGroup.key())));
+            runs.add(new Span(from, inGroup.position()));
+        }
+        return runs;
+    }
+
+    Element element(Consumer consumer) {
+        return new Element(consumerKey(consumer.name), ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(consumer.number).putLong(consumer.seenMillis).array());
+    }
+
+    Element nameElement(Consumer consumer) {
+        return new Element(nameKey(consumer.number), consumer.name);
+    }
+
+    private static Consumer decodeConsumer(byte[] consumerName, byte[] value) {
+        var from = ByteBuffer.wrap(value);
+        return new Consumer(consumerName, from.getLong(), from.getLong());
+    }
+
+    private byte[] consumerKey(byte[] consumerName) {
+        stream.scope.work().addBytes(consumerName.length);
+        return StreamKeys.join(StreamKeys.prefix(StreamKeys.CONSUMER, number), consumerName);
+    }
+
+    private byte[] nameKey(long consumer) {
+        return StreamKeys.join(StreamKeys.prefix(StreamKeys.CONSUMER_NAME, number), consumer);
+    }
+
+    // Pending entries.
+
+    /// Finds the pending entries of a consumer, or of the whole group for null.
+    Span pendingOf(@Nullable Consumer consumer) {
+        return pendingOf(consumer, StreamId.MIN, StreamId.MAX);
+    }
+
+    Span pendingOf(@Nullable Consumer consumer, StreamId first, StreamId last) {
+        var prefix = consumer == null ? pendingPrefix : ownPrefix(consumer.number);
+        return StreamKeys.between(tree, prefix, first, last);
+    }
+
+    /// Reads a pending entry at a position that [#pendingOf] has found.
+    Delivery deliveryAt(TreeCursor cursor) {
+        var key = cursor.key();
+        var id = StreamId.atEndOf(key);
+        var delivery = key[0] == StreamKeys.GROUP_PENDING
+                ? decodeDelivery(id, cursor.value())
+                : delivery(id);
+        if (delivery == null) throw new IllegalStateException("the group lacks a pending entry");
+        return delivery;
+    }
+
+    /// Returns the first pending entry of a consumer or the group that has at least this ID, or null.
+    @Nullable
+    Delivery firstDelivery(@Nullable Consumer consumer, @Nullable StreamId from) {
+        if (from == null) return null;
+        var span = pendingOf(consumer, from, StreamId.MAX);
+        return span.size() == 0 ? null : deliveryAt(tree.at(span.from()));
+    }
+
+    /// Returns null if the entry is not pending.
+    @Nullable
+    Delivery delivery(StreamId id) {
+        var value = tree.get(StreamKeys.join(pendingPrefix, id));
+        return value == null ? null : decodeDelivery(id, value);
+    }
+
+    /// Makes an entry pending, and takes it from its previous consumer.
+    void deliver(Delivery delivery) {
+        var element = element(delivery);
+        var previous = tree.put(element.key(), element.value());
+        if (previous != null) {
+            long owner = decodeDelivery(delivery.id, previous).consumer;
+            if (owner == delivery.consumer) return;
+            tree.remove(StreamKeys.join(ownPrefix(owner), delivery.id));
+        }
+        put(ownElement(delivery));
+    }
+
+    /// @return whether the entry was pending
+    boolean acknowledge(StreamId id) {
+        var value = tree.remove(StreamKeys.join(pendingPrefix, id));
+        if (value == null) return false;
+        tree.remove(StreamKeys.join(ownPrefix(decodeDelivery(id, value).consumer), id));
+        return true;
+    }
+
+    Element element(Delivery delivery) {
+        return new Element(StreamKeys.join(pendingPrefix, delivery.id),
+                ByteBuffer.allocate(3 * Long.BYTES).putLong(delivery.consumer)
+                        .putLong(delivery.atMillis).putLong(delivery.count).array());
+    }
+
+    Element ownElement(Delivery delivery) {
+        return new Element(StreamKeys.join(ownPrefix(delivery.consumer), delivery.id),
+                Element.NONE);
+    }
+
+    private static Delivery decodeDelivery(StreamId id, byte[] value) {
+        var from = ByteBuffer.wrap(value);
+        return new Delivery(id, from.getLong(), from.getLong(), from.getLong());
+    }
+
+    private byte[] ownPrefix(long consumer) {
+        return StreamKeys.join(StreamKeys.prefix(StreamKeys.CONSUMER_PENDING, number), consumer);
+    }
+}

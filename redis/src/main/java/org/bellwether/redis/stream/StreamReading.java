@@ -1,0 +1,204 @@
+package org.bellwether.redis.stream;
+
+import java.util.ArrayList;
+import org.bellwether.api.Limits;
+import org.bellwether.redis.command.Invocation;
+import org.bellwether.redis.stream.ConsumerGroup.Delivery;
+import org.bellwether.redis.stream.StreamKeys.Span;
+import org.bellwether.redis.toolkit.CommandError;
+import org.jspecify.annotations.Nullable;
+
+/// One run of `XREAD` or `XREADGROUP`. If it finds nothing, it changes nothing.
+final class StreamReading {
+    private final Invocation call;
+    private final boolean isForGroup;
+    private boolean blocks;
+    private boolean needsAcknowledgement = true;
+    private long countMax = Long.MAX_VALUE;
+    /// The index of the group's name, which the consumer's name follows.
+    private int groupAt;
+    private int firstKeyAt;
+
+    /// A stream that has something to reply.
+    ///
+    /// @param after [StreamId#MAX] for the entries that are new to the group
+    private record Source(int keyAt, StoredStream stream, StreamId after) {}
+
+    private StreamReading(Invocation call, boolean isForGroup) {
+        this.call = call;
+        this.isForGroup = isForGroup;
+    }
+
+    static void perform(Invocation call, boolean isForGroup) {
+        var reading = new StreamReading(call, isForGroup);
+        reading.parseOptions();
+        reading.read();
+    }
+
+    /// Whether a write should deliver no further entry. `COUNT` is only a maximum, and a consumer that was refused for its
+    /// long backlog could never reduce it.
+    static boolean hasDeliveredEnough(Invocation call) {
+        return call.work().steps() > Limits.CALL_STEPS_MAX / 10
+                || call.reply().pendingBytes() > Limits.ANSWER_BYTES_MAX / 2;
+    }
+
+    private void parseOptions() {
+        for (int i = 1; i < call.count() && firstKeyAt == 0; i++) {
+            int left = call.count() - i - 1;
+            if (call.is(i, "block") && left > 0) {
+                long timeout = call.integer(++i, Long.MIN_VALUE, Long.MAX_VALUE,
+                        "ERR timeout is not an integer or out of range");
+                if (timeout < 0) throw new CommandError("ERR timeout is negative");
+                blocks = true;
+            } else if (call.is(i, "count") && left > 0) {
+                long count = call.integer(++i);
+                countMax = count > 0 ? count : Long.MAX_VALUE;
+            } else if (call.is(i, "streams") && left > 0) {
+                if (left % 2 != 0) {
+                    throw new CommandError(
+                            "ERR Unbalanced XREAD list of streams: for each stream key"
+                                    + " an ID or '$' must be specified.");
+                }
+                firstKeyAt = i + 1;
+            } else if (call.is(i, "group") && left >= 2) {
+                requireGroupCommand("GROUP");
+                groupAt = i + 1;
+                i += 2;
+            } else if (call.is(i, "noack")) {
+                requireGroupCommand("NOACK");
+                needsAcknowledgement = false;
+            } else {
+                throw CommandError.syntax();
+            }
+        }
+        if (firstKeyAt == 0) throw CommandError.syntax();
+        if (isForGroup && groupAt == 0)
+            throw new CommandError("ERR Missing GROUP option for XREADGROUP");
+    }
+
+    private void requireGroupCommand(String option) {
+        if (isForGroup) return;
+        throw new CommandError("ERR The " + option
+                + " option is only supported by XREADGROUP. You called XREAD instead.");
+    }
+
+    private void read() {
+        int keys = (call.count() - firstKeyAt) / 2;
+        var sources = new ArrayList<Source>(keys);
+        for (int keyAt = firstKeyAt; keyAt < firstKeyAt + keys; keyAt++) {
+            var stream = StoredStream.find(call, call.key(keyAt));
+            if (isForGroup) group(stream, keyAt);
+            var after = position(keyAt + keys);
+            if (stream != null && after != null) sources.add(new Source(keyAt, stream, after));
+        }
+        var reply = call.reply();
+        int found = 0;
+        for (var source : sources) {
+            if (isForGroup ? readForGroup(source) : readAfter(source)) found++;
+        }
+        if (found == 0) {
+            if (!blocks) reply.nullArray();
+        } else if (reply.isResp3()) {
+            int end = reply.pendingBytes();
+            reply.map(found);
+            reply.moveBack(end, 0);
+        } else {
+            reply.insertArray(0, found);
+        }
+    }
+
+    private ConsumerGroup group(@Nullable StoredStream stream, int keyAt) {
+        call.work().addBytes(call.raw(groupAt).length);
+        var group = stream == null ? null : stream.group(call.raw(groupAt));
+        if (group != null) return group;
+        throw new CommandError(StreamArguments.noSuchKeyOrGroup(call, keyAt, groupAt)
+                + " in XREADGROUP with GROUP option");
+    }
+
+    /// Returns the ID after which to read; null for `$`, which no entry follows yet.
+    private @Nullable StreamId position(int index) {
+        if (call.is(index, "$")) {
+            if (!isForGroup) return null;
+            throw new CommandError("ERR The $ ID is meaningless in the context of XREADGROUP: you"
+                    + " want to read the history of this consumer by specifying a proper ID, or"
+                    + " use the > ID to get new messages. The $ ID would just return an empty"
+                    + " result set.");
+        }
+        if (!call.is(index, ">")) return StreamArguments.id(call, index);
+        if (isForGroup) return StreamId.MAX;
+        throw new CommandError(
+                "ERR The > ID can be specified only when calling XREADGROUP using the"
+                        + " GROUP <group> <consumer> option.");
+    }
+
+    private void replyKey(Source source) {
+        if (!call.reply().isResp3()) call.reply().array(2);
+        call.reply().bulkString(call.raw(source.keyAt));
+    }
+
+    private Span entriesAfter(StoredStream stream, StreamId id) {
+        return new Span(stream.countThrough(id), stream.length()).first(countMax);
+    }
+
+    private boolean readAfter(Source source) {
+        var indexes = entriesAfter(source.stream, source.after);
+        if (indexes.size() == 0) return false;
+        replyKey(source);
+        EntryReplies.entries(call, source.stream, indexes);
+        return true;
+    }
+
+    private boolean readForGroup(Source source) {
+        // Read again, because a command can name one key twice.
+        var group = group(source.stream, source.keyAt);
+        if (!source.after.equals(StreamId.MAX)) {
+            replyKey(source);
+            deliverAgain(group, source);
+            return true;
+        }
+        var indexes = entriesAfter(source.stream, group.lastId());
+        if (indexes.size() == 0 || call.reply().pendingBytes() > 0 && hasDeliveredEnough(call))
+            return false;
+        replyKey(source);
+        deliverNew(group, source, indexes);
+        return true;
+    }
+
+    private void deliverNew(ConsumerGroup group, Source source, Span indexes) {
+        var consumer = group.touch(call.raw(groupAt + 1), call.key(source.keyAt));
+        int mark = call.reply().pendingBytes();
+        long count = 0;
+        do {
+            var entry = source.stream.at(indexes.from() + count++);
+            var id = StreamId.atEndOf(entry.key());
+            EntryReplies.entry(call, id, entry.value());
+            group.advanceTo(id);
+            if (needsAcknowledgement)
+                group.deliver(new Delivery(id, consumer.number(), call.nowMillis(), 1));
+        } while (count < indexes.size() && !hasDeliveredEnough(call));
+        call.reply().insertArray(mark, count);
+        group.save();
+    }
+
+    /// Delivers the consumer's pending entries.
+    private void deliverAgain(ConsumerGroup group, Source source) {
+        var consumer = group.consumer(call.raw(groupAt + 1));
+        var pending = consumer == null ? null : group.firstDelivery(consumer, source.after.next());
+        if (consumer == null || pending != null)
+            group.touch(call.raw(groupAt + 1), call.key(source.keyAt));
+        int mark = call.reply().pendingBytes();
+        long count = 0;
+        while (pending != null) {
+            var id = pending.id();
+            var fields = source.stream.fields(id);
+            EntryReplies.entry(call, id, fields);
+            if (fields != null) {
+                group.deliver(new Delivery(id, pending.consumer(), call.nowMillis(),
+                        pending.count() + 1));
+            }
+            if (++count == countMax || hasDeliveredEnough(call)) break;
+            pending = group.firstDelivery(consumer, id.next());
+        }
+        call.reply().insertArray(mark, count);
+    }
+}

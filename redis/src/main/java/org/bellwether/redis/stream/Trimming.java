@@ -1,0 +1,89 @@
+package org.bellwether.redis.stream;
+
+import org.bellwether.redis.command.Invocation;
+import org.bellwether.redis.toolkit.CommandError;
+import org.jspecify.annotations.Nullable;
+
+/// The options with which `XADD` and `XTRIM` remove the oldest entries.
+final class Trimming {
+    /// With `~`, Redis removes only whole nodes, which hold this many entries unless they are long.
+    static final int NODE_ENTRIES = 100;
+
+    private static final long DEFAULT_LIMIT = 100L * NODE_ENTRIES;
+    private static final long ABSENT = -1;
+
+    private final Invocation call;
+    private long lengthMax = ABSENT;
+    private @Nullable StreamId idMin;
+    private boolean isApproximate;
+    private long limit = ABSENT;
+
+    Trimming(Invocation call) {
+        this.call = call;
+    }
+
+    /// Parses the option at this argument, and returns the index after it; the same index if there is no such option.
+    int parse(int index) {
+        if (index + 1 >= call.count()) return index;
+        if (call.is(index, "limit")) {
+            limit = call.integer(index + 1);
+            if (limit < 0) throw new CommandError("ERR The LIMIT argument must be >= 0.");
+            return index + 2;
+        }
+        boolean isByLength = call.is(index, "maxlen");
+        if (!isByLength && !call.is(index, "minid")) return index;
+        if (hasThreshold())
+            throw syntax("MAXLEN and MINID options at the same time are not compatible");
+        int at = index + 1;
+        if (at + 1 < call.count()) {
+            isApproximate = call.is(at, "~");
+            if (isApproximate || call.is(at, "=")) at++;
+        }
+        if (isByLength) {
+            lengthMax = call.integer(at);
+            if (lengthMax < 0) throw new CommandError("ERR The MAXLEN argument must be >= 0.");
+        } else {
+            idMin = StreamArguments.id(call, at);
+        }
+        return at + 1;
+    }
+
+    /// Checks the combination of the parsed options.
+    ///
+    /// @param needsThreshold whether the command is `XTRIM`
+    void check(boolean needsThreshold) {
+        if (limit > 0 && !hasThreshold())
+            throw syntax("LIMIT cannot be used without specifying a trimming strategy");
+        if (needsThreshold && !hasThreshold())
+            throw syntax("XTRIM must be called with a trimming strategy");
+        if (limit != ABSENT && !isApproximate)
+            throw syntax("LIMIT cannot be used without the special ~ option");
+    }
+
+    /// Removes entries, announces that, and returns their number.
+    long apply(StoredStream stream) {
+        if (!hasThreshold()) return 0;
+        long count = idMin == null ? stream.length() - lengthMax : stream.countBefore(idMin);
+        if (isApproximate) count = inWholeNodes(stream, count);
+        if (count <= 0) return 0;
+        stream.removeOldest(count);
+        call.keys().announce(call.key(1), "xtrim");
+        return count;
+    }
+
+    private long inWholeNodes(StoredStream stream, long excess) {
+        long count = limit == 0 ? excess : Math.min(excess, limit > 0 ? limit : DEFAULT_LIMIT);
+        // In Redis the last node ends with a deleted entry if that was the newest.
+        boolean takesLastNode = count == stream.length()
+                && (idMin == null || idMin.isAfter(stream.maxDeletedId()));
+        return takesLastNode ? count : count - count % NODE_ENTRIES;
+    }
+
+    private boolean hasThreshold() {
+        return lengthMax != ABSENT || idMin != null;
+    }
+
+    private static CommandError syntax(String reason) {
+        return new CommandError("ERR syntax error, " + reason);
+    }
+}

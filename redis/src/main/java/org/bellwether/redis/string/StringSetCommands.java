@@ -1,0 +1,198 @@
+package org.bellwether.redis.string;
+
+import static org.bellwether.redis.command.CommandFlag.DENYOOM;
+import static org.bellwether.redis.command.CommandFlag.FAST;
+import static org.bellwether.redis.command.CommandFlag.WRITE;
+import static org.bellwether.redis.command.Family.STRING;
+import static org.bellwether.redis.command.KeyFlag.ACCESS;
+import static org.bellwether.redis.command.KeyFlag.DELETE;
+import static org.bellwether.redis.command.KeyFlag.INSERT;
+import static org.bellwether.redis.command.KeyFlag.OW;
+import static org.bellwether.redis.command.KeyFlag.RM;
+import static org.bellwether.redis.command.KeyFlag.RW;
+import static org.bellwether.redis.command.KeyFlag.UPDATE;
+import static org.bellwether.redis.command.KeyFlag.VARIABLE_FLAGS;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Condition;
+import org.bellwether.api.Expiry;
+import org.bellwether.redis.command.CommandDefinition;
+import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.command.PlanContext;
+import org.bellwether.redis.key.ExpiryChoice;
+import org.bellwether.redis.key.ExpiryOption;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyFormats;
+import org.jspecify.annotations.Nullable;
+
+/// `SET`, its variants, and the conditional deletes.
+public final class StringSetCommands {
+
+    private StringSetCommands() {}
+
+    public static List<CommandDefinition> definitions() {
+        return List.of(
+                STRING.command("delex", -2, WRITE, FAST).key(RW, DELETE)
+                        .plannedBy(StringSetCommands::delex)
+                        .since("8.4.0", "Deletes a key if its value meets a condition."),
+                STRING.command("delifeq", 3, WRITE).key(RM, ACCESS, DELETE)
+                        .plannedBy(StringSetCommands::delifeq)
+                        .since("9.0.0", "Deletes a key if it has a certain value (Valkey)."),
+                STRING.command("getdel", 2, WRITE, FAST).key(RW, ACCESS, DELETE)
+                        .plannedBy(StringSetCommands::getdel)
+                        .since("6.2.0", "Returns the value of a key and deletes the key."),
+                STRING.command("getset", 3, WRITE, DENYOOM, FAST).key(RW, ACCESS, UPDATE)
+                        .deprecated("6.2.0", "`SET` with the `!GET` argument")
+                        .plannedBy(StringSetCommands::getset)
+                        .since("1.0.0", "Sets a value and returns the old one."),
+                STRING.command("mset", -3, WRITE, DENYOOM).keysEvery(2, OW, UPDATE)
+                        .tips("request_policy:multi_shard", "response_policy:all_succeeded")
+                        .cost("O(N) where N is the number of keys.")
+                        .plannedBy(StringSetCommands::mset)
+                        .since("1.0.1", "Sets several keys atomically."),
+                STRING.command("msetnx", -3, WRITE, DENYOOM).keysEvery(2, OW, INSERT)
+                        .tips("request_policy:multi_shard", "response_policy:agg_min")
+                        .cost("O(N) where N is the number of keys.")
+                        .plannedBy(StringSetCommands::msetnx)
+                        .since("1.0.1", "Sets several keys atomically if none of them exists."),
+                STRING.command("psetex", 4, WRITE, DENYOOM).key(OW, UPDATE)
+                        .plannedBy(StringSetCommands::psetex)
+                        .since("2.6.0", "Sets a value that expires after some milliseconds."),
+                STRING.command("set", -3, WRITE, DENYOOM)
+                        .key(RW, ACCESS, UPDATE, VARIABLE_FLAGS)
+                        .note("RW and ACCESS due to the optional `GET` argument")
+                        .plannedBy(StringSetCommands::set)
+                        .since("1.0.0", "Sets a value, optionally with an expiry or a condition."),
+                STRING.command("setex", 4, WRITE, DENYOOM).key(OW, UPDATE)
+                        .plannedBy(StringSetCommands::setex)
+                        .since("2.0.0", "Sets a value that expires after some seconds."),
+                STRING.command("setnx", 3, WRITE, DENYOOM, FAST).key(OW, INSERT)
+                        .plannedBy(StringSetCommands::setnx)
+                        .since("1.0.0", "Sets a value if the key does not exist."));
+    }
+
+    /// The options of `SET`, in any order.
+    private static final class Options {
+        private final Arguments arguments;
+        private final ExpiryChoice expiry;
+        private @Nullable Condition condition;
+        private boolean returnsOld;
+
+        private Options(Arguments arguments) {
+            this.arguments = arguments;
+            this.expiry = new ExpiryChoice(arguments, "keepttl", Expiry.KEEP);
+            int i = 3;
+            while (i < arguments.count())
+                i = parse(i);
+        }
+
+        /// @return the index of the next option
+        private int parse(int i) {
+            if (arguments.is(i, "nx")) return condition(Condition.ABSENT, i);
+            if (arguments.is(i, "xx")) return condition(Condition.EXISTS, i);
+            boolean hasNext = i + 1 < arguments.count();
+            if (hasNext && arguments.is(i, "ifeq"))
+                return condition(new Condition.ValueIs(arguments.bytes(i + 1)), i + 1);
+            if (hasNext && arguments.is(i, "ifne"))
+                return condition(new Condition.ValueIsNot(arguments.bytes(i + 1)), i + 1);
+            if (arguments.is(i, "get")) {
+                returnsOld = true;
+                return i + 1;
+            }
+            return expiry.parse(i);
+        }
+
+        private int condition(Condition wanted, int last) {
+            if (condition != null && !condition.equals(wanted)) throw CommandError.syntax();
+            condition = wanted;
+            return last + 1;
+        }
+    }
+
+    private static CommandPlan set(PlanContext context, Arguments arguments) {
+        var options = new Options(arguments);
+        var expiry = options.expiry.expiry("set");
+        var put = new Command.Put(arguments.bytes(1), arguments.bytes(2),
+                options.condition == null ? Condition.ALWAYS : options.condition,
+                expiry == null ? Expiry.NEVER : expiry, options.returnsOld);
+        return new CommandPlan(put, options.returnsOld ? ReplyFormats.VALUE : ReplyFormats.OK);
+    }
+
+    private static CommandPlan setnx(PlanContext context, Arguments arguments) {
+        return new CommandPlan(
+                new Command.Put(arguments.bytes(1), arguments.bytes(2), Condition.ABSENT),
+                ReplyFormats.DONE);
+    }
+
+    private static CommandPlan setex(PlanContext context, Arguments arguments) {
+        return setExpiring(arguments, ExpiryOption.SECONDS, "setex");
+    }
+
+    private static CommandPlan psetex(PlanContext context, Arguments arguments) {
+        return setExpiring(arguments, ExpiryOption.MILLIS, "psetex");
+    }
+
+    private static CommandPlan setExpiring(Arguments arguments, ExpiryOption unit,
+            String command) {
+        var expiry = unit.ofNewValue(arguments.integer(2), command);
+        return new CommandPlan(
+                new Command.Put(arguments.bytes(1), arguments.bytes(3), Condition.ALWAYS,
+                        expiry, false),
+                ReplyFormats.OK);
+    }
+
+    private static CommandPlan getset(PlanContext context, Arguments arguments) {
+        return new CommandPlan(
+                new Command.Put(arguments.bytes(1), arguments.bytes(2), Condition.ALWAYS,
+                        Expiry.NEVER, true),
+                ReplyFormats.VALUE);
+    }
+
+    private static CommandPlan mset(PlanContext context, Arguments arguments) {
+        return new CommandPlan(puts(arguments, Condition.ALWAYS, "mset"), ReplyFormats.OK);
+    }
+
+    private static CommandPlan msetnx(PlanContext context, Arguments arguments) {
+        return new CommandPlan(puts(arguments, Condition.ABSENT, "msetnx"), ReplyFormats.DONE);
+    }
+
+    private static Command.Batch puts(Arguments arguments, Condition condition, String command) {
+        if (arguments.count() % 2 == 0) throw CommandError.wrongNumber(command);
+        var puts = new ArrayList<Command.Single>(arguments.count() / 2);
+        for (int i = 1; i < arguments.count(); i += 2)
+            puts.add(new Command.Put(arguments.bytes(i), arguments.bytes(i + 1), condition));
+        return new Command.Batch(puts);
+    }
+
+    // Deletes.
+
+    private static CommandPlan getdel(PlanContext context, Arguments arguments) {
+        return new CommandPlan(new Command.Delete(arguments.bytes(1), Condition.ALWAYS, true),
+                ReplyFormats.VALUE);
+    }
+
+    private static CommandPlan delifeq(PlanContext context, Arguments arguments) {
+        return new CommandPlan(new Command.Delete(arguments.bytes(1),
+                new Condition.ValueIs(arguments.bytes(2))), ReplyFormats.DONE);
+    }
+
+    private static CommandPlan delex(PlanContext context, Arguments arguments) {
+        var condition = Condition.ALWAYS;
+        if (arguments.count() > 2) {
+            if (arguments.count() != 4) throw CommandError.wrongNumber("delex");
+            condition = comparison(arguments, arguments.bytes(3));
+        }
+        return new CommandPlan(new Command.Delete(arguments.bytes(1), condition),
+                ReplyFormats.DONE);
+    }
+
+    private static Condition comparison(Arguments arguments, Bytes value) {
+        if (arguments.is(2, "ifeq")) return new Condition.ValueIs(value);
+        if (arguments.is(2, "ifne")) return new Condition.ValueIsNot(value);
+        throw new CommandError("ERR Invalid condition. Use IFEQ or IFNE");
+    }
+}

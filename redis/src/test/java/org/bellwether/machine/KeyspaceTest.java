@@ -1,0 +1,292 @@
+package org.bellwether.machine;
+
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Command.Expire.When;
+import org.bellwether.api.Expiry;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Step;
+import org.bellwether.machine.keyspace.RowKeys;
+import org.bellwether.redis.Calls;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.storage.MemoryStorage;
+import org.bellwether.storage.Stamp;
+import org.bellwether.storage.TableChecksum;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// The rows of collections and databases, whatever the type of a collection is.
+class KeyspaceTest {
+    private static final long NOW = 1_700_000_000_000L;
+    private static final Bytes LIST = Bytes.utf8("list");
+    private static final Bytes OTHER = Bytes.utf8("other");
+    private static final String BLOCK_BYTES = "bytes in the blocks that it changes";
+    private static final int ELEMENTS = 2_000;
+    private static final String ELEMENT = "e".repeat(200);
+
+    private final MemoryStorage storage = new MemoryStorage();
+    private final Machine machine = new Machine(storage, RedisCommands.ALL);
+    private Stamp now = new Stamp(NOW, NOW);
+
+    @BeforeEach
+    void fill() {
+        machine.apply(1, Payload.upgrade(RulesVersion.NEWEST, now));
+        apply(push("list"));
+    }
+
+    private static Command.Call push(String key) {
+        return call("RPUSH", Stream
+                .concat(Stream.of(key), Collections.nCopies(ELEMENTS, ELEMENT).stream())
+                .toArray(String[]::new));
+    }
+
+    private static Command.Call call(String command, String... arguments) {
+        return new Command.Call(Calls.of(command, arguments));
+    }
+
+    private Outcome apply(Command command) {
+        return machine.apply(storage.appliedIndex() + 1,
+                Payload.of(now, List.of(CommandCodec.encode(command)))).getFirst();
+    }
+
+    private String length(int database, String key) {
+        var query = new Read.Query(Calls.of("LLEN", key), 0, 0);
+        var result = machine.read(new Read.InDatabase(database, query)).orThrow().result();
+        return ((Result.Output) result).bytes().toUtf8().strip();
+    }
+
+    /// Returns the number of rows when the leader's entries have removed all that is due.
+    private long rowsAfterTicks() {
+        do {
+            machine.apply(storage.appliedIndex() + 1,
+                    Payload.expiredKeys(now, storage.expiredKeys(now, Limits.DUE_KEYS_MAX)));
+        } while (machine.catalog().hasGarbage());
+        try (var view = storage.view()) {
+            var sum = new TableChecksum.Sum();
+            view.scan(Bytes.EMPTY, sum);
+            assertEquals(storage.metadata().checksum(), sum.checksum());
+        }
+        return storage.metadata().keys();
+    }
+
+    static List<Command> removals() {
+        var value = Bytes.utf8("value");
+        var delete = new Command.Delete(LIST);
+        return List.of(delete, call("LTRIM", "list", "1", "0"),
+                new Command.Expire(LIST, new Expiry.In(0), When.ALWAYS),
+                new Command.Expire(LIST, new Expiry.In(5), When.ALWAYS),
+                new Command.Put(LIST, value, new Expiry.In(0)),
+                new Command.Batch(List.of(new Command.Put(LIST, value), delete)),
+                new Command.Transaction(List.of(), List.of(new Command.Put(OTHER, value),
+                        new Command.Rename(OTHER, LIST, true), delete)),
+                new Command.Transaction(List.of(), List.of(new Command.Copy(LIST, OTHER, false),
+                        new Command.Copy(OTHER, LIST, true), new Command.Delete(OTHER), delete)),
+                new Command.Transaction(List.of(), List.of(call("MOVE", "list", "3"),
+                        new Command.InDatabase(3, delete))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("removals")
+    void aRemovedCollectionLeavesOnlyTheCatalog(Command removal) {
+        apply(removal).orThrow();
+        now = new Stamp(NOW + 5, NOW + 5);
+        assertEquals(1, rowsAfterTicks());
+        assertEquals(0, machine.size());
+    }
+
+    @Test
+    void aWriteOverAnExpiredCollectionRemovesItsBlocks() {
+        apply(new Command.Expire(LIST, new Expiry.In(5), When.ALWAYS));
+        now = new Stamp(NOW + 5, NOW + 5);
+        apply(call("RPUSH", "list", "new"));
+        assertEquals(":1", length(0, "list"));
+        assertEquals(2, rowsAfterTicks());
+    }
+
+    /// kvrocks#1278 and kvrocks#876
+    @Test
+    void anExpiredCollectionHasNoType_andItsBlocksAreNotRead() {
+        apply(new Command.Expire(LIST, new Expiry.In(5), When.ALWAYS));
+        now = new Stamp(NOW + 5, NOW + 5);
+        machine.apply(storage.appliedIndex() + 1, Payload.expiredKeys(now, List.of()));
+        long before = machine.lookedUpBytes();
+        assertEquals(Result.Absent.ABSENT,
+                machine.read(new Read.Describe(LIST)).orThrow().result());
+        assertEquals(":0", length(0, "list"));
+        assertEquals(2L * requireNonNull(storage.get(LIST)).value().length(),
+                machine.lookedUpBytes() - before);
+    }
+
+    /// KeyDB#748
+    @Test
+    void aCollectionIsInTheIndexOfExpiriesOnce() {
+        for (int millis = 1; millis <= 3; millis++)
+            apply(new Command.Expire(LIST, new Expiry.In(millis), When.ALWAYS));
+        assertEquals(List.of(), storage.expiredKeys(NOW + 2, 10));
+        assertEquals(List.of(LIST), storage.expiredKeys(NOW + 3, 10));
+    }
+
+    @Test
+    void deletingALargeCollectionRemovesOnlyAFewRowsAtOnce() {
+        long before = storage.metadata().keys();
+        apply(new Command.Delete(LIST));
+        assertTrue(before > 200 && before - storage.metadata().keys() < 20);
+    }
+
+    @Test
+    void aCopyKeepsItsElementsWhenTheOriginalIsGone() {
+        long rows = rowsAfterTicks();
+        apply(new Command.Copy(LIST, OTHER, false));
+        apply(new Command.Delete(LIST));
+        assertEquals(rows, rowsAfterTicks());
+        assertEquals(new Result.Output(Bytes.utf8(":" + ELEMENTS + "\r\n")),
+                apply(call("LREM", "other", "0", ELEMENT)).orThrow().result());
+    }
+
+    @Test
+    void aCommandBeyondItsWorkChangesNothing() {
+        for (int i = 0; i < 110; i++)
+            apply(push("list"));
+        var before = storage.metadata().checksum();
+        assertEquals("steps",
+                exceededUnit(apply(call("SORT", "list", "ALPHA", "STORE", "other"))));
+        assertEquals(BLOCK_BYTES, exceededUnit(apply(call("COPY", "list", "other"))));
+        assertEquals(before, storage.metadata().checksum());
+    }
+
+    private static String exceededUnit(Outcome outcome) {
+        var refused = assertInstanceOf(Outcome.Refused.class, outcome);
+        return assertInstanceOf(Refusal.OverLimit.class, refused.why()).unit();
+    }
+
+    private List<Outcome> stepsOf(List<Step> steps) {
+        var outcome = apply(new Command.Transaction(List.of(), steps));
+        return ((Result.Steps) outcome.orThrow().result()).outcomes();
+    }
+
+    private static Command.Copy copy(int number) {
+        return new Command.Copy(LIST, Bytes.utf8("copy" + number), true);
+    }
+
+    @Test
+    void aTransactionStopsCopyingBeforeItFillsTheHeap_andItsPlainWritesGoOn() {
+        var steps = new ArrayList<Step>();
+        for (int i = 0; i < 1_000; i++)
+            steps.add(copy(i));
+        steps.add(new Command.Put(OTHER, OTHER));
+        var outcomes = stepsOf(steps);
+        long copies = outcomes.stream().takeWhile(Outcome.Applied.class::isInstance).count();
+        assertEquals(Limits.CHANGED_BLOCK_BYTES_MAX, (double) copies * ELEMENTS * ELEMENT.length(),
+                5e6);
+        assertEquals(BLOCK_BYTES, exceededUnit(outcomes.get(999)));
+        assertInstanceOf(Outcome.Applied.class, outcomes.getLast());
+    }
+
+    @Test
+    void aBlockCountsOnce_howeverOftenATransactionChangesIt() {
+        // The long field has a block of 100 KB, which each command writes again.
+        var field = "x".repeat(100_000);
+        apply(call("HSET", "hash", field, "0", "short", "0"));
+        stepsOf(Collections.nCopies(500, call("HINCRBY", "hash", field, "1")))
+                .forEach(Outcome::orThrow);
+    }
+
+    @Test
+    void allEffectsOfAProgramThatCopiesUntilItIsRefusedAreApplied() {
+        apply(new Command.Delete(LIST));
+        var element = "e".repeat(900_000);
+        apply(call("RPUSH", "list", element, element));
+        var run = machine.dryRun(now).run((_, draft) -> {
+            int copies = 0;
+            while (draft.perform(copy(copies)) instanceof Outcome.Applied)
+                copies++;
+            return Bytes.EMPTY;
+        }, Bytes.EMPTY, true);
+        var effects = Objects.requireNonNull(run.effects(), run.outcome().toString());
+        stepsOf(effects.steps()).forEach(Outcome::orThrow);
+    }
+
+    @Test
+    void aDryRunStopsAtWorkThatIsTooMuchForTheLoop() {
+        for (int i = 0; i < 20; i++)
+            apply(push("list"));
+        var sort = call("SORT", "list", "ALPHA", "STORE", "other");
+        var earlier = machine.dryRun(now);
+        assertNull(earlier.perform(CommandCodec.encode(sort)));
+        assertTrue(earlier.isSpoiled());
+        var run = machine.dryRun(now).run((_, draft) -> {
+            draft.perform(sort);
+            return Bytes.EMPTY;
+        }, Bytes.EMPTY, true);
+        assertEquals("steps", exceededUnit(run.outcome()));
+        assertInstanceOf(Outcome.Applied.class, apply(sort));
+    }
+
+    @Test
+    void aTransactionRefusesCallsBeyondItsWork() {
+        var search = call("LREM", "list", "0", "absent");
+        var result = apply(new Command.Transaction(List.of(), Collections.nCopies(1_000, search)));
+        var outcomes = ((Result.Steps) result.orThrow().result()).outcomes();
+        assertInstanceOf(Outcome.Applied.class, outcomes.getFirst());
+        assertInstanceOf(Outcome.Refused.class, outcomes.getLast());
+    }
+
+    @Test
+    void swappedDatabasesKeepTheirKeysAndCounts() {
+        apply(call("SWAPDB", "0", "7"));
+        apply(new Command.Put(OTHER, OTHER));
+        apply(new Command.Put(LIST, OTHER));
+        assertEquals(":" + ELEMENTS, length(7, "list"));
+        assertEquals(2, machine.size());
+        assertEquals(new Result.Amount(1),
+                machine.read(new Read.InDatabase(7, new Read.Size())).orThrow().result());
+    }
+
+    @Test
+    void aKeyThatLooksLikeAnOwnRowIsAKeyLikeAnyOther() {
+        var ownKeys = new ArrayList<Bytes>();
+        try (var view = storage.view()) {
+            view.scan(RowKeys.PREFIX, (key, _) -> ownKeys.add(key));
+        }
+        for (var key : ownKeys) {
+            assertNull(machine.get(key));
+            apply(new Command.Put(key, OTHER));
+            assertEquals(OTHER, requireNonNull(machine.get(key)).value());
+        }
+        assertEquals(1 + ownKeys.size(), machine.size());
+        assertEquals(new Result.Output(Bytes.utf8(":" + ELEMENTS + "\r\n")),
+                apply(call("LREM", "list", "0", ELEMENT)).orThrow().result());
+    }
+
+    @Test
+    void theOlderRulesRefuseCalls_butFlushAndDescribe() {
+        var old = new Machine(new MemoryStorage(), RedisCommands.ALL);
+        var stamp = new Stamp(NOW, 0);
+        old.apply(1, Payload.upgrade(RulesVersion.V4 - 1, stamp));
+        var refused = old.apply(2, Payload.of(stamp, List.of(CommandCodec.encode(push("list")))));
+        assertTrue(refused.toString().contains("bell upgrade"), refused::toString);
+        assertEquals(
+                new Command.Transaction(List.of(),
+                        List.of(new Read.Get(LIST), new Command.Clear())),
+                old.inCurrentRules(new Command.Transaction(List.of(),
+                        List.of(new Read.Describe(LIST), call("FLUSHDB")))));
+    }
+}

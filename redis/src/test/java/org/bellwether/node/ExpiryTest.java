@@ -1,0 +1,230 @@
+package org.bellwether.node;
+
+import static org.bellwether.node.LocalCluster.TIMEOUT;
+import static org.bellwether.node.LocalCluster.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Condition;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Expiry;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.redis.CallingMachine;
+import org.bellwether.redis.Calls;
+import org.bellwether.redis.RedisCommands;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Durations end by the time that has passed, and dates by the wall clock of the leader.
+class ExpiryTest {
+    private static final Bytes KEY = Bytes.utf8("key");
+
+    @TempDir
+    Path folder;
+
+    private LocalCluster cluster(int nodes) throws Exception {
+        var cluster = new LocalCluster(folder, RedisCommands.ALL, nodes);
+        cluster.awaitReady();
+        await("a version that supports expiry",
+                () -> cluster.nodes().stream().allMatch(node -> node.metadata().version() >= 2));
+        return cluster;
+    }
+
+    private static Outcome write(RunningNode at, Command command) {
+        return at.store.write(command, TIMEOUT).join();
+    }
+
+    private static Result result(Outcome outcome) {
+        return assertInstanceOf(Outcome.Applied.class, outcome).result();
+    }
+
+    private static void put(RunningNode at, Bytes key, Duration lifetime) {
+        result(write(at, new Command.Put(key, key, Condition.ALWAYS,
+                new Expiry.In(lifetime.toMillis()), false)));
+    }
+
+    private static boolean exists(RunningNode at) {
+        var read = at.store.read(new Read.Get(KEY), Consistency.LINEARIZABLE, TIMEOUT).join();
+        return result(read) instanceof Result.Found;
+    }
+
+    /// Waits until the leader has deleted the expired keys once more: a key with a short lifetime is among them.
+    private static void awaitSearch(LocalCluster cluster) {
+        var leader = cluster.leader();
+        long keys = leader.metadata().keys();
+        put(leader, Bytes.utf8("short-lived"), Duration.ofMillis(20));
+        await("expiry of the short-lived key", () -> leader.metadata().keys() == keys);
+    }
+
+    @Test
+    void keyExpiresOnTimeWithoutAnyWrite() throws Exception {
+        try (var cluster = cluster(3)) {
+            long start = System.nanoTime();
+            put(cluster.replica(), KEY, Duration.ofMillis(700));
+            assertTrue(exists(cluster.replica()));
+            await("expiry of the key", () -> cluster.replica().metadata().keys() == 0);
+            long millis = (System.nanoTime() - start) / 1_000_000;
+            assertTrue(millis >= 650, "expired after " + millis + " ms");
+            assertTrue(!exists(cluster.replica()));
+            await("expiry on every node",
+                    () -> cluster.nodes().stream().allMatch(node -> node.metadata().keys() == 0));
+        }
+    }
+
+    @Test
+    void thousandsOfKeysExpireTogether() throws Exception {
+        try (var cluster = cluster(1)) {
+            var only = cluster.leader();
+            var writes = new ArrayList<CompletableFuture<Outcome>>();
+            for (int i = 0; i < 3_000; i++) {
+                writes.add(only.store.write(new Command.Put(Bytes.utf8("k" + i), KEY,
+                        Condition.ALWAYS, new Expiry.In(300), false), TIMEOUT));
+            }
+            for (var write : writes)
+                result(write.join());
+            await("expiry of all keys", () -> only.metadata().keys() == 0);
+        }
+    }
+
+    @Test
+    void jumpOfTheWallClocksExpiresNoKeyEarly() throws Exception {
+        try (var cluster = cluster(3)) {
+            put(cluster.leader(), KEY, Duration.ofSeconds(60));
+            cluster.moveWallClock(Duration.ofDays(1));
+            awaitSearch(cluster);
+            assertTrue(exists(cluster.leader()));
+            var old = cluster.leader();
+            old.stop();
+            await("another leader", () -> cluster.nodes().stream()
+                    .anyMatch(node -> node.view().leads() && node != old));
+            assertTrue(exists(cluster.leader()), "the new leader must not expire it either");
+            cluster.moveWallClock(Duration.ofDays(-30));
+            put(cluster.leader(), KEY, Duration.ofMillis(300));
+            await("expiry of the key", () -> !exists(cluster.leader()));
+        }
+    }
+
+    private static String call(RunningNode at, String command, String arguments) {
+        var call = Calls.of(command, arguments.split(" ", -1));
+        var outcome = call.signature().writes()
+                ? write(at, new Command.Call(call))
+                : at.store.read(new Read.Query(call, 0, 0), Consistency.LINEARIZABLE, TIMEOUT)
+                        .join();
+        return assertInstanceOf(Result.Output.class, result(outcome)).bytes().toUtf8().strip();
+    }
+
+    @Test
+    @Tag("long")
+    void fieldsExpireWithoutAnyWriteAndAfterARestart() throws Exception {
+        try (var cluster = cluster(1)) {
+            var first = cluster.leader();
+            await("a version with hashes", () -> first.metadata().version() >= 4);
+            call(first, "HSETEX", "short PX 50 FIELDS 1 a 1");
+            await("only the catalog", () -> first.metadata().keys() == 1);
+
+            call(first, "HSETEX", "h EX 90000 FIELDS 1 later 1");
+            for (int i = 0; i < 100_000; i += 1000) {
+                call(first, "HSETEX", "h EX 3600 FIELDS 1000 "
+                        + CallingMachine.numbered("f# v", i, i + 1000));
+                if (i == 50_000) first.flush();
+            }
+            assertEquals(":100001", call(first, "HLEN", "h"));
+            first.stop();
+            cluster.moveWallClock(Duration.ofDays(1));
+            var second = cluster.start(first.self);
+            cluster.awaitReady();
+            await("removal of the expired fields", () -> second.metadata().keys() < 10);
+            assertEquals(":1", call(second, "HLEN", "h"));
+            cluster.moveWallClock(Duration.ofDays(1));
+            await("removal of the key", () -> second.metadata().keys() == 1);
+        }
+    }
+
+    @Test
+    void downtimeCounts() throws Exception {
+        try (var cluster = cluster(1)) {
+            var later = Bytes.utf8("later");
+            put(cluster.leader(), KEY, Duration.ofHours(23));
+            put(cluster.leader(), later, Duration.ofHours(25));
+            var only = cluster.leader();
+            only.stop();
+            cluster.moveWallClock(Duration.ofDays(1));
+            cluster.start(only.self);
+            cluster.awaitReady();
+            await("expiry of one key", () -> cluster.leader().metadata().keys() == 1);
+            assertTrue(!exists(cluster.leader()));
+        }
+    }
+
+    @Test
+    void datesFollowTheWallClock() throws Exception {
+        try (var cluster = cluster(3)) {
+            long now = cluster.wallMillis();
+            var hour = Duration.ofHours(1);
+            result(write(cluster.replica(), new Command.Put(KEY, KEY, Condition.ALWAYS,
+                    new Expiry.At(now + 2 * hour.toMillis()), false)));
+            put(cluster.leader(), Bytes.utf8("duration"), Duration.ofMinutes(1));
+            cluster.moveWallClock(hour);
+            awaitSearch(cluster);
+            assertTrue(exists(cluster.leader()));
+            cluster.moveWallClock(hour);
+            await("expiry of the date", () -> cluster.leader().metadata().keys() == 1);
+            cluster.moveWallClock(hour.multipliedBy(-2));
+            awaitSearch(cluster);
+            assertTrue(!exists(cluster.leader()), "what has expired stays gone");
+            result(write(cluster.replica(), new Command.Put(KEY, KEY, Condition.ALWAYS,
+                    new Expiry.At(now + hour.toMillis()), false)));
+            assertTrue(exists(cluster.leader()),
+                    "a new date counts by the clock that was set back");
+        }
+    }
+
+    @Test
+    void commandIsRefusedUntilEveryNodeSupportsIt() throws Exception {
+        try (var cluster = new LocalCluster(folder, RedisCommands.ALL, 1, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT, 1)) {
+            cluster.awaitReady();
+            var refused = assertInstanceOf(Outcome.Refused.class,
+                    write(cluster.leader(), new Command.SetLeaseReads(true)));
+            assertInstanceOf(Refusal.Conflict.class, refused.why());
+            result(write(cluster.leader(), new Command.Put(KEY, KEY)));
+        }
+    }
+
+    @Test
+    void scanReturnsAllKeysInSortedPages() throws Exception {
+        try (var cluster = cluster(3)) {
+            for (int i = 0; i < 25; i++)
+                result(write(cluster.leader(),
+                        new Command.Put(Bytes.utf8("k%02d".formatted(i)), KEY)));
+            var replica = cluster.replica();
+            var seen = new ArrayList<Bytes>();
+            List<Bytes> page;
+            do {
+                var scan = new Read.Scan(seen.isEmpty() ? null : seen.getLast(), 10);
+                var answer = result(replica.store.read(scan, Consistency.LINEARIZABLE, TIMEOUT)
+                        .join());
+                page = assertInstanceOf(Result.Page.class, answer).keys();
+                seen.addAll(page);
+                result(write(replica, new Command.Delete(Bytes.utf8("k24"))));
+            } while (page.size() == 10);
+            assertEquals(25, seen.size(), "keys that are deleted during the scan may be returned");
+            assertEquals(seen.stream().sorted().toList(), seen);
+        }
+    }
+}

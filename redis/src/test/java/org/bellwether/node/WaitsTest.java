@@ -1,0 +1,398 @@
+package org.bellwether.node;
+
+import static org.bellwether.node.LocalCluster.TIMEOUT;
+import static org.bellwether.node.LocalCluster.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bellwether.api.BlockingCall;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.Result;
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Wait;
+import org.bellwether.machine.Machine;
+import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.raft.Message;
+import org.bellwether.redis.Calls;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.transport.PeerMessage;
+import org.bellwether.transport.WaitReply;
+import org.bellwether.transport.WaitRequest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Blocking calls on real nodes.
+@Timeout(120)
+class WaitsTest {
+    @TempDir
+    Path folder;
+
+    /// A call on one node.
+    private record Waiter(RunningNode at, Wait handle, CompletableFuture<Outcome> outcome) {
+        void awaitBlocked() {
+            await("a blocked call", () -> onLoop(at, handle::isBlocked));
+        }
+
+        /// Returns the last line of the reply.
+        String element() {
+            var output = assertInstanceOf(Result.Output.class, outcome.join().orThrow().result());
+            return Arrays.asList(output.bytes().toUtf8().split("\r\n")).getLast();
+        }
+    }
+
+    private static <T> T onLoop(RunningNode node, Supplier<T> task) {
+        return CompletableFuture.supplyAsync(task, node.loop).join();
+    }
+
+    private static Waiter begin(RunningNode at, RedisCall call) {
+        var outcome = new CompletableFuture<Outcome>();
+        return new Waiter(at, onLoop(at, () -> at.node.store().await(new BlockingCall(0, call),
+                Consistency.LINEARIZABLE, outcome::complete)), outcome);
+    }
+
+    private static Waiter pop(RunningNode at, String timeout) {
+        return begin(at, Calls.of("BLPOP", "q", timeout));
+    }
+
+    /// Lets calls wait one after the other, on these nodes in turn.
+    private static List<Waiter> block(List<RunningNode> nodes, int count) {
+        var waiters = new ArrayList<Waiter>();
+        for (int i = 0; i < count; i++) {
+            waiters.add(pop(nodes.get(i % nodes.size()), "0"));
+            waiters.getLast().awaitBlocked();
+        }
+        return waiters;
+    }
+
+    /// Pushes the numbers from 0 on.
+    private static void push(RunningNode at, int count) {
+        var arguments = Stream
+                .concat(Stream.of("q"), IntStream.range(0, count).mapToObj(Integer::toString));
+        at.store.write(new Command.Call(Calls.of("RPUSH", arguments.toArray(String[]::new))),
+                TIMEOUT).join().orThrow();
+    }
+
+    private static void assertServedInOrder(List<Waiter> waiters) {
+        for (int i = 0; i < waiters.size(); i++)
+            assertEquals(Integer.toString(i), waiters.get(i).element());
+    }
+
+    private static void assertEmpty(Waiter waiter) {
+        assertEquals(Result.Absent.ABSENT, waiter.outcome.join().orThrow().result());
+    }
+
+    private static void assertLength(int length, RunningNode at) {
+        var outcome = at.store.read(new Read.Query(Calls.of("LLEN", "q"), 0, 0),
+                Consistency.LINEARIZABLE, TIMEOUT).join();
+        assertEquals(new Result.Output(Bytes.utf8(":" + length + "\r\n")),
+                outcome.orThrow().result());
+    }
+
+    private LocalCluster start() throws Exception {
+        // Markers would be entries that no call has caused.
+        var cluster = new LocalCluster(folder, RedisCommands.ALL, 3, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ZERO), RulesVersion.NEWEST);
+        push(cluster.leader(), 1);
+        for (var node : cluster.nodes())
+            await("the rules", () -> node.metadata().version() == RulesVersion.NEWEST);
+        cluster.awaitReady();
+        assertEquals("0", pop(cluster.leader(), "0").element());
+        for (var node : cluster.nodes())
+            assertLength(0, node);
+        return cluster;
+    }
+
+    private static List<RunningNode> replicas(LocalCluster cluster) {
+        var leader = cluster.leader();
+        return cluster.nodes().stream().filter(node -> node != leader).toList();
+    }
+
+    private static void drop(RunningNode sender, Predicate<PeerMessage> which) {
+        sender.transport.sendFilter = message -> Optional.of(message).filter(which.negate());
+    }
+
+    private static boolean hasClaim(PeerMessage message) {
+        return message instanceof PeerMessage.WaitRequests requests
+                && requests.requests().stream().anyMatch(WaitRequest.Claim.class::isInstance);
+    }
+
+    @Test
+    void callsOfAllNodes_areServedInTheOrderOfTheirStart_alsoAfterAFailover() throws Exception {
+        try (var cluster = start()) {
+            var leader = cluster.leader();
+            var replicas = replicas(cluster);
+            long index = leader.lastIndex();
+            var waiters = block(cluster.nodes(), 9);
+            assertEmpty(pop(cluster.replica(), "0.001"));
+            assertEquals(index, leader.lastIndex(), "waiting writes nothing");
+            push(cluster.replica(), 9);
+            assertServedInOrder(waiters);
+
+            var ofLeader = block(List.of(leader), 1).getFirst();
+            waiters = block(replicas, 8);
+            leader.stop();
+            assertTrue(ofLeader.outcome.join().isSafeToRetry());
+            waiters.add(pop(replicas.getLast(), "0"));
+            push(cluster.leader(), 9);
+            assertServedInOrder(waiters);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void transfersOfLeadership_keepTheOrder() throws Exception {
+        try (var cluster = start()) {
+            var waiters = new ArrayList<Waiter>();
+            for (int i = 0; i < 4; i++) {
+                waiters.addAll(block(cluster.nodes(), 5));
+                cluster.leader().store.write(new Command.Transfer(null), TIMEOUT).join().orThrow();
+            }
+            push(cluster.leader(), waiters.size());
+            assertServedInOrder(waiters);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void newCall_doesNotOvertakeAnOlderOne_andTheSmallestTimeoutFindsAnElement() throws Exception {
+        try (var cluster = start()) {
+            var leader = cluster.leader();
+            var replica = cluster.replica();
+            for (int i = 0; i < 200; i++) {
+                var older = block(List.of(replica), 1).getFirst();
+                push(leader, 1);
+                assertEmpty(pop(leader, "0.001"));
+                assertEquals("0", older.element());
+                push(leader, 1);
+                assertEquals("0", pop(replica, "0.001").element());
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void replicaThatLacksAPush_givesNoEmptyReply() throws Exception {
+        try (var cluster = start()) {
+            var replica = cluster.replica();
+            replica.transport.isolated = true;
+            push(cluster.leader(), 1);
+            var waiter = pop(replica, "0.001");
+            assertEmpty(begin(cluster.leader(), Calls.of("BLPOP", "other", "0.2")));
+            assertFalse(waiter.outcome.isDone());
+            replica.transport.isolated = false;
+            assertEquals("0", waiter.element());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void withoutALeader_onlyCallsThatHaveFoundNothingTimeOut() throws Exception {
+        try (var cluster = start()) {
+            var replica = cluster.replica();
+            var endless = block(List.of(replica), 1);
+            var early = begin(replica, Calls.of("BLPOP", "other", "2"));
+            early.awaitBlocked();
+            cluster.nodes().forEach(node -> node.transport.isolated = true);
+            var late = pop(replica, "0.1");
+            var reader = begin(replica,
+                    Calls.of("XREAD", "BLOCK", "0", "STREAMS", "s", "0"));
+            assertEmpty(early);
+            assertInstanceOf(Outcome.Overloaded.class, late.outcome.join());
+            cluster.nodes().forEach(node -> node.transport.isolated = false);
+            push(cluster.leader(), 1);
+            assertServedInOrder(endless);
+            replica.store
+                    .write(new Command.Call(Calls.of("XADD", "s", "*", "f", "v")),
+                            TIMEOUT)
+                    .join().orThrow();
+            assertEquals("v", reader.element());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void silentNode_losesItsOffer_andGetsItsPlaceBackLater() throws Exception {
+        try (var cluster = start()) {
+            var leader = cluster.leader();
+            var replica = cluster.replica();
+            var waiters = block(List.of(replica, leader, leader), 3);
+            replica.transport.isolated = true;
+            push(leader, 1);
+            assertEquals("0", waiters.remove(1).element());
+            replica.transport.isolated = false;
+            assertLength(0, replica);
+            waiters.addAll(block(List.of(replica), 1));
+            push(leader, 3);
+            assertServedInOrder(waiters);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void lostClaim_takesNothing_andALostOutcomeIsUnknown() throws Exception {
+        try (var cluster = start()) {
+            var leader = cluster.leader();
+            var replica = cluster.replica();
+            var waiter = block(List.of(replica), 1).getFirst();
+            drop(replica, WaitsTest::hasClaim);
+            push(leader, 1);
+            assertInstanceOf(Outcome.Unknown.class, waiter.outcome.join());
+            drop(replica, _ -> false);
+            assertEquals("0", pop(leader, "0").element());
+
+            waiter = block(List.of(replica), 1).getFirst();
+            drop(leader, message -> message instanceof PeerMessage.WaitReplies replies
+                    && replies.replies().stream().anyMatch(WaitReply.Removed.class::isInstance));
+            push(leader, 2);
+            assertInstanceOf(Outcome.Unknown.class, waiter.outcome.join());
+            assertLength(1, leader);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void callThatEndsBehindAnOlderOffer_takesNothing() throws Exception {
+        try (var cluster = start()) {
+            var leader = cluster.leader();
+            var waiters = block(List.of(cluster.replica(), leader), 2);
+            cluster.replica().transport.isolated = true;
+            push(leader, 2);
+            assertLength(2, leader);
+            leader.loop.execute(waiters.getLast().handle::end);
+            assertEmpty(waiters.getLast());
+            assertLength(2, leader);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void tenThousandCalls_writeNothing_andKeepTheirOrderThroughAFailover() throws Exception {
+        try (var cluster = start()) {
+            var leader = cluster.leader();
+            long index = leader.lastIndex();
+            var waiters = new ArrayList<Waiter>();
+            for (int group = 0; group < 10; group++) {
+                var node = replicas(cluster).get(group % 2);
+                for (int i = 0; i < 1_000; i++)
+                    waiters.add(pop(node, "0"));
+                waiters.getLast().awaitBlocked();
+            }
+            var messages = new AtomicInteger();
+            drop(cluster.replica(), message -> message instanceof PeerMessage.WaitRequests requests
+                    && messages.addAndGet(requests.requests().size()) < 0);
+            assertEmpty(begin(leader, Calls.of("BLPOP", "other", "2")));
+            assertEquals(0, messages.get(), "waiting calls poll nothing");
+            assertEquals(index, leader.lastIndex());
+            leader.stop();
+            push(cluster.leader(), waiters.size());
+            assertServedInOrder(waiters);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void olderRules_refuseTheCall_andSendNoNewMessage() throws Exception {
+        try (var cluster = new LocalCluster(folder, RedisCommands.ALL, 3, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT, 3)) {
+            var messages = new AtomicInteger();
+            for (var node : cluster.nodes()) {
+                drop(node, message -> message instanceof PeerMessage.OfWaits
+                        && messages.incrementAndGet() > 0);
+            }
+            var refused = assertInstanceOf(Outcome.Refused.class,
+                    pop(cluster.replica(), "0").outcome.join());
+            assertEquals(Machine.needsNewerRules(4, 3), refused.why());
+            assertEquals(0, messages.get());
+        }
+    }
+
+    /// Starts a call that its node ends at the next change of the security settings, as a front end
+    /// does when the user has lost the right.
+    private static Waiter blockUntilSecurityChanges(RunningNode at) {
+        var waiter = block(List.of(at), 1).getFirst();
+        at.loop.execute(() -> at.node.onSecurity(_ -> waiter.handle.end()));
+        return waiter;
+    }
+
+    private static void changeSecurity(RunningNode leader) {
+        SecurityRecord next = onLoop(leader, leader.node.store()::security)
+                .next(Bytes.utf8("users"));
+        leader.store.write(new Command.SetSecurity(next), TIMEOUT).join().orThrow();
+    }
+
+    @Test
+    void callThatNewSecuritySettingsEnd_takesNoLaterElement_alsoIfItsNodeIsLate() throws Exception {
+        try (var cluster = start()) {
+            var leader = cluster.leader();
+            var replica = cluster.replica();
+            var ended = blockUntilSecurityChanges(replica);
+            var kept = block(List.of(replica), 1).getFirst();
+            var ofLeader = block(List.of(leader), 1).getFirst();
+            replica.transport.dropsReceived = message -> message instanceof PeerMessage.Consensus(Message.Append _);
+            changeSecurity(leader);
+            push(leader, 2);
+            assertEquals("0", ofLeader.element(), "a late node does not stop the others");
+            replica.transport.dropsReceived = _ -> false;
+            assertEmpty(ended);
+            assertEquals("1", kept.element());
+
+            var waiters = block(cluster.nodes(), 6);
+            changeSecurity(leader);
+            for (var node : cluster.nodes())
+                assertLength(0, node);
+            push(leader, 6);
+            assertServedInOrder(waiters);
+        }
+    }
+
+    @Test
+    void offerFromBeforeNewSecuritySettings_takesNoLaterElement() throws Exception {
+        try (var cluster = start()) {
+            var leader = cluster.leader();
+            var replica = cluster.replica();
+            var ended = blockUntilSecurityChanges(replica);
+            var held = new ConcurrentLinkedQueue<PeerMessage>();
+            replica.transport.sendFilter = message -> {
+                if (!(message instanceof PeerMessage.WaitRequests)) return Optional.of(message);
+                held.add(message);
+                return Optional.empty();
+            };
+            push(leader, 1);
+            await("a claim", () -> held.stream().anyMatch(WaitsTest::hasClaim));
+            leader.store.write(new Command.Delete(Bytes.utf8("q")), TIMEOUT).join().orThrow();
+            changeSecurity(leader);
+            push(leader, 1);
+            replica.loop.execute(() -> {
+                replica.transport.sendFilter = Optional::of;
+                held.forEach(message -> replica.transport.send(leader.self.id(), message));
+            });
+            assertEmpty(ended);
+            assertLength(1, leader);
+        }
+    }
+}

@@ -1,0 +1,14 @@
+package org.bellwether.redis;
+
+import java.util.stream.Stream;
+import org.bellwether.api.RedisCall;
+
+/// Makes calls for tests.
+public final class Calls {
+    private Calls() {}
+
+    public static RedisCall of(String name, String... arguments) {
+        return RedisCommands.call(
+                Stream.concat(Stream.of(name), Stream.of(arguments)).toArray(String[]::new));
+    }
+}
