@@ -12,12 +12,14 @@ import org.bellwether.api.Step;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
 import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.command.HandledCommand;
 import org.bellwether.redis.key.DatabaseNumbers;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.Session;
@@ -30,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 /// Runs `EXEC`. The queued commands become one command of the store, whose result contains a result for each of them.
 /// Commands that do not need the store, such as `PUBLISH`, run when the reply is written, in their order.
 ///
-/// If a command runs a script, all commands that need the store become one program instead.
+/// If a command [needs that][#needsProgram], all commands that need the store become one program
+/// instead.
 final class Transaction implements ReplyFormat {
     /// One queued command, before the store has replied.
     private sealed interface Part {
@@ -53,14 +56,14 @@ final class Transaction implements ReplyFormat {
     private final Session session;
     private final List<Part> parts = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
-    /// Null if no command runs a script.
+    /// Null unless a command needs it.
     private final @Nullable ClientProgram program;
     private final boolean publishes;
     private long loadedScriptBytes;
 
     private Transaction(Session session, List<RespRequest> queued, NodeScripts scripts) {
         this.session = session;
-        this.program = queued.stream().anyMatch(each -> each.action() instanceof Action.RunsScript)
+        this.program = queued.stream().anyMatch(Transaction::needsProgram)
                 ? new ClientProgram(session, scripts)
                 : null;
         // `SELECT` counts for the plans after it, but for the connection only when its reply is written.
@@ -72,6 +75,14 @@ final class Transaction implements ReplyFormat {
             session.select(database);
         }
         this.publishes = queued.stream().anyMatch(request -> request.name().equals("publish"));
+    }
+
+    /// The log gets only the writes of a program. So a read works there even if the rules of some
+    /// nodes do not know its options.
+    private static boolean needsProgram(RespRequest queued) {
+        return queued.action() instanceof Action.RunsScript
+                || queued.action() instanceof Action.Reads(HandledCommand read)
+                        && read.firstVersion(queued.arguments().allBytes()) > RulesVersion.V4;
     }
 
     static void execute(RespRequest request, NodeScripts scripts) {
