@@ -27,6 +27,7 @@ import org.bellwether.redis.collection.ElementScan;
 import org.bellwether.redis.collection.RandomChoice;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
+import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.zset.Combination.Operator;
 import org.bellwether.redis.zset.Combination.Use;
 import org.bellwether.redis.zset.Interval.Unit;
@@ -77,14 +78,16 @@ public final class SortedSetCommands {
                         .linearIn("members given")
                         .handledBy(RulesVersion.V4, SortedSetCommands::zmscore)
                         .since("6.2.0", "Returns the scores of several members."),
-                SORTED_SET.command("zrank", 3, READONLY, FAST).key(RO, ACCESS)
+                SORTED_SET.command("zrank", -3, READONLY, FAST).key(RO, ACCESS)
                         .logarithmicIn("members").bounded()
                         .handledBy(RulesVersion.V4, call -> rank(call, false))
+                        .optionSince(RulesVersion.V5, arguments -> arguments.count() > 3)
                         .since("2.0.0",
                                 "Returns the position of a member, counted from the lowest."),
-                SORTED_SET.command("zrevrank", 3, READONLY, FAST).key(RO, ACCESS)
+                SORTED_SET.command("zrevrank", -3, READONLY, FAST).key(RO, ACCESS)
                         .logarithmicIn("members")
                         .handledBy(RulesVersion.V4, call -> rank(call, true))
+                        .optionSince(RulesVersion.V5, arguments -> arguments.count() > 3)
                         .since("2.0.0",
                                 "Returns the position of a member, counted from the highest."),
                 SORTED_SET.command("zrandmember", -2, READONLY).key(RO, ACCESS)
@@ -268,14 +271,21 @@ public final class SortedSetCommands {
     }
 
     private static void rank(Invocation call, boolean isReverse) {
+        if (call.count() > 4) throw CommandError.wrongNumber(call.name());
+        boolean withScore = call.count() == 4;
+        if (withScore && !call.is(3, "withscore")) throw CommandError.syntax();
         var set = StoredSortedSet.find(call, call.key(1));
         double score = set == null ? Double.NaN : set.score(call.raw(2));
-        if (set == null || Double.isNaN(score)) {
+        if (set != null && !Double.isNaN(score)) {
+            long rank = set.countBelow(new ScoredMember(call.raw(2), score));
+            if (withScore) call.reply().array(2);
+            call.reply().integer(isReverse ? set.size() - 1 - rank : rank);
+            if (withScore) ScoreReplies.score(call, score);
+        } else if (withScore) {
+            call.reply().nullArray();
+        } else {
             call.reply().nullBulkString();
-            return;
         }
-        long rank = set.countBelow(new ScoredMember(call.raw(2), score));
-        call.reply().integer(isReverse ? set.size() - 1 - rank : rank);
     }
 
     private static void count(Invocation call, Unit unit) {

@@ -73,6 +73,8 @@ class RealRedisTest {
                     command);
             if (WITHOUT_NOTES.contains(name))
                 theirs = theirs.replaceAll("notes, .*?, flags", "flags");
+            // `WITHSCORE` is newer than Redis 7.0.
+            if (name.matches("z(rev)?rank")) theirs = theirs.replaceFirst("rank, 3,", "rank, -3,");
             assertEquals(theirs, ours, name);
             compared++;
         }

@@ -73,6 +73,8 @@ class SortedSetDifferentialTest extends CollectionDifferential {
     List<String> adjusted(List<String> request) {
         // An empty key is refused here, which aborts the transaction around a blocking command.
         if (request.getFirst().startsWith("bz") && request.contains("")) return null;
+        // Redis 7.0 has no `WITHSCORE` here, so it gives another error.
+        if (request.getFirst().matches("z(rev)?rank") && request.size() > 3) return null;
         var words = new ArrayList<>(request);
         int at = request.getFirst().equals("zrangestore") ? 3 : 2;
         boolean isReverse = request.contains("REV");
