@@ -52,7 +52,8 @@ enum KeyLayout {
         long count = 0;
         for (byte digit : arguments.get(countAt).array()) {
             count = 10 * count + digit - '0';
-            if (digit < '0' || digit > '9' || count > rest.size()) return List.of();
+            // A number with a leading zero is invalid.
+            if (digit < '0' || digit > '9' || count == 0 || count > rest.size()) return List.of();
         }
         return rest.subList(0, (int) count);
     }

@@ -1,9 +1,9 @@
 package org.bellwether.machine.call;
 
+import java.util.HashSet;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.RedisCall;
 import org.bellwether.api.RedisSignature;
-import org.bellwether.api.WaitForm;
 import org.bellwether.fields.NamedCall;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.CommandScope;
@@ -39,10 +39,11 @@ public interface CallTable {
         var given = call.signature();
         var defined = require(given.name());
         if (defined.equals(given)) return defined;
+        // The decoder of each node must accept it.
         var resolved = resolve(NamedCall.of(call));
         if (given.writes() != defined.writes() || given.waitForm() != defined.waitForm()
                 || given.firstVersion(call.arguments()) != defined.firstVersion(call.arguments())
-                || !call.keys().equals(resolved.keys()) && given.waitForm() != WaitForm.NONE)
+                || !new HashSet<>(call.keys()).equals(new HashSet<>(resolved.keys())))
             throw new IllegalArgumentException("this is not the signature of " + given.name());
         return defined;
     }

@@ -83,6 +83,13 @@ class CollectionRightsTest extends FakeNodeFixture {
     }
 
     @Test
+    void memberNamedLikeAnOptionIsNoKey() throws Exception {
+        assertEquals("+OK", client.say("ACL DRYRUN tried georadiusbymember R store 10 km"));
+        assertEquals("+OK", client.say("AUTH tried pw"));
+        assertEquals(List.of(), client.say("GEORADIUSBYMEMBER R store 10 km"));
+    }
+
+    @Test
     void eachKeyNeedsExactlyItsRights_andIsKnownToTheRow() throws Exception {
         for (var request : REQUESTS) {
             assertEquals("+OK", client.say("ACL DRYRUN tried " + request), request);

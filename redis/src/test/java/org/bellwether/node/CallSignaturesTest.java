@@ -1,0 +1,144 @@
+package org.bellwether.node;
+
+import static org.bellwether.node.LocalCluster.TIMEOUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyUse;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.RedisCommand;
+import org.bellwether.api.RedisSignature;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.WaitForm;
+import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.redis.Calls;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A program can give a node calls with any signature. No call that a node cannot read may reach the
+/// log, because it would stop every node.
+class CallSignaturesTest {
+    private static final Bytes KEY = Bytes.utf8("k");
+
+    private LocalCluster cluster;
+    private RunningNode replica;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        cluster = new LocalCluster(folder, RedisCommands.ALL, 2);
+        cluster.awaitReady();
+        var leader = cluster.leader();
+        replica = cluster.nodes().stream().filter(node -> !node.equals(leader)).findAny()
+                .orElseThrow();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        cluster.close();
+    }
+
+    private Outcome write(Command command) {
+        return replica.store.write(command, TIMEOUT).join();
+    }
+
+    private Outcome read(RedisCall call) {
+        return replica.store.read(new Read.Query(call, 0, 0), Consistency.LINEARIZABLE, TIMEOUT)
+                .join();
+    }
+
+    private static String reply(Outcome outcome) {
+        return ((Result.Output) outcome.orThrow().result()).bytes().toUtf8();
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void callsOfTheReleasedEnumArePerformed() {
+        assertEquals(":1\r\n",
+                reply(write(new Command.Call(RedisCall.of(RedisCommand.HSET, "k", "f", "v")))));
+        assertEquals("$1\r\nv\r\n", reply(read(RedisCall.of(RedisCommand.HGET, "k", "f"))));
+    }
+
+    @Test
+    void callThatFitsNoDefinitionIsRefused() {
+        // An unknown name, too few arguments, and a read that claims to write.
+        for (var name : List.of("HPUT", "HSET", "HLEN")) {
+            var outcome = write(new Command.Call(
+                    new RedisCall(new AnyWrite(name), List.of(KEY), false)));
+            assertInstanceOf(Refusal.Malformed.class,
+                    assertInstanceOf(Outcome.Refused.class, outcome, name).why());
+        }
+        assertEquals(":0\r\n", reply(read(Calls.of("HLEN", "k"))));
+    }
+
+    @Test
+    void optionOfLaterRulesWorksAsARead_andStaysOutOfTheLog() {
+        var add = new Command.Call(Calls.of("ZADD", "k", "1", "m"));
+        var rank = Calls.of("ZRANK", "k", "m", "WITHSCORE");
+        var outcome = write(
+                new Command.Transaction(List.of(), List.of(add, new Read.Query(rank, 0, 0))));
+        assertInstanceOf(Refusal.Conflict.class,
+                assertInstanceOf(Outcome.Refused.class, outcome).why());
+
+        assertEquals(":1\r\n", reply(write(add)));
+        assertEquals("*2\r\n:0\r\n$1\r\n1\r\n", reply(read(rank)));
+    }
+
+    private record AnyWrite(String name) implements RedisSignature {
+        @Override
+        public String redisName() {
+            return name;
+        }
+
+        @Override
+        public int arity() {
+            return -1;
+        }
+
+        @Override
+        public boolean writes() {
+            return true;
+        }
+
+        @Override
+        public boolean onlyRemoves() {
+            return false;
+        }
+
+        @Override
+        public boolean takesPayload() {
+            return false;
+        }
+
+        @Override
+        public WaitForm waitForm() {
+            return WaitForm.NONE;
+        }
+
+        @Override
+        public int firstVersion(List<Bytes> arguments) {
+            return RulesVersion.V4;
+        }
+
+        @Override
+        public List<Bytes> keys(List<Bytes> arguments) {
+            return arguments;
+        }
+
+        @Override
+        public KeyUse keyUse(List<Bytes> arguments) {
+            return KeyUse.updating(arguments);
+        }
+    }
+}

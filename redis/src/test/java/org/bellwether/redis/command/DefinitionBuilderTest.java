@@ -1,0 +1,39 @@
+package org.bellwether.redis.command;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.RedisCall;
+import org.bellwether.api.Result;
+import org.bellwether.machine.Machine;
+import org.bellwether.redis.CallingMachine;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.storage.MemoryStorage;
+import org.junit.jupiter.api.Test;
+
+class DefinitionBuilderTest {
+    @Test
+    void definitionMustSayHowItRuns_andWhetherItWrites() {
+        assertThrows(IllegalStateException.class,
+                () -> Family.HASH.command("x", 2, CommandFlag.WRITE).since("1.0.0", "Nothing."));
+        assertThrows(IllegalStateException.class, () -> Family.HASH.command("x", 2)
+                .handledBy(RulesVersion.V4, _ -> {}).since("1.0.0", "Nothing."));
+    }
+
+    @Test
+    void handlerLearnsTheVersionInEffect() {
+        var command = Family.KEY.command("version", 1, CommandFlag.READONLY)
+                .handledBy(RulesVersion.V4, call -> call.reply().integer(call.rulesVersion()))
+                .since("1.0.0", "Returns the version of the rules.").call();
+        var call = new RedisCall(command, List.of(), false);
+
+        var first = new Machine(new MemoryStorage(), RedisCommands.ALL);
+        assertEquals(new Result.Output(Bytes.utf8(":1\r\n")),
+                command.perform(call, first.inspect(0)));
+        assertEquals(new Result.Output(Bytes.utf8(":" + RulesVersion.NEWEST + "\r\n")),
+                command.perform(call, new CallingMachine().machine.inspect(0)));
+    }
+}
