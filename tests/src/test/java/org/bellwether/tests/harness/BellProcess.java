@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /// A `bell` process and its output, standard output and error together.
 public final class BellProcess implements AutoCloseable {
@@ -111,8 +111,12 @@ public final class BellProcess implements AutoCloseable {
 
     /// Waits until the process has ended and all its output is read, and returns the exit code.
     public int awaitExit() {
+        return awaitExitWithin(Duration.ofMillis(Await.TIMEOUT_MILLIS));
+    }
+
+    int awaitExitWithin(Duration timeout) {
         try {
-            if (!process.waitFor(60, TimeUnit.SECONDS))
+            if (!process.waitFor(timeout))
                 throw new AssertionError("still running:\n" + text());
             reader.join();
         } catch (InterruptedException ended) {

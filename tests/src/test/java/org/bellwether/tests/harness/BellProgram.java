@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -51,6 +52,8 @@ public final class BellProgram {
             "--sun-misc-unsafe-memory-access=allow", "-Dio.netty.jfr.enabled=false",
             // Recorded profiles would make the JVM compile more than a short process needs.
             "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
+    /// The JVM writes the cache when it ends. On a busy machine that takes more than a minute.
+    private static final Duration CACHE_TIMEOUT = Duration.ofMinutes(10);
     private static final String FOLDERS = "program-";
     private static final int CLASS_MAGIC = 0xCAFEBABE;
     /// The lower byte of the version in a class file.
@@ -257,7 +260,7 @@ public final class BellProgram {
                         "127.0.0.1:" + port).contains("n2 leads"));
                 sendRequests(resp);
                 second.signal("TERM");
-                second.awaitExit();
+                second.awaitExitWithin(CACHE_TIMEOUT);
                 if (!Files.exists(made))
                     throw new AssertionError("no cache was made:\n" + second.text());
             }
