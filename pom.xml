@@ -49,7 +49,12 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <java.module.name>org.bellwether</java.module.name>
     <javadoc.checks>none</javadoc.checks>
-    <argLine/>
+    <!-- Where tests keep their files. `.ci/run` chooses a folder in memory. -->
+    <tests.tmpdir>${java.io.tmpdir}</tests.tmpdir>
+    <argLine>"-Djava.io.tmpdir=${tests.tmpdir}"</argLine>
+    <!-- The JVMs for the tests of a module. Each needs seconds to warm up, so only large modules,
+         for which the rest of the build waits, have more than one. -->
+    <tests.forks>1</tests.forks>
     <!-- Tags of tests that the usual run leaves out. -->
     <tests.excluded>long</tests.excluded>
     <!-- Most tests end before code of the slower compiler, C2, would pay off. -->
@@ -324,8 +329,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- Many tests wait, for disks, timeouts or processes, so three run at the same time on two processors. -->
-            <forkCount>3</forkCount>
+            <forkCount>${tests.forks}</forkCount>
             <!-- The default order depends on the file system. In this one, no long test is the last. -->
             <runOrder>alphabetical</runOrder>
             <!-- MarkSweepDeadRatio: some tests measure the heap, so a collection must leave no dead objects. -->

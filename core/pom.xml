@@ -12,6 +12,7 @@
   <description>The embeddable library: consensus, log, state machine, node.</description>
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
+    <tests.forks>3</tests.forks>
     <java.module.name>org.bellwether.core</java.module.name>
   </properties>
   <dependencies>
@@ -26,7 +27,7 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- For the tests of other modules: the contracts' tests, a network in memory, free ports. -->
+      <!-- For the tests of other modules: the contracts' tests, a network in memory, folders, ports. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -37,6 +38,7 @@
             </goals>
             <configuration>
               <includes>
+                <include>org/bellwether/disk/OnDisk.class</include>
                 <include>org/bellwether/storage/**</include>
                 <include>org/bellwether/transport/**</include>
                 <include>org/bellwether/machine/call/NoCalls.class</include>

@@ -12,6 +12,7 @@
   <description>Wiring and life cycle, Netty transport, HTTP front end.</description>
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
+    <tests.forks>3</tests.forks>
     <java.module.name>org.bellwether.server</java.module.name>
     <!-- Replaced where the build finds a Git repository. -->
     <git.commit.id.describe>unknown commit</git.commit.id.describe>

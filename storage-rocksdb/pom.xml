@@ -12,6 +12,7 @@
   <description>Tables that are larger than memory and are there again at once after a restart.</description>
   <properties>
     <maven.deploy.skip>false</maven.deploy.skip>
+    <tests.forks>2</tests.forks>
     <java.module.name>org.bellwether.storage.rocksdb</java.module.name>
   </properties>
   <dependencies>

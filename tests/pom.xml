@@ -13,6 +13,8 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <jar.skipIfEmpty>true</jar.skipIfEmpty>
+    <!-- More than the processors, because many tests wait for timeouts or processes. -->
+    <tests.forks>3</tests.forks>
   </properties>
   <dependencies>
     <dependency>
@@ -52,14 +54,31 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- Tests named *IT run the packaged jar. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <!-- Maven puts target/classes on the class path, but this module has only tests. -->
+          <compilerArgs combine.children="append">
+            <arg>-Xlint:-path</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- The longest tests, of Redis clients and of the package, must not be the last. -->
+          <runOrder>reversealphabetical</runOrder>
+        </configuration>
+      </plugin>
+      <!-- Tests named *IT build packages or the whole project, so they run one at a time. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
           <systemPropertyVariables>
-            <bell.jar>${project.basedir}/../cli/target/bell.jar</bell.jar>
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
           </systemPropertyVariables>
           <excludedGroups>${tests.excluded}</excludedGroups>
@@ -86,7 +105,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Free ports. -->
+        <!-- Folders and free ports. -->
         <dependency>
           <groupId>org.bellwether</groupId>
           <artifactId>bellwether-core</artifactId>

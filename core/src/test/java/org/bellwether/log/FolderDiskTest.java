@@ -26,12 +26,13 @@ import java.util.List;
 import java.util.Random;
 import org.bellwether.disk.Disk;
 import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.OnDisk;
 import org.bellwether.log.LogStore.LogSpace.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FolderDiskTest {
-    @TempDir
+    @TempDir(factory = OnDisk.class)
     @SuppressWarnings("NullAway.Init")
     Path temp;
 

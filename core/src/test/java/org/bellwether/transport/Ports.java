@@ -37,7 +37,8 @@ public final class Ports {
     }
 
     private static FileLock lockBlock() {
-        var file = Path.of(System.getProperty("java.io.tmpdir"), "bellwether-test-ports");
+        // The same file for all test runs on this machine, whatever their temporary folders are.
+        var file = Path.of("/tmp/bellwether-test-ports");
         try {
             var channel = FileChannel.open(file, StandardOpenOption.CREATE,
                     StandardOpenOption.WRITE);

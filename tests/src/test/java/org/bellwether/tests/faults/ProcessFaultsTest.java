@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
+import org.bellwether.disk.OnDisk;
 import org.bellwether.server.config.StartException;
 import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.tests.history.Traffic;
@@ -28,7 +29,7 @@ class ProcessFaultsTest {
     private TestCluster cluster;
 
     @BeforeAll
-    void start(@TempDir Path dir) throws StartException {
+    void start(@TempDir(factory = OnDisk.class) Path dir) throws StartException {
         cluster = TestCluster.withRedis(dir);
     }
 
