@@ -53,8 +53,18 @@ class FullDiskTest {
     }
 
     @Test
-    @Tag("long")
     void nodeWithFullDiskRefusesWrites_servesReads_recovers() throws Exception {
+        fillDiskAndRecover(1);
+    }
+
+    /// The writes are larger than the disk, so the log must be compacted.
+    @Test
+    @Tag("long")
+    void nodeCompactsItsLogAfterAFullDisk() throws Exception {
+        fillDiskAndRecover(1_500);
+    }
+
+    private void fillDiskAndRecover(int laterWrites) throws Exception {
         var disk = new SmallDisk(dir);
         var folder = dir.resolve("n1").toString();
         var value = "v".repeat(VALUE_BYTES);
@@ -74,8 +84,7 @@ class FullDiskTest {
             assertTrue(node.isAlive());
             disk.makeRoom(node);
             Await.until("writes to go on", () -> put(port, "again", value) < 300);
-            // Larger than the disk, so the log must be compacted.
-            for (int i = 0; i < 1_500; i++) {
+            for (int i = 0; i < laterWrites; i++) {
                 int key = i % 100;
                 Await.until("a write", () -> put(port, "over" + key, value) < 300);
             }

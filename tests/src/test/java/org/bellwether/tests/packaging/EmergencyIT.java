@@ -53,7 +53,7 @@ class EmergencyIT {
     void theRecoveredClusterGrows_andTheOldNodesStop() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can change users");
         Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-xr-x"));
-        bell = PackageIT.unpack(dir);
+        bell = Packages.unpackArchive(dir);
         var password = Files.writeString(dir.resolve("password"), PASSWORD).toString();
         start(1, "--new", "--admin-password-file", password).awaitLine("serving");
         join(2, 1);

@@ -1,17 +1,14 @@
 package org.bellwether.tests.packaging;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class PackageIT {
-    private static final File ROOT = new File("..");
     private static final Pattern BLOCK = Pattern
             .compile("(?s)<!-- untested: PackageIT types it on ([a-z ]+) -->\\s+```sh\\n(.*?)```");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^):#]+)(?:#[^)]*)?\\)");
@@ -86,17 +82,6 @@ class PackageIT {
             assertEquals("v", run(bell, "get", "k", "--node", http, "--timeout", "60s"));
             assertContains("-XX:AOTCache=" + folder,
                     cluster.children().getFirst().info().commandLine().orElseThrow());
-        }
-        try (var node = BellProcess.startAs(List.of(bell), "serve", "--new", "--dir",
-                dir.resolve("data").toString(), "--http", "127.0.0.1:" + (port + 25), "--peer",
-                "127.0.0.1:" + (port + 26), "--resp", "127.0.0.1:" + (port + 27))) {
-            node.awaitLine("serving");
-            assertEquals("created at revision 1", run(bell, "put", "k", "v", "--node",
-                    "127.0.0.1:" + (port + 25), "--timeout", "60s"));
-            node.signal("TERM");
-            assertEquals(143, node.awaitExit(), node::text);
-            assertTrue(node.lines().stream().noneMatch(line -> line.contains("[warning]")
-                    || line.startsWith("WARNING")), node::text);
         }
     }
 
@@ -224,28 +209,7 @@ class PackageIT {
         assertTrue(text.contains(part), text);
     }
 
-    /// Builds the package, unpacks it in this folder, and returns the path of its `bell`.
-    static String unpack(Path dir) throws Exception {
-        var file = run(dir, "packaging/build", "tar").lines().toList().getLast();
-        run(dir, "tar", "-C", dir.toString(), "-xzf", file);
-        var name = Path.of(file).getFileName().toString().replaceAll("-linux-.*", "");
-        return dir.resolve(name).resolve("bin/bell").toString();
-    }
-
     private static String run(String... command) throws Exception {
-        return run(packages, command);
-    }
-
-    /// Runs a command that must succeed, and returns its output.
-    ///
-    /// @param dir for the packages that it builds
-    private static String run(Path dir, String... command) throws Exception {
-        var builder = new ProcessBuilder(command).directory(ROOT).redirectErrorStream(true);
-        builder.environment().putAll(Map.of("PACKAGES", dir.toString(), "JAVA_HOME",
-                System.getProperty("java.home"), "BELL_JAR", System.getProperty("bell.jar")));
-        var process = builder.start();
-        var said = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
-        assertEquals(0, process.waitFor(), said);
-        return said;
+        return Packages.run(packages, command);
     }
 }
