@@ -14,10 +14,13 @@ import org.bellwether.machine.Payload;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
-/// The parts of the program that depend on its table of commands. To record with an older commit,
-/// `src/test/rules/record` replaces this class with one for that commit.
+/// Replaces the class of the same name when the recorder is compiled with commit 26c71001.
 final class Rules {
     private Rules() {}
+
+    static int newestVersion() {
+        return Machine.VERSION;
+    }
 
     static Machine newMachine(RowStorage storage) {
         return new Machine(storage);

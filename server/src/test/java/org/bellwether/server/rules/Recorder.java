@@ -15,7 +15,6 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.machine.Payload;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.Stamp;
 
@@ -46,7 +45,7 @@ final class Recorder {
                 recorder.playScript(file);
         }
         new Recording(args[0], recorder.entries)
-                .write(Path.of(args[2], "version-" + RulesVersion.NEWEST + ".gz"));
+                .write(Path.of(args[2], "version-" + Rules.newestVersion() + ".gz"));
     }
 
     private void playScript(Path file) throws IOException {

@@ -10,13 +10,18 @@ import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
-/// The parts of the program that depend on its table of commands. To record with an older commit,
+/// The parts of the program whose names differ between commits. To record with an older commit,
 /// `src/test/rules/record` replaces this class with one for that commit.
 final class Rules {
     private Rules() {}
+
+    static int newestVersion() {
+        return RulesVersion.NEWEST;
+    }
 
     static Machine newMachine(RowStorage storage) {
         return new Machine(storage, RedisCommands.ALL);
