@@ -28,7 +28,9 @@ async function work(job) {
 queue.ready().then(() => {
   if (!isWorker) return serve((id) => create(id).save(), addAll);
   queue.process(4, work);
-  queue.checkStalledJobs(2000, (error) => error && report(error));
+  // With a callback, a repeated check that fails leaves a rejected promise unhandled, which ends
+  // the process. Without one, the queue emits the error.
+  queue.checkStalledJobs(2000).catch(report);
   console.log('ready');
   process.stdin.on('end', () => process.exit()).resume();
 });
