@@ -333,7 +333,9 @@
             <!-- The default order depends on the file system. In this one, no long test is the last. -->
             <runOrder>alphabetical</runOrder>
             <!-- MarkSweepDeadRatio: some tests measure the heap, so a collection must leave no dead objects. -->
-            <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xshare:auto -Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dbellwether.password.rounds=1000 ${tests.compiler}</argLine>
+            <!-- election.millis: a stalled machine must not depose the leader of nodes in the
+                 test's own process. -->
+            <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xshare:auto -Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dbellwether.password.rounds=1000 -Dbellwether.test.election.millis=15000 ${tests.compiler}</argLine>
             <excludedGroups>${tests.excluded}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>false</redirectTestOutputToFile>

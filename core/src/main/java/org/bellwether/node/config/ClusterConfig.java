@@ -38,6 +38,10 @@ public record ClusterConfig(Duration tick, Duration heartbeat, Duration election
         return new ClusterConfig(tick, heartbeat, electionTimeout, hintMax, diskPatience, silence);
     }
 
+    public ClusterConfig withElectionTimeout(Duration timeout) {
+        return new ClusterConfig(tick, heartbeat, timeout, hintMax, diskPatience, deadAfter);
+    }
+
     private static void require(boolean holds, String otherwise) {
         if (!holds) throw new IllegalArgumentException(otherwise);
     }

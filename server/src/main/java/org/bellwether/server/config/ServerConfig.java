@@ -25,6 +25,9 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
         StorageKind storage,
         MemoryBudget memory, ClusterConfig cluster, MaintenanceConfig maintenance,
         Limits limits) {
+    /// System property by which tests on a busy machine lengthen the election timeout. Lease reads
+    /// are safe only if it is equal on all nodes.
+    public static final String ELECTION_MILLIS_PROPERTY = "bellwether.test.election.millis";
 
     /// @param http for HTTP clients; null for the address in the membership, port 0 for none
     /// @param peer for other nodes; null for the address in the membership
@@ -34,8 +37,15 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
                 new SecurityConfig(insecure, null, false),
                 StorageKind.ROCKSDB,
                 MemoryBudget.embedded(MemoryBudget.EMBEDDED_TABLES_BYTES),
-                ClusterConfig.DEFAULT, MaintenanceConfig.DEFAULT,
+                defaultTiming(), MaintenanceConfig.DEFAULT,
                 Limits.DEFAULT.withQueuesFor(Runtime.getRuntime().maxMemory()));
+    }
+
+    private static ClusterConfig defaultTiming() {
+        var millis = Long.getLong(ELECTION_MILLIS_PROPERTY);
+        return millis == null
+                ? ClusterConfig.DEFAULT
+                : ClusterConfig.DEFAULT.withElectionTimeout(Duration.ofMillis(millis));
     }
 
     private ServerConfig with(Endpoints newEndpoints) {

@@ -43,7 +43,7 @@ class VerifyTest {
 
     @BeforeAll
     void start(@TempDir Path dir) throws StartException {
-        cluster = new TestCluster(dir);
+        cluster = TestCluster.steady(dir, 3);
     }
 
     @BeforeEach
@@ -151,7 +151,7 @@ class VerifyTest {
 
     @Test
     void changedValueIsFoundWithItsRangeAndNode(@TempDir Path dir) throws Exception {
-        try (var two = new TestCluster(dir, 2, 2)) {
+        try (var two = TestCluster.steady(dir, 2)) {
             for (int i = 10; i < 18; i++)
                 Typed.run(Exit.OK, "put", "key" + i, "value", "--node", two.http(1).toString());
             two.kill(2);

@@ -56,7 +56,7 @@ class ListTest {
 
     @Test
     void anyNodeContinuesAListing_untilItsNodeRestarts(@TempDir Path dir) throws Exception {
-        try (var cluster = new TestCluster(dir)) {
+        try (var cluster = TestCluster.steady(dir, 3)) {
             cluster.nodes().forEach(cluster::awaitReady);
             var node = cluster.http(1).toString();
             for (var key : new String[]{"b/1", "a/2", "a/1", "a/3"})

@@ -102,7 +102,9 @@ class ConnectTest {
                 && start(PYTHON, "-c", "import redis").waitFor() == 0,
                 "not run: it needs curl, redis-cli, npm and python3-redis");
         assertEquals(0, start("npm", "install", "--prefix", ".", "ioredis@5.8.2").waitFor());
-        try (var cluster = secure ? TestCluster.secureWithRedis(dir) : TestCluster.withRedis(dir)) {
+        try (var cluster = secure
+                ? TestCluster.secureWithRedis(dir)
+                : TestCluster.steadyWithRedis(dir)) {
             cluster.nodes().forEach(cluster::awaitReady);
             if (secure)
                 Await.until("ca.pem",

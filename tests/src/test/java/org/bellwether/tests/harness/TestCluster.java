@@ -28,6 +28,7 @@ import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.NodeClient.Answer;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
@@ -37,15 +38,20 @@ import org.bellwether.transport.Ports;
 
 /// A cluster of node processes on loopback, numbered from 1. By default there are three; more can join, and any can
 /// leave.
+///
+/// A *steady* cluster has an election timeout that a stalled machine does not reach. Its leader
+/// changes only if it hands over, or if its process ends. The others have the timing of production.
 public final class TestCluster implements AutoCloseable {
     public static final String ADMIN_PASSWORD = "password-of-admin";
     private static final Duration PATIENCE = Duration.ofMillis(2_500);
+    private static final String STEADY_OPTION = "-D" + ServerConfig.ELECTION_MILLIS_PROPERTY
+            + "=15000";
 
     private final Path dir;
     private final int room;
     private final int firstPort;
     private final List<String> options;
-    private final boolean debuggable;
+    private final Mode mode;
     /// Whether the nodes listen for Redis clients.
     private final boolean redis;
     /// The nodes that clients use.
@@ -58,6 +64,19 @@ public final class TestCluster implements AutoCloseable {
     /// The protocols that the nodes serve.
     private enum Service {
         HTTP, REDIS, SECURE_REDIS
+    }
+
+    /// How the JVMs of the nodes run.
+    private enum Mode {
+        USUAL, DEBUGGABLE, STEADY;
+
+        List<String> jvmOptions() {
+            return switch (this) {
+                case USUAL -> List.of();
+                case DEBUGGABLE -> List.of(Debugger.agent(false));
+                case STEADY -> List.of(STEADY_OPTION);
+            };
+        }
     }
 
     public TestCluster(Path dir) throws StartException {
@@ -73,23 +92,34 @@ public final class TestCluster implements AutoCloseable {
     /// @param debuggable whether the nodes accept a [Debugger]
     public TestCluster(Path dir, int founding, int room, boolean debuggable, String... options)
             throws StartException {
-        this(dir, founding, room, debuggable, Service.HTTP, List.of(options));
+        this(dir, founding, room, debuggable ? Mode.DEBUGGABLE : Mode.USUAL, Service.HTTP,
+                List.of(options));
+    }
+
+    /// Starts a steady cluster of this many nodes.
+    public static TestCluster steady(Path dir, int nodes) throws StartException {
+        return new TestCluster(dir, nodes, nodes, Mode.STEADY, Service.HTTP, List.of());
     }
 
     /// Starts three nodes that listen for Redis clients.
     public static TestCluster withRedis(Path dir, String... options) throws StartException {
-        return new TestCluster(dir, 3, 3, false, Service.REDIS, List.of(options));
+        return new TestCluster(dir, 3, 3, Mode.USUAL, Service.REDIS, List.of(options));
     }
 
-    /// Like [#withRedis], with TLS and the user `admin`, whose password is [#ADMIN_PASSWORD].
+    /// Like [#withRedis], but steady.
+    public static TestCluster steadyWithRedis(Path dir, String... options) throws StartException {
+        return new TestCluster(dir, 3, 3, Mode.STEADY, Service.REDIS, List.of(options));
+    }
+
+    /// Like [#steadyWithRedis], with TLS and the user `admin`, whose password is [#ADMIN_PASSWORD].
     public static TestCluster secureWithRedis(Path dir) throws StartException {
-        return new TestCluster(dir, 3, 3, false, Service.SECURE_REDIS, List.of());
+        return new TestCluster(dir, 3, 3, Mode.STEADY, Service.SECURE_REDIS, List.of());
     }
 
-    private TestCluster(Path dir, int founding, int room, boolean debuggable, Service service,
+    private TestCluster(Path dir, int founding, int room, Mode mode, Service service,
             List<String> options) throws StartException {
         this.dir = dir;
-        this.debuggable = debuggable;
+        this.mode = mode;
         this.redis = service != Service.HTTP;
         this.secure = service == Service.SECURE_REDIS;
         this.room = room;
@@ -167,7 +197,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private BellProcess run(int node, List<String> more) {
-        return run(node, debuggable ? List.of(Debugger.agent(false)) : List.of(), more);
+        return run(node, mode.jvmOptions(), more);
     }
 
     private BellProcess run(int node, List<String> jvm, List<String> more) {

@@ -15,9 +15,13 @@ abstract class OnRedisCluster {
 
     @BeforeAll
     void start(@TempDir Path dir) throws StartException {
-        cluster = TestCluster.withRedis(dir);
+        cluster = newCluster(dir);
         cluster.awaitLeader(cluster.nodes());
         cluster.nodes().forEach(cluster::awaitReady);
+    }
+
+    TestCluster newCluster(Path dir) throws StartException {
+        return TestCluster.steadyWithRedis(dir);
     }
 
     @AfterAll

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lettuce.core.RedisException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -14,7 +15,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bellwether.api.Address;
+import org.bellwether.server.config.StartException;
 import org.bellwether.tests.harness.PlainClient;
+import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.tests.history.Traffic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +32,12 @@ class RedisFailoverTest extends OnRedisCluster {
     private static final int WRITERS = 4;
     private static final int COUNTERS = 3;
     private static final int READ_AT_ONCE = 500;
+
+    /// A failover is tested with the timing of production.
+    @Override
+    TestCluster newCluster(Path dir) throws StartException {
+        return TestCluster.withRedis(dir);
+    }
 
     @Test
     void jedisKeepsAcknowledgedWritesAndCountsOnce() throws Exception {

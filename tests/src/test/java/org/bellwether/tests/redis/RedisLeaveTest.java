@@ -29,7 +29,7 @@ class RedisLeaveTest {
 
     @Test
     void leavingNodeAnswersAndThenClosesConnections(@TempDir Path dir) throws Exception {
-        try (var cluster = TestCluster.withRedis(dir)) {
+        try (var cluster = TestCluster.steadyWithRedis(dir)) {
             int leader = cluster.awaitLeader(cluster.nodes());
             cluster.nodes().forEach(cluster::awaitReady);
             int going = cluster.others(leader).getFirst();

@@ -35,7 +35,7 @@ class RedisToolsTest {
     void start(@TempDir Path dir) throws StartException {
         assumeTrue(isInstalled("redis-cli") && isInstalled("redis-benchmark"),
                 "redis-cli and redis-benchmark are not on the PATH: they were not tried");
-        cluster = TestCluster.withRedis(dir);
+        cluster = TestCluster.steadyWithRedis(dir);
         cluster.awaitLeader(cluster.nodes());
         cluster.nodes().forEach(cluster::awaitReady);
     }
