@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class PageForwarder {
     /// Marks a request that was passed on, so that it is not passed on again.
     private static final AsciiString FORWARDED = AsciiString.cached("KV-Forwarded");
+    private static final String PATH = "/v1/kv";
     private static final String NODE = "KV-Node";
     private static final int REQUESTS_MAX = 32;
     private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
@@ -97,7 +98,7 @@ public final class PageForwarder {
             var settings = security.cluster().settings();
             var http = client(tls);
             var uri = http.uri(NodeHttp.resolved(to.http()),
-                    "/v1/kv?" + query + "&timeout=" + Math.max(1, timeout.toMillis()) + "ms");
+                    "%s?%s&timeout=%sms".formatted(PATH, query, Math.max(1, timeout.toMillis())));
             var request = HttpRequest.newBuilder(uri).header(FORWARDED.toString(), "1");
             if (tls != null && settings != null) {
                 request.header("Authorization", "Bearer " + ClusterSecurity.NODE_USER + "."
