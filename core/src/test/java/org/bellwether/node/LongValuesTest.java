@@ -160,7 +160,7 @@ class LongValuesTest {
 
         @Override
         public Object connection() {
-            return this;
+            return "the connection of all callers";
         }
 
         @Override
