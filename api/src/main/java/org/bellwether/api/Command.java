@@ -336,31 +336,52 @@ public sealed interface Command extends StoreRequest
         }
     }
 
-    /// Performs a command of Redis, such as one for hashes or lists. [RedisCall] defines the response.
-    record Call(RedisCall call) implements Plain {
+    /// Performs a command of Redis, such as one for hashes or lists. [StoreCall] defines the response.
+    sealed interface AnyCall extends Plain {
+        /// Returns the command with its arguments.
+        StoreCall storeCall();
+
+        @Override
+        default List<Bytes> keys() {
+            return storeCall().keys();
+        }
+
+        @Override
+        default long bytes() {
+            return storeCall().bytes();
+        }
+
+        @Override
+        default @Nullable Refusal check(Limits limits) {
+            return storeCall().check(limits);
+        }
+
+        @Override
+        default boolean onlyRemoves() {
+            return storeCall().signature().onlyRemoves();
+        }
+    }
+
+    /// The call of a command that may write.
+    record DefinedCall(StoreCall storeCall) implements AnyCall {
+        public DefinedCall {
+            if (!storeCall.signature().writes())
+                throw new IllegalArgumentException(storeCall.signature().name() + " is a read");
+        }
+    }
+
+    /// A [DefinedCall] of a command from the enum.
+    ///
+    /// @deprecated see [RedisCommand]
+    @Deprecated
+    record Call(RedisCall call) implements AnyCall {
         public Call {
-            if (!call.signature().writes())
-                throw new IllegalArgumentException(call.signature().name() + " is a read");
+            var _ = new DefinedCall(call.storeCall());
         }
 
         @Override
-        public List<Bytes> keys() {
-            return call.keys();
-        }
-
-        @Override
-        public long bytes() {
-            return call.bytes();
-        }
-
-        @Override
-        public @Nullable Refusal check(Limits limits) {
-            return call.check(limits);
-        }
-
-        @Override
-        public boolean onlyRemoves() {
-            return call.signature().onlyRemoves();
+        public StoreCall storeCall() {
+            return call.storeCall();
         }
     }
 

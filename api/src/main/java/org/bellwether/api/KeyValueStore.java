@@ -54,14 +54,24 @@ public interface KeyValueStore {
     /// Performs a blocking command of Redis as soon as it finds data. Calls that take elements are served in the order in which
     /// they began, on all nodes together. A call waits through changes of the leader, and writes to the log only to take an element.
     ///
-    /// The response is that of a [RedisCall], and [Result.Absent] at the end of the call's own timeout. The outcome is
+    /// The response is that of a [StoreCall], and [Result.Absent] at the end of the call's own timeout. The outcome is
     /// [Outcome.Unknown] only if the leader was lost while it took an element for the call.
     ///
     /// @param consistency of the first read of `XREAD`; all other calls are linearizable at their start
-    default Wait await(BlockingCall call, Consistency consistency,
+    default Wait await(WaitingCall call, Consistency consistency,
             Consumer<? super Outcome> reply) {
         reply.accept(new Outcome.Overloaded(Outcome.Busy.NOT_READY, "this store cannot wait"));
         return Wait.ENDED;
+    }
+
+    /// Performs a blocking command from the enum.
+    ///
+    /// @deprecated see [RedisCommand]
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester") // The annotation would need a library.
+    default Wait await(BlockingCall call, Consistency consistency,
+            Consumer<? super Outcome> reply) {
+        return await(call.waitingCall(), consistency, reply);
     }
 
     /// Announces that single reads of these keys follow at once, in this order, which this node answers from its own

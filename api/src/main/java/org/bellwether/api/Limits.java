@@ -160,7 +160,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int STRING_BYTES_MAX = 32 * 1024 * 1024;
     /// Number of databases, which are numbered from 0.
     public static final int DATABASES = 16;
-    /// Work of one [RedisCall] in an entry, in the unit of [Draft#addSteps], …
+    /// Work of one [StoreCall] in an entry, in the unit of [Draft#addSteps], …
     public static final int CALL_STEPS_MAX = 5_000_000;
     /// … and this much more for each of its arguments. All nodes must agree on both.
     public static final int ARGUMENT_STEPS = 400;
@@ -177,7 +177,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     /// The reply to such a read, or a twelfth of the heap if that is less.
     public static final int LONG_READ_BYTES_MAX = 128 * 1024 * 1024;
 
-    /// Keys that one [BlockingCall] waits for.
+    /// Keys that one [WaitingCall] waits for.
     public static final int WAIT_KEYS_MAX = 1_024;
     /// Memory of such a call beside its arguments, and again of each of its keys.
     public static final int WAIT_KEY_BYTES = 256;

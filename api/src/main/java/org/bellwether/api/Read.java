@@ -93,34 +93,58 @@ public sealed interface Read extends StoreRequest {
         }
     }
 
-    /// Performs a command of Redis that only reads. [RedisCall] defines the response.
-    ///
-    /// @param nowMillis [KeyValueStore#clusterMillis], for durations in the reply
-    /// @param seed      for commands that choose elements at random
-    record Query(RedisCall call, long nowMillis, long seed) implements Plain {
-        public Query {
-            if (call.signature().writes())
-                throw new IllegalArgumentException(call.signature().name() + " is a write");
+    /// Performs a command of Redis that only reads. [StoreCall] defines the response.
+    sealed interface AnyQuery extends Plain {
+        /// Returns the command with its arguments.
+        StoreCall storeCall();
+
+        /// Returns [KeyValueStore#clusterMillis], for durations in the reply.
+        long nowMillis();
+
+        /// Returns the seed for commands that choose elements at random.
+        long seed();
+
+        @Override
+        default List<Bytes> keys() {
+            return storeCall().keys();
         }
 
         @Override
-        public List<Bytes> keys() {
-            return call.keys();
+        default long bytes() {
+            return storeCall().bytes();
         }
 
         @Override
-        public long bytes() {
-            return call.bytes();
+        default @Nullable Refusal check(Limits limits) {
+            return storeCall().check(limits);
         }
 
         @Override
-        public @Nullable Refusal check(Limits limits) {
-            return call.check(limits);
-        }
-
-        @Override
-        public int valuesMax() {
+        default int valuesMax() {
             return 1;
+        }
+    }
+
+    /// The call of a command that only reads.
+    record DefinedQuery(StoreCall storeCall, long nowMillis, long seed) implements AnyQuery {
+        public DefinedQuery {
+            if (storeCall.signature().writes())
+                throw new IllegalArgumentException(storeCall.signature().name() + " is a write");
+        }
+    }
+
+    /// A [DefinedQuery] of a command from the enum.
+    ///
+    /// @deprecated see [RedisCommand]
+    @Deprecated
+    record Query(RedisCall call, long nowMillis, long seed) implements AnyQuery {
+        public Query {
+            var _ = new DefinedQuery(call.storeCall(), nowMillis, seed);
+        }
+
+        @Override
+        public StoreCall storeCall() {
+            return call.storeCall();
         }
     }
 

@@ -27,11 +27,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
-/// The commands that version 4 of the cluster's rules knows as a [RedisCall]. A node looks up its own
+/// The commands that version 4 of the cluster's rules knows as a [StoreCall]. A node looks up its own
 /// definition by the name, so the constants describe a command only for callers of this library.
 ///
 /// @deprecated this list gets no new commands or options. `RedisCommands.call` in the library
-///             `bellwether-redis` makes a call of any command from its name
+///             `bellwether-redis` makes a [StoreCall] of any command from its name
 @Deprecated
 public enum RedisCommand implements RedisSignature {
     // @formatter:off

@@ -2,11 +2,11 @@ package org.bellwether.api;
 
 import java.util.List;
 
-/// The command of a [RedisCall], without its implementation. The library `bellwether-redis` defines
+/// The command of a [StoreCall], without its implementation. The library `bellwether-redis` defines
 /// the commands, and its `RedisCommands.call` makes a call from a name. A node refuses a signature
 /// that differs from its own definition.
 ///
-/// The methods are pure. Their `arguments` are those of [RedisCall#arguments].
+/// The methods are pure. Their `arguments` are those of [StoreCall#arguments].
 public interface RedisSignature {
     /// Returns the name in the log, such as `HSET` or `XGROUP_CREATE`.
     String name();

@@ -80,7 +80,7 @@ public sealed interface Refusal {
     /// The leader's disk is full. Reads continue; writes are refused until there is free space.
     record StorageFull(String what) implements Refusal {}
 
-    /// A [RedisCall] is invalid, or impossible for the stored data.
+    /// A [StoreCall] is invalid, or impossible for the stored data.
     ///
     /// @param error Redis's error reply, such as `ERR syntax error`; each char is one byte
     record Rejected(String error) implements Refusal {}

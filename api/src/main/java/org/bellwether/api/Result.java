@@ -176,7 +176,7 @@ public sealed interface Result {
         }
     }
 
-    /// The output of the [ProgramRunner], or the reply to a [RedisCall].
+    /// The output of the [ProgramRunner], or the reply to a [StoreCall].
     record Output(Bytes bytes) implements Result {
         @Override
         public long valueBytes() {

@@ -1,6 +1,6 @@
 package org.bellwether.api;
 
-/// The arguments of a command that can wait for data, in a [BlockingCall].
+/// The arguments of a command that can wait for data, in a [WaitingCall].
 public enum WaitForm {
     /// The command never waits.
     NONE,

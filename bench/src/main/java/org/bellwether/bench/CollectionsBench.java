@@ -122,7 +122,7 @@ public final class CollectionsBench {
 
     private static Step call(String... words) {
         var call = RedisCommands.call(words);
-        return command.writes() ? new Command.Call(call) : new Read.Query(call, 0, 0);
+        return command.writes() ? new Command.DefinedCall(call) : new Read.DefinedQuery(call, 0, 0);
     }
 
     private void measure(String name, IntFunction<Step> steps) {

@@ -2,12 +2,12 @@ package org.bellwether.fields;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 
-/// A [RedisCall] as entries and messages contain it: with the name of its command. Only a table of
+/// A [StoreCall] as entries and messages contain it: with the name of its command. Only a table of
 /// commands can tell whether it is valid.
 public record NamedCall(String name, boolean isResp3, List<Bytes> arguments) {
-    public static NamedCall of(RedisCall call) {
+    public static NamedCall of(StoreCall call) {
         return new NamedCall(call.signature().name(), call.isResp3(), call.arguments());
     }
 

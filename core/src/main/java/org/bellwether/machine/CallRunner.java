@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
@@ -67,15 +67,15 @@ final class CallRunner {
         return steps;
     }
 
-    Outcome read(Keyspace keyspace, int database, Read.Query query) {
-        var call = query.call();
+    Outcome read(Keyspace keyspace, int database, Read.AnyQuery query) {
+        var call = query.storeCall();
         long nowMillis = Math.max(query.nowMillis(), keyspace.now().clockMillis());
         var scope = new CommandScope(keyspace, new Setting(database, nowMillis, query.seed(),
                 workFor(call.arguments().size()), replyBytesMax, limits));
         return run(call.signature().redisName(), scope, taskOf(call), keyspace::revision);
     }
 
-    Outcome write(ChangedKeyspace keyspace, int database, RedisCall call) {
+    Outcome write(ChangedKeyspace keyspace, int database, StoreCall call) {
         return write(keyspace, database, call.signature().redisName(), call.arguments().size(),
                 taskOf(call));
     }
@@ -95,7 +95,7 @@ final class CallRunner {
     }
 
     /// Runs a command for at most so many steps, and drops its changes and its reply.
-    void tryOut(Keyspace keyspace, int database, RedisCall call, long tryStepsMax) {
+    void tryOut(Keyspace keyspace, int database, StoreCall call, long tryStepsMax) {
         run(call.signature().redisName(), scope(keyspace, database, new Work(tryStepsMax)),
                 taskOf(call), keyspace::revision);
     }
@@ -136,7 +136,7 @@ final class CallRunner {
                 work, replyBytesMax, limits));
     }
 
-    private Function<CommandScope, Result> taskOf(RedisCall call) {
+    private Function<CommandScope, Result> taskOf(StoreCall call) {
         return scope -> table.definitionOf(call).perform(call, scope);
     }
 

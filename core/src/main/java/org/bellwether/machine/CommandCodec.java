@@ -160,7 +160,7 @@ public final class CommandCodec {
             case Command.Copy(var from, var to, boolean replaces) ->
                 into.u8(COPY).bytes(from).bytes(to).bool(replaces);
             case Command.Clear() -> into.u8(CLEAR);
-            case Command.Call(var call) -> NamedCall.of(call).write(into.u8(CALL));
+            case Command.AnyCall any -> NamedCall.of(any.storeCall()).write(into.u8(CALL));
             case Command.InDatabase(int database, var inner) ->
                 writePlain(inner, into.u8(IN_DATABASE).u8(database));
         }
@@ -198,9 +198,9 @@ public final class CommandCodec {
             }
             case Read.Size() -> into.u8(SIZE);
             case Read.Describe(var key) -> into.u8(DESCRIBE).bytes(key);
-            case Read.Query(var call, long nowMillis, long seed) -> {
-                NamedCall.of(call).write(into.u8(QUERY));
-                into.i64(nowMillis).i64(seed);
+            case Read.AnyQuery query -> {
+                NamedCall.of(query.storeCall()).write(into.u8(QUERY));
+                into.i64(query.nowMillis()).i64(query.seed());
             }
             case Read.Unchanged(var watch) ->
                 into.u8(UNCHANGED).bytes(watch.key()).i64(watch.modified().number());
@@ -317,7 +317,7 @@ public final class CommandCodec {
             case SIZE -> new Read.Size();
             case DESCRIBE -> new Read.Describe(from.bytes());
             case QUERY ->
-                new Read.Query(calls.resolve(NamedCall.read(from)), from.i64(), from.i64());
+                new Read.DefinedQuery(calls.resolve(NamedCall.read(from)), from.i64(), from.i64());
             case UNCHANGED -> new Read.Unchanged(new Watch(from.bytes(), from.revision()));
             default -> throw new IllegalArgumentException("no read has code " + code);
         };
@@ -331,7 +331,7 @@ public final class CommandCodec {
 
     private static Command.Plain readWithoutDatabase(int code, FieldReader from, CallTable calls) {
         return switch (code) {
-            case CALL -> new Command.Call(calls.resolve(NamedCall.read(from)));
+            case CALL -> new Command.DefinedCall(calls.resolve(NamedCall.read(from)));
             case BATCH ->
                 new Command.Batch(from.list(1, "commands", () -> readSingle(from.u8(), from)));
             case EDIT -> {

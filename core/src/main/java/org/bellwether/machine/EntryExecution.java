@@ -13,7 +13,7 @@ import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
@@ -112,7 +112,7 @@ final class EntryExecution {
                 keyspace.clear();
                 yield reader.applied(Result.Done.DONE);
             }
-            case Command.Call(var call) -> calls.write(keyspace, database, call);
+            case Command.AnyCall any -> calls.write(keyspace, database, any.storeCall());
             case Command.InDatabase(int other, var inner) -> perform(other, inner);
         };
     }
@@ -405,8 +405,8 @@ final class EntryExecution {
     /// Returns the work that a step adds to the limit of its transaction; 0 if the step cannot work on a collection.
     private static long addedSteps(Step step) {
         return switch (step) {
-            case Command.Call(var call) -> addedSteps(call);
-            case Read.Query query -> addedSteps(query.call());
+            case Command.AnyCall any -> addedSteps(any.storeCall());
+            case Read.AnyQuery query -> addedSteps(query.storeCall());
             case Command.Copy _, Command.Edit _ -> Limits.TRANSACTION_CALL_STEPS;
             case Command.InDatabase(var _, var command) -> addedSteps(command);
             case Read.InDatabase(var _, var read) -> addedSteps(read);
@@ -416,7 +416,7 @@ final class EntryExecution {
         };
     }
 
-    private static long addedSteps(RedisCall call) {
+    private static long addedSteps(StoreCall call) {
         return Limits.TRANSACTION_CALL_STEPS
                 + (long) Limits.ARGUMENT_STEPS * call.arguments().size();
     }

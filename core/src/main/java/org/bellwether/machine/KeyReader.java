@@ -49,7 +49,7 @@ final class KeyReader {
             case Read.Count(var keys) -> applied(new Result.Amount(count(database, keys)));
             case Read.Size() -> applied(new Result.Amount(keyspace.size(database)));
             case Read.Describe(var key) -> applied(described(keyspace.stored(database, key)));
-            case Read.Query query -> calls.read(keyspace, database, query);
+            case Read.AnyQuery query -> calls.read(keyspace, database, query);
             case Read.Unchanged(var watch) -> check(database, watch);
             case Read.InDatabase(int other, var inner) -> answer(other, inner);
         };

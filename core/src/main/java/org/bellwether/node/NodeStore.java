@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Backup;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.ClusterEvent;
@@ -135,7 +135,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     }
 
     @Override
-    public Wait await(BlockingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
+    public Wait await(WaitingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
         if (isRunning() && !shutdown.isLeaving())
             return waits.add(call, consistency, reply);
         reply.accept(context.notReady());

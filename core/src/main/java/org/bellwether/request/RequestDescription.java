@@ -22,7 +22,7 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
 
     private static void add(int database, StoreRequest request, List<RequestPart> parts) {
         switch (request) {
-            case Command.Single _, Command.Call _, Command.Edit _, Command.Expire _ ->
+            case Command.Single _, Command.AnyCall _, Command.Edit _, Command.Expire _ ->
                 parts.add(new RequestPart(database, request));
             case Command.InDatabase(int other, var command) -> add(other, command, parts);
             case Read.InDatabase(int other, var read) -> add(other, read, parts);

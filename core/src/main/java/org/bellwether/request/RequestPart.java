@@ -6,7 +6,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Upload;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// @param request contains no other request
 public record RequestPart(int database, StoreRequest request) {
     /// Returns the call if the part is a command of Redis; otherwise null.
-    public @Nullable RedisCall call() {
-        if (request instanceof Command.Call(var call)) return call;
-        return request instanceof Read.Query query ? query.call() : null;
+    public @Nullable StoreCall call() {
+        if (request instanceof Command.AnyCall any) return any.storeCall();
+        return request instanceof Read.AnyQuery query ? query.storeCall() : null;
     }
 
     /// Whether the part is a write whose result contains a stored value.
@@ -38,9 +38,9 @@ public record RequestPart(int database, StoreRequest request) {
             case Command.Rename rename -> new KeyUse(List.of(rename.from()), rename.keys());
             case Command.Copy copy -> new KeyUse(List.of(copy.from()), List.of(copy.to()));
             case Command.Clear _ -> KeyUse.NONE.with(KeyUse.Reach.DELETES_ALL);
-            case Command.Call(var call) -> call.keyUse();
+            case Command.AnyCall any -> any.storeCall().keyUse();
             case Upload.Finish finish -> new RequestPart(database, finish.put()).keyUse();
-            case Read.Query query -> query.call().keyUse();
+            case Read.AnyQuery query -> query.storeCall().keyUse();
             case Read.Get _, Read.GetMany _, Read.Count _, Read.Describe _, Read.Unchanged _ ->
                 KeyUse.reading(request.keys());
             // The number of all keys tells something about each.

@@ -33,9 +33,8 @@ public final class RulesVersion {
         return switch (request) {
             case Command.Put put -> neededBy(put.expiry());
             case Command.Expire expire -> neededBy(expire.expiry());
-            case Command.Call(var call) -> call.signature().firstVersion(call.arguments());
-            case Read.Query query ->
-                query.call().signature().firstVersion(query.call().arguments());
+            case Command.AnyCall any -> any.storeCall().firstVersion();
+            case Read.AnyQuery query -> query.storeCall().firstVersion();
             case Command.InDatabase(var _, var command) -> Math.max(V4, neededBy(command));
             case Read.InDatabase(var _, var read) -> Math.max(V4, neededBy(read));
             case Command.Batch(var commands) -> neededByAll(commands);

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.machine.call.CallDefinition;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.call.CollectionTimer;
@@ -64,22 +64,22 @@ public final class RedisCommands implements CallTable {
 
     private RedisCommands() {}
 
-    /// Returns a call for [Command.Call] or [Read.Query], with a reply in version 2 of the protocol.
+    /// Returns a call for [Command.DefinedCall] or [Read.DefinedQuery], with a reply in version 2 of the protocol.
     ///
     /// @param words as a client sends them, such as `"HSET", "key", "field", "value"`
     /// @throws IllegalArgumentException if no such call exists, or the number of arguments is wrong.
     ///                                  Commands such as `SET` are typed commands instead
-    public static RedisCall call(String... words) {
+    public static StoreCall call(String... words) {
         return call(Arguments.of(
                 Stream.of(words).map(word -> word.getBytes(UTF_8)).toArray(byte[][]::new)), false);
     }
 
     /// Like [#call(String...)], for any bytes and either version of the protocol.
-    public static RedisCall call(Arguments arguments, boolean isResp3) {
+    public static StoreCall call(Arguments arguments, boolean isResp3) {
         var command = ALL.table.find(arguments);
         if (command == null || command.handled() == null)
             throw new IllegalArgumentException("no call is named " + arguments.text(0));
-        return new RedisCall(command.call(), arguments.allBytes(), isResp3);
+        return new StoreCall(command.call(), arguments.allBytes(), isResp3);
     }
 
     public CommandTable<CommandDefinition> table() {

@@ -23,7 +23,7 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptRecord;
@@ -67,10 +67,10 @@ class CommandCodecTest {
         samples.add(new Command.Rename(KEY, VALUE, true));
         samples.add(new Command.Copy(KEY, VALUE, false));
         samples.add(new Command.Clear());
-        var call = new Command.Call(
-                new RedisCall(Calls.of("HSET", "k", "f", "v").signature(),
+        var call = new Command.DefinedCall(
+                new StoreCall(Calls.of("HSET", "k", "f", "v").signature(),
                         List.of(KEY, VALUE, Bytes.EMPTY), true));
-        samples.addAll(List.of(call, new Command.Call(Calls.of("FLUSHDB")),
+        samples.addAll(List.of(call, new Command.DefinedCall(Calls.of("FLUSHDB")),
                 new Command.InDatabase(15, call),
                 new Command.InDatabase(1, new Command.Batch(singles))));
         var steps = new ArrayList<Step>();
@@ -78,7 +78,7 @@ class CommandCodecTest {
             steps.add((Command.Plain) sample);
         steps.addAll(List.of(new Read.Get(KEY), new Read.GetMany(List.of(KEY, VALUE)),
                 new Read.Count(List.of(KEY, KEY)), new Read.Size(), new Read.Describe(KEY),
-                new Read.Query(Calls.of("XINFO", "groups", "k"), 7, -1),
+                new Read.DefinedQuery(Calls.of("XINFO", "groups", "k"), 7, -1),
                 new Read.Unchanged(new Watch(KEY, new Revision(7))),
                 new Read.InDatabase(15, new Read.Unchanged(new Watch(KEY, Revision.NONE)))));
         samples.add(new Command.Transaction(

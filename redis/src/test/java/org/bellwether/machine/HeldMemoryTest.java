@@ -58,9 +58,9 @@ class HeldMemoryTest {
         }
     }
 
-    private static Read.Query query(String line) {
+    private static Read.AnyQuery query(String line) {
         var words = line.split(" ", -1);
-        return new Read.Query(Calls.of(words[0],
+        return new Read.DefinedQuery(Calls.of(words[0],
                 Arrays.copyOfRange(words, 1, words.length)), 0, 0);
     }
 
@@ -169,7 +169,7 @@ class HeldMemoryTest {
         }, Bytes.EMPTY, true);
         assertOverLimit(outcomes.getFirst());
 
-        var store = new Command.Call(Calls.of("SUNIONSTORE", "copy", "set"));
+        var store = new Command.DefinedCall(Calls.of("SUNIONSTORE", "copy", "set"));
         assertInstanceOf(Outcome.Applied.class, dryRun.perform(CommandCodec.encode(store)));
     }
 }

@@ -56,7 +56,7 @@ class KeyViewTest {
         for (int database = 0; database < 3; database++) {
             for (var key : KEYS)
                 apply(database, new Command.Put(key, key));
-            apply(database, new Command.Call(Calls.of("RPUSH",
+            apply(database, new Command.DefinedCall(Calls.of("RPUSH",
                     ("list" + " element".repeat(1_000)).split(" "))));
         }
     }
@@ -102,7 +102,7 @@ class KeyViewTest {
     void aDeletedListAddsNoRowsToAScan(int database) {
         int before = rowsReadForAllKeys(database);
         long rows = tables.metadata().keys();
-        apply(database, new Command.Call(Calls.of("RPUSH",
+        apply(database, new Command.DefinedCall(Calls.of("RPUSH",
                 ("huge" + (" " + "e".repeat(1_000)).repeat(500)).split(" "))));
         apply(database, new Command.Delete(Bytes.utf8("huge")));
         assertTrue(tables.metadata().keys() > rows + 400, "its blocks are still stored");
@@ -143,7 +143,7 @@ class KeyViewTest {
         for (int database : List.of(0, 2)) {
             Stream.concat(KEYS.stream(), Stream.of(LIST)).sorted()
                     .forEach(key -> expected.add(RowKeys.ofKey(database, key)));
-            apply(database, new Command.Call(Calls.of("FLUSHDB")));
+            apply(database, new Command.DefinedCall(Calls.of("FLUSHDB")));
             apply(database, new Command.Put(LIST, LIST));
         }
         try (var view = view()) {

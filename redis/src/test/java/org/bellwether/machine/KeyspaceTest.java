@@ -52,14 +52,14 @@ class KeyspaceTest {
         apply(push("list"));
     }
 
-    private static Command.Call push(String key) {
+    private static Command.AnyCall push(String key) {
         return call("RPUSH", Stream
                 .concat(Stream.of(key), Collections.nCopies(ELEMENTS, ELEMENT).stream())
                 .toArray(String[]::new));
     }
 
-    private static Command.Call call(String command, String... arguments) {
-        return new Command.Call(Calls.of(command, arguments));
+    private static Command.AnyCall call(String command, String... arguments) {
+        return new Command.DefinedCall(Calls.of(command, arguments));
     }
 
     private Outcome apply(Command command) {
@@ -68,7 +68,7 @@ class KeyspaceTest {
     }
 
     private String length(int database, String key) {
-        var query = new Read.Query(Calls.of("LLEN", key), 0, 0);
+        var query = new Read.DefinedQuery(Calls.of("LLEN", key), 0, 0);
         var result = machine.read(new Read.InDatabase(database, query)).orThrow().result();
         return ((Result.Output) result).bytes().toUtf8().strip();
     }

@@ -94,7 +94,7 @@ class LongStringTest {
         overwrite(MIB, Bytes.wrap(new byte[MIB]));
         assertTrue(storage.metadata().keys() < 80);
         long before = machine.lookedUpBytes();
-        var range = new Read.Query(Calls.of("GETRANGE", "k", "-2", "-1"), 0, 0);
+        var range = new Read.DefinedQuery(Calls.of("GETRANGE", "k", "-2", "-1"), 0, 0);
         assertEquals(new Result.Output(Bytes.utf8("$2\r\n\0k\r\n")),
                 machine.read(range).orThrow().result());
         var described = (Result.Described) machine.read(new Read.Describe(KEY)).orThrow().result();

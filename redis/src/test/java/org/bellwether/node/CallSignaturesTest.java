@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.bellwether.api.BlockingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
@@ -17,6 +19,7 @@ import org.bellwether.api.RedisCommand;
 import org.bellwether.api.RedisSignature;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.WaitForm;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.redis.Calls;
@@ -25,10 +28,12 @@ import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A program can give a node calls with any signature. No call that a node cannot read may reach the
 /// log, because it would stop every node.
+@Timeout(120)
 class CallSignaturesTest {
     private static final Bytes KEY = Bytes.utf8("k");
 
@@ -53,8 +58,9 @@ class CallSignaturesTest {
         return replica.store.write(command, TIMEOUT).join();
     }
 
-    private Outcome read(RedisCall call) {
-        return replica.store.read(new Read.Query(call, 0, 0), Consistency.LINEARIZABLE, TIMEOUT)
+    private Outcome read(StoreCall call) {
+        return replica.store
+                .read(new Read.DefinedQuery(call, 0, 0), Consistency.LINEARIZABLE, TIMEOUT)
                 .join();
     }
 
@@ -67,15 +73,25 @@ class CallSignaturesTest {
     void callsOfTheReleasedEnumArePerformed() {
         assertEquals(":1\r\n",
                 reply(write(new Command.Call(RedisCall.of(RedisCommand.HSET, "k", "f", "v")))));
-        assertEquals("$1\r\nv\r\n", reply(read(RedisCall.of(RedisCommand.HGET, "k", "f"))));
+        var get = new Read.Query(RedisCall.of(RedisCommand.HGET, "k", "f"), 0, 0);
+        assertEquals("$1\r\nv\r\n",
+                reply(replica.store.read(get, Consistency.LINEARIZABLE, TIMEOUT).join()));
+
+        var pop = new BlockingCall(0, RedisCall.of(RedisCommand.BLPOP, "other", "q", "0"))
+                .withKeys(at -> at == 1);
+        var popped = new CompletableFuture<Outcome>();
+        replica.loop.execute(
+                () -> replica.node.store().await(pop, Consistency.LINEARIZABLE, popped::complete));
+        write(new Command.Call(RedisCall.of(RedisCommand.RPUSH, "q", "job"))).orThrow();
+        assertEquals("*2\r\n$1\r\nq\r\n$3\r\njob\r\n", reply(popped.join()));
     }
 
     @Test
     void callThatFitsNoDefinitionIsRefused() {
         // An unknown name, too few arguments, and a read that claims to write.
         for (var name : List.of("HPUT", "HSET", "HLEN")) {
-            var outcome = write(new Command.Call(
-                    new RedisCall(new AnyWrite(name), List.of(KEY), false)));
+            var outcome = write(new Command.DefinedCall(
+                    new StoreCall(new AnyWrite(name), List.of(KEY), false)));
             assertInstanceOf(Refusal.Malformed.class,
                     assertInstanceOf(Outcome.Refused.class, outcome, name).why());
         }
@@ -84,10 +100,11 @@ class CallSignaturesTest {
 
     @Test
     void optionOfLaterRulesWorksAsARead_andStaysOutOfTheLog() {
-        var add = new Command.Call(Calls.of("ZADD", "k", "1", "m"));
+        var add = new Command.DefinedCall(Calls.of("ZADD", "k", "1", "m"));
         var rank = Calls.of("ZRANK", "k", "m", "WITHSCORE");
         var outcome = write(
-                new Command.Transaction(List.of(), List.of(add, new Read.Query(rank, 0, 0))));
+                new Command.Transaction(List.of(),
+                        List.of(add, new Read.DefinedQuery(rank, 0, 0))));
         assertInstanceOf(Refusal.Conflict.class,
                 assertInstanceOf(Outcome.Refused.class, outcome).why());
 

@@ -12,14 +12,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.node.LocalCluster.RunningNode;
@@ -78,7 +78,7 @@ class CollectionsOnFaultyDiskTest {
         cluster.close();
     }
 
-    private static RedisCall call(String line) {
+    private static StoreCall call(String line) {
         var words = line.split(" ", -1);
         return Calls.of(words[0],
                 Arrays.copyOfRange(words, 1, words.length));
@@ -87,7 +87,7 @@ class CollectionsOnFaultyDiskTest {
     private static Command command(String line) {
         return line.startsWith("DEL ")
                 ? new Command.Delete(Bytes.utf8(line.substring("DEL ".length())))
-                : new Command.Call(call(line));
+                : new Command.DefinedCall(call(line));
     }
 
     private Outcome write(Command command) {
@@ -99,8 +99,8 @@ class CollectionsOnFaultyDiskTest {
                 assertInstanceOf(Outcome.Applied.class, write(command(line)), line).result(), line);
     }
 
-    private static Read.Query readAll(String key) {
-        return new Read.Query(call(switch (key) {
+    private static Read.AnyQuery readAll(String key) {
+        return new Read.DefinedQuery(call(switch (key) {
             case "hash" -> "HGETALL hash";
             case "set" -> "SMEMBERS set";
             case "zset" -> "ZRANGE zset 0 -1 WITHSCORES";
@@ -173,7 +173,7 @@ class CollectionsOnFaultyDiskTest {
 
     private Result await(String line) {
         var outcome = new CompletableFuture<Outcome>();
-        node.loop.execute(() -> node.node.store().await(new BlockingCall(0, call(line)),
+        node.loop.execute(() -> node.node.store().await(new WaitingCall(0, call(line)),
                 Consistency.LINEARIZABLE, outcome::complete));
         return outcome.join().orThrow().result();
     }

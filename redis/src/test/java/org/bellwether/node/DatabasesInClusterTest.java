@@ -34,7 +34,7 @@ class DatabasesInClusterTest {
     }
 
     private static Command.Plain call(String command, String... arguments) {
-        return new Command.Call(Calls.of(command, arguments));
+        return new Command.DefinedCall(Calls.of(command, arguments));
     }
 
     private static List<Bytes> keys(RunningNode at, int database) {

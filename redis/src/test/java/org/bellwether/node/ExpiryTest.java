@@ -122,8 +122,9 @@ class ExpiryTest {
     private static String call(RunningNode at, String command, String arguments) {
         var call = Calls.of(command, arguments.split(" ", -1));
         var outcome = call.signature().writes()
-                ? write(at, new Command.Call(call))
-                : at.store.read(new Read.Query(call, 0, 0), Consistency.LINEARIZABLE, TIMEOUT)
+                ? write(at, new Command.DefinedCall(call))
+                : at.store
+                        .read(new Read.DefinedQuery(call, 0, 0), Consistency.LINEARIZABLE, TIMEOUT)
                         .join();
         return assertInstanceOf(Result.Output.class, result(outcome)).bytes().toUtf8().strip();
     }

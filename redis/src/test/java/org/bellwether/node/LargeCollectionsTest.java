@@ -63,11 +63,11 @@ class LargeCollectionsTest {
     }
 
     private static Command call(String command, String... arguments) {
-        return new Command.Call(Calls.of(command, arguments));
+        return new Command.DefinedCall(Calls.of(command, arguments));
     }
 
     private CompletableFuture<Outcome> read(String command, String... arguments) {
-        return node.store.read(new Read.Query(Calls.of(command, arguments), 0, 0),
+        return node.store.read(new Read.DefinedQuery(Calls.of(command, arguments), 0, 0),
                 Consistency.LOCAL, TIMEOUT);
     }
 
@@ -85,7 +85,7 @@ class LargeCollectionsTest {
 
     @Test
     void aPipelineOfLongReadsIsAnsweredWhole() {
-        var query = new Read.Query(Calls.of("LRANGE", "list", "0", "-1"), 0, 0);
+        var query = new Read.DefinedQuery(Calls.of("LRANGE", "list", "0", "-1"), 0, 0);
         var answered = new LinkedBlockingQueue<Class<?>>();
         node.loop.execute(() -> {
             for (int i = 0; i < 70; i++) {
@@ -120,7 +120,7 @@ class LargeCollectionsTest {
     void transactionsWithLongRepliesFromASmallSetGetAnEntryEach() {
         node.store.write(call("SADD", "set", "a"), TIMEOUT).join().orThrow();
         var draw = new Command.Transaction(List.of(), List
-                .of(new Read.Query(Calls.of("SRANDMEMBER", "set", "-9999"), 0, 0)));
+                .of(new Read.DefinedQuery(Calls.of("SRANDMEMBER", "set", "-9999"), 0, 0)));
         long before = node.lastIndex();
         var answered = Stream.generate(CompletableFuture<Outcome>::new).limit(30).toList();
 

@@ -61,11 +61,11 @@ class LargeRepliesTest {
     }
 
     private static Command.Plain call(String command, String... arguments) {
-        return new Command.Call(Calls.of(command, arguments));
+        return new Command.DefinedCall(Calls.of(command, arguments));
     }
 
     private static Step query(String command, List<String> arguments) {
-        return new Read.Query(Calls.of(command, arguments.toArray(String[]::new)), 0, 0);
+        return new Read.DefinedQuery(Calls.of(command, arguments.toArray(String[]::new)), 0, 0);
     }
 
     private static String reply(Outcome outcome) {

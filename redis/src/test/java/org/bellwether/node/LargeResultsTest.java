@@ -61,7 +61,7 @@ class LargeResultsTest {
     }
 
     private static Command call(String command, String... arguments) {
-        return new Command.Call(Calls.of(command, arguments));
+        return new Command.DefinedCall(Calls.of(command, arguments));
     }
 
     private static Command fill(String key) {

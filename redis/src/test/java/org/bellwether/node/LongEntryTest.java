@@ -65,7 +65,7 @@ class LongEntryTest {
     }
 
     private static Command call(String command, String... arguments) {
-        return new Command.Call(Calls.of(command, arguments));
+        return new Command.DefinedCall(Calls.of(command, arguments));
     }
 
     private CompletableFuture<Outcome> write(Command command) {
@@ -73,7 +73,7 @@ class LongEntryTest {
     }
 
     private CompletableFuture<Outcome> read(String command, String... arguments) {
-        return node.store.read(new Read.Query(Calls.of(command, arguments), 0, 0),
+        return node.store.read(new Read.DefinedQuery(Calls.of(command, arguments), 0, 0),
                 Consistency.LINEARIZABLE, TIMEOUT);
     }
 
@@ -99,7 +99,7 @@ class LongEntryTest {
     void theLoopAnswersMeanwhile_withTheStateBeforeTheEntry() {
         var during = betweenSlices(() -> {
             var length = new CompletableFuture<Outcome>();
-            node.node.store().read(new Read.Query(Calls.of("LLEN", "list"), 0, 0),
+            node.node.store().read(new Read.DefinedQuery(Calls.of("LLEN", "list"), 0, 0),
                     Consistency.LOCAL, TIMEOUT, length::complete);
             return length;
         });
@@ -127,7 +127,7 @@ class LongEntryTest {
     @Test
     void anEntryOfManyShortCommandsPausesBetweenThem_andStaysAtomic() {
         var lengths = new ConcurrentLinkedQueue<Outcome>();
-        var length = new Read.Query(Calls.of("LLEN", "list"), 0, 0);
+        var length = new Read.DefinedQuery(Calls.of("LLEN", "list"), 0, 0);
         var reads = new AtomicInteger();
         node.storage.beforeRead = () -> {
             LockSupport.parkNanos(READ_NANOS);

@@ -20,13 +20,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.Result;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Wait;
@@ -69,9 +69,9 @@ class WaitsTest {
         return CompletableFuture.supplyAsync(task, node.loop).join();
     }
 
-    private static Waiter begin(RunningNode at, RedisCall call) {
+    private static Waiter begin(RunningNode at, StoreCall call) {
         var outcome = new CompletableFuture<Outcome>();
-        return new Waiter(at, onLoop(at, () -> at.node.store().await(new BlockingCall(0, call),
+        return new Waiter(at, onLoop(at, () -> at.node.store().await(new WaitingCall(0, call),
                 Consistency.LINEARIZABLE, outcome::complete)), outcome);
     }
 
@@ -93,7 +93,7 @@ class WaitsTest {
     private static void push(RunningNode at, int count) {
         var arguments = Stream
                 .concat(Stream.of("q"), IntStream.range(0, count).mapToObj(Integer::toString));
-        at.store.write(new Command.Call(Calls.of("RPUSH", arguments.toArray(String[]::new))),
+        at.store.write(new Command.DefinedCall(Calls.of("RPUSH", arguments.toArray(String[]::new))),
                 TIMEOUT).join().orThrow();
     }
 
@@ -107,7 +107,7 @@ class WaitsTest {
     }
 
     private static void assertLength(int length, RunningNode at) {
-        var outcome = at.store.read(new Read.Query(Calls.of("LLEN", "q"), 0, 0),
+        var outcome = at.store.read(new Read.DefinedQuery(Calls.of("LLEN", "q"), 0, 0),
                 Consistency.LINEARIZABLE, TIMEOUT).join();
         assertEquals(new Result.Output(Bytes.utf8(":" + length + "\r\n")),
                 outcome.orThrow().result());
@@ -227,7 +227,7 @@ class WaitsTest {
             push(cluster.leader(), 1);
             assertServedInOrder(endless);
             replica.store
-                    .write(new Command.Call(Calls.of("XADD", "s", "*", "f", "v")),
+                    .write(new Command.DefinedCall(Calls.of("XADD", "s", "*", "f", "v")),
                             TIMEOUT)
                     .join().orThrow();
             assertEquals("v", reader.element());

@@ -45,8 +45,8 @@ public final class CallingMachine implements ChangeFeed.Follower {
         var call = Calls.of(words[0],
                 Arrays.copyOfRange(words, 1, words.length));
         var outcome = call.signature().writes()
-                ? apply(new Command.Call(call))
-                : machine.read(new Read.Query(call, 0, seed++));
+                ? apply(new Command.DefinedCall(call))
+                : machine.read(new Read.DefinedQuery(call, 0, seed++));
         if (outcome instanceof Outcome.Refused(var why))
             return why instanceof Refusal.Rejected(var error) ? error : why.toString();
         return ((Result.Output) outcome.orThrow().result()).bytes().toUtf8().lines()

@@ -1,6 +1,6 @@
 package org.bellwether.machine.call;
 
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.RedisSignature;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
@@ -15,10 +15,10 @@ public interface CallDefinition extends RedisSignature {
     /// the state machine: they must be the same on all nodes, and in all later programs.
     ///
     /// @throws RefusalException then none of the changes count
-    Result perform(RedisCall call, CommandScope scope);
+    Result perform(StoreCall call, CommandScope scope);
 
     /// Returns what the leader needs to estimate the work before it appends the call.
-    CallCost cost(RedisCall call);
+    CallCost cost(StoreCall call);
 
     /// Returns the type whose elements the command [waits][#waitForm] for.
     ValueType awaitedType();
@@ -26,5 +26,5 @@ public interface CallDefinition extends RedisSignature {
     /// Returns the typed command or read that replaces the call under rules without collections and
     /// databases; null if there is none.
     @Nullable
-    Step beforeCollections(RedisCall call);
+    Step beforeCollections(StoreCall call);
 }

@@ -2,7 +2,7 @@ package org.bellwether.machine.call;
 
 import java.util.HashSet;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.RedisSignature;
 import org.bellwether.fields.NamedCall;
 import org.bellwether.machine.keyspace.ValueType;
@@ -27,22 +27,22 @@ public interface CallTable {
     Bytes lastEntryId(CommandScope scope, Bytes key);
 
     /// @throws IllegalArgumentException if the name or the number of arguments is wrong
-    default RedisCall resolve(NamedCall call) {
-        return new RedisCall(require(call.name()), call.arguments(), call.isResp3());
+    default StoreCall resolve(NamedCall call) {
+        return new StoreCall(require(call.name()), call.arguments(), call.isResp3());
     }
 
     /// Returns the definition for a call, which a user of the `api` may have made with a signature
     /// of its own.
     ///
     /// @throws IllegalArgumentException if the call does not fit a definition
-    default CallDefinition definitionOf(RedisCall call) {
+    default CallDefinition definitionOf(StoreCall call) {
         var given = call.signature();
         var defined = require(given.name());
         if (defined.equals(given)) return defined;
         // The decoder of each node must accept it.
         var resolved = resolve(NamedCall.of(call));
         if (given.writes() != defined.writes() || given.waitForm() != defined.waitForm()
-                || given.firstVersion(call.arguments()) != defined.firstVersion(call.arguments())
+                || call.firstVersion() != resolved.firstVersion()
                 || !new HashSet<>(call.keys()).equals(new HashSet<>(resolved.keys())))
             throw new IllegalArgumentException("this is not the signature of " + given.name());
         return defined;

@@ -110,7 +110,8 @@ final class ReadScheduler {
     }
 
     private static boolean isQuery(Read.Plain read) {
-        return read instanceof Read.Query || read instanceof Read.InDatabase(var _, Read.Query _);
+        return read instanceof Read.AnyQuery
+                || read instanceof Read.InDatabase(var _, Read.AnyQuery _);
     }
 
     /// @param refused the outcome on the event loop

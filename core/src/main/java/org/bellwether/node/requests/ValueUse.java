@@ -53,7 +53,7 @@ public record ValueUse(Location key, @Nullable Location source, long added, long
             }
             case Command.Batch _, Command.Transaction _, Command.InDatabase _ ->
                 throw new IllegalStateException("a part contains other requests");
-            case Command.Call _, Command.Clear _, Command.Change _, Command.Program _, Upload _ -> {
+            case Command.AnyCall _, Command.Clear _, Command.Change _, Command.Program _, Upload _ -> {
             }
         }
     }

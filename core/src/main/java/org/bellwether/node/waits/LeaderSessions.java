@@ -3,7 +3,7 @@ package org.bellwether.node.waits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -97,10 +97,10 @@ final class LeaderSessions {
     }
 
     /// Returns null unless this node knows the call as one that waits and takes elements.
-    private @Nullable BlockingCall popOf(WaitRequest.Enter enter) {
+    private @Nullable WaitingCall popOf(WaitRequest.Enter enter) {
         try {
             var call = parts.machine().calls().resolve(enter.call());
-            return call.signature().writes() ? new BlockingCall(enter.database(), call) : null;
+            return call.signature().writes() ? new WaitingCall(enter.database(), call) : null;
         } catch (IllegalArgumentException unknown) {
             return null;
         }

@@ -1,9 +1,10 @@
 package org.bellwether.node.waits;
 
 import java.util.function.Consumer;
-import org.bellwether.api.BlockingCall;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.transport.WaitPlace;
+import org.bellwether.transport.WaitRequest;
 import org.jspecify.annotations.Nullable;
 
 /// A call of a client of this node that takes elements. [WaitingPops] changes its state.
@@ -28,7 +29,7 @@ final class PendingPop extends PendingWait {
     /// Whether the caller has ended the wait.
     boolean isEnding;
 
-    PendingPop(WaitingPops owner, WaitRegistry registry, BlockingCall call,
+    PendingPop(WaitingPops owner, WaitRegistry registry, WaitingCall call,
             Consumer<? super Outcome> reply) {
         super(registry, call, reply);
         this.owner = owner;

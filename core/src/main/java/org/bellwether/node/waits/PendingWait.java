@@ -1,7 +1,7 @@
 package org.bellwether.node.waits;
 
 import java.util.function.Consumer;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Wait;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// A call of a client of this node that has no outcome yet.
 abstract sealed class PendingWait implements Wait permits PendingPop, WaitingReads.Reader {
     final long id;
-    final BlockingCall call;
+    final WaitingCall call;
     final long heldBytes;
     final long beganNanos;
     /// When [WaitRegistry] looks at the timeout next, by [WaitRegistry#nowNanos].
@@ -19,7 +19,7 @@ abstract sealed class PendingWait implements Wait permits PendingPop, WaitingRea
     private final WaitRegistry registry;
     private @Nullable Consumer<? super Outcome> reply;
 
-    PendingWait(WaitRegistry registry, BlockingCall call, Consumer<? super Outcome> reply) {
+    PendingWait(WaitRegistry registry, WaitingCall call, Consumer<? super Outcome> reply) {
         this.registry = registry;
         this.id = registry.nextId();
         this.call = call;

@@ -2,7 +2,7 @@ package org.bellwether.node.waits;
 
 import java.util.List;
 import java.util.Objects;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitRequest;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ final class QueuedCall implements Comparable<QueuedCall> {
 
     final SessionFromNode session;
     final long id;
-    final BlockingCall call;
+    final WaitingCall call;
     final long heldBytes;
     final int count;
     final WaitPlace place;
@@ -46,9 +46,9 @@ final class QueuedCall implements Comparable<QueuedCall> {
     long securityVersion;
 
     /// @param call the call for the keys from which it may take
-    record Reservation(KeyQueue queue, BlockingCall call, long tick) {}
+    record Reservation(KeyQueue queue, WaitingCall call, long tick) {}
 
-    QueuedCall(SessionFromNode session, WaitRequest.Enter enter, BlockingCall call, WaitPlace place,
+    QueuedCall(SessionFromNode session, WaitRequest.Enter enter, WaitingCall call, WaitPlace place,
             long serial) {
         this.session = session;
         this.id = enter.id();

@@ -2,7 +2,7 @@ package org.bellwether.node.waits;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.ValueType;
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param group null unless the type is a stream
 record Source(int database, Bytes key, ValueType type, @Nullable Bytes group) {
-    /// Returns one source for each of the [BlockingCall#awaitedKeys].
-    static List<Source> of(BlockingCall call, CallTable calls) {
+    /// Returns one source for each of the [WaitingCall#awaitedKeys].
+    static List<Source> of(WaitingCall call, CallTable calls) {
         var type = calls.definitionOf(call.call()).awaitedType();
         var group = call.group();
         var keys = call.awaitedKeys();

@@ -1,6 +1,6 @@
 package org.bellwether.node.waits;
 
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.Machine;
 
 /// Counts the elements that waiting calls could take from this node's tables.
@@ -20,7 +20,7 @@ record Supply(Machine machine) {
         return count < 0 ? GROUP_IS_GONE : count;
     }
 
-    boolean existsFor(BlockingCall call) {
+    boolean existsFor(WaitingCall call) {
         for (var source : Source.of(call, machine.calls())) {
             if (count(source) > 0) return true;
         }

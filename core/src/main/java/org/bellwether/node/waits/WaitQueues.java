@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
@@ -70,7 +70,7 @@ final class WaitQueues {
 
     // Requests of nodes.
 
-    boolean hasRoomFor(BlockingCall call) {
+    boolean hasRoomFor(WaitingCall call) {
         return heldBytes + call.heldBytes() <= Limits.LEADER_WAITS_BYTES_MAX;
     }
 

@@ -3,7 +3,7 @@ package org.bellwether.node.waits;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.TreeSet;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
@@ -45,7 +45,7 @@ final class WaitRegistry {
         return new Outcome.Applied(Result.Absent.ABSENT, parts.machine().revision());
     }
 
-    boolean hasRoomFor(BlockingCall call) {
+    boolean hasRoomFor(WaitingCall call) {
         return heldBytes + call.heldBytes() <= Limits.WAITS_BYTES_MAX;
     }
 

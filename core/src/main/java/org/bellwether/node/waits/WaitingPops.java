@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -55,12 +55,12 @@ final class WaitingPops {
         return !claimed.isEmpty();
     }
 
-    boolean hasSupply(BlockingCall call) {
+    boolean hasSupply(WaitingCall call) {
         return supply.existsFor(call);
     }
 
     /// A call that will probably find an element enters with a claim. So it costs one round trip, like a plain pop.
-    Wait add(BlockingCall call, Consumer<? super Outcome> reply) {
+    Wait add(WaitingCall call, Consumer<? super Outcome> reply) {
         var pop = new PendingPop(this, registry, call, reply);
         registry.add(pop);
         pops.put(pop.id, pop);

@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
@@ -47,10 +47,10 @@ final class WaitingReads {
     final class Reader extends PendingWait {
         private final Consistency consistency;
         /// The call with an ID in place of each `$`; null until the first read has found nothing.
-        private @Nullable BlockingCall resolved;
+        private @Nullable WaitingCall resolved;
         private boolean isEnding;
 
-        private Reader(BlockingCall call, Consistency consistency,
+        private Reader(WaitingCall call, Consistency consistency,
                 Consumer<? super Outcome> reply) {
             super(registry, call, reply);
             this.consistency = consistency;
@@ -96,7 +96,7 @@ final class WaitingReads {
         turn.schedule();
     }
 
-    Wait add(BlockingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
+    Wait add(WaitingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
         var reader = new Reader(call, consistency, reply);
         registry.add(reader);
         readFirst(reader);

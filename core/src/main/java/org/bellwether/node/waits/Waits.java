@@ -1,7 +1,7 @@
 package org.bellwether.node.waits;
 
 import java.util.function.Consumer;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
@@ -38,7 +38,7 @@ public final class Waits {
     }
 
     /// See [org.bellwether.api.KeyValueStore#await].
-    public Wait add(BlockingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
+    public Wait add(WaitingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
         var refusal = refusalOf(call);
         if (refusal != null) {
             reply.accept(new Outcome.Refused(refusal));
@@ -54,7 +54,7 @@ public final class Waits {
         return pops.add(call, reply);
     }
 
-    private @Nullable Refusal refusalOf(BlockingCall call) {
+    private @Nullable Refusal refusalOf(WaitingCall call) {
         try {
             parts.machine().calls().definitionOf(call.call());
             return call.check(parts.limits());

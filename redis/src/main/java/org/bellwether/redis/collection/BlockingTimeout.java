@@ -35,14 +35,6 @@ public final class BlockingTimeout {
         return checked(seconds.timesRoundedUp(SECOND_MILLIS), nowMillis);
     }
 
-    /// Parses an argument in milliseconds, as that of `XREAD BLOCK`.
-    ///
-    /// @throws CommandError if it is no valid timeout
-    public static long ofMillis(Invocation call, int index) {
-        return checked(call.integer(index, Long.MIN_VALUE, Long.MAX_VALUE,
-                "ERR timeout is not an integer or out of range"), call.nowMillis());
-    }
-
     private static int stepsFor(byte[] text) {
         if (text.length > SHORT_FRACTION_BYTES_MAX) return LONG_FRACTION_STEPS;
         int steps = 1;

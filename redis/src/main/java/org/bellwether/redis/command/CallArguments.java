@@ -2,10 +2,10 @@ package org.bellwether.redis.command;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.redis.toolkit.Arguments;
 
-/// The arguments of a [RedisCall], which keeps the command's name apart from the others.
+/// The arguments of a [StoreCall], which keeps the command's name apart from the others.
 record CallArguments(String name, List<Bytes> allBytes) implements Arguments {
     @Override
     public int count() {

@@ -6,7 +6,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.api.WaitForm;
@@ -52,10 +52,10 @@ public final class HandledCommand implements CallDefinition, CommandPlan.Planner
 
     @Override
     public CommandPlan plan(PlanContext context, Arguments arguments) {
-        var call = new RedisCall(this, arguments.allBytes(), context.isResp3());
+        var call = new StoreCall(this, arguments.allBytes(), context.isResp3());
         return new CommandPlan(writes
-                ? new Command.Call(call)
-                : new Read.Query(call, context.clusterMillis(), context.randomSeed()), this);
+                ? new Command.DefinedCall(call)
+                : new Read.DefinedQuery(call, context.clusterMillis(), context.randomSeed()), this);
     }
 
     @Override
@@ -128,14 +128,14 @@ public final class HandledCommand implements CallDefinition, CommandPlan.Planner
     // For the state machine.
 
     @Override
-    public Result perform(RedisCall call, CommandScope scope) {
+    public Result perform(StoreCall call, CommandScope scope) {
         var invocation = new Invocation(this, call, scope);
         handler.perform(invocation);
         return invocation.result();
     }
 
     @Override
-    public CallCost cost(RedisCall call) {
+    public CallCost cost(StoreCall call) {
         var arguments = named(call.arguments());
         return new CallCost(traits.isBounded.test(arguments), traits.multiplies.test(arguments),
                 growth(arguments));
@@ -155,7 +155,7 @@ public final class HandledCommand implements CallDefinition, CommandPlan.Planner
     }
 
     @Override
-    public @Nullable Step beforeCollections(RedisCall call) {
+    public @Nullable Step beforeCollections(StoreCall call) {
         var replacement = traits.beforeCollections;
         return replacement == null ? null : replacement.apply(named(call.arguments()));
     }

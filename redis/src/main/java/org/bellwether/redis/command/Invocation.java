@@ -1,7 +1,7 @@
 package org.bellwether.redis.command;
 
 import org.bellwether.api.Bytes;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.RedisSignature;
 import org.bellwether.api.Result;
 import org.bellwether.machine.scope.CommandScope;
@@ -14,7 +14,7 @@ public final class Invocation extends CommandScope implements Arguments {
     private final CallReply reply;
     private long randomState;
 
-    Invocation(RedisSignature command, RedisCall call, CommandScope scope) {
+    Invocation(RedisSignature command, StoreCall call, CommandScope scope) {
         super(scope);
         this.command = command;
         this.arguments = new CallArguments(command.redisName(), call.arguments());

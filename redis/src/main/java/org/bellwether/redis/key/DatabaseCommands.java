@@ -12,7 +12,7 @@ import java.util.List;
 import org.bellwether.api.Command;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.machine.call.Growth;
 import org.bellwether.machine.scope.StagedDatabase;
 import org.bellwether.redis.command.AclCategory;
@@ -78,7 +78,7 @@ public final class DatabaseCommands {
     /// The call has no options: version 4 of the rules knows none, and they change nothing.
     private static CommandPlan planFlushdb(PlanContext context, Arguments arguments) {
         return planFlush(context, arguments,
-                new Command.Call(new RedisCall(FLUSHDB.call(), List.of(), false)));
+                new Command.DefinedCall(new StoreCall(FLUSHDB.call(), List.of(), false)));
     }
 
     private static CommandPlan planFlush(PlanContext context, Arguments arguments,

@@ -22,7 +22,7 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
@@ -163,8 +163,8 @@ public final class StringCommands {
 
     private static CommandPlan getrange(PlanContext context, Arguments arguments) {
         var part = new Part(arguments);
-        var call = new RedisCall(GETRANGE.call(), arguments.allBytes(), context.isResp3());
-        return new CommandPlan(new Read.Query(call, 0, 0), (result, out) -> {
+        var call = new StoreCall(GETRANGE.call(), arguments.allBytes(), context.isResp3());
+        return new CommandPlan(new Read.DefinedQuery(call, 0, 0), (result, out) -> {
             if (result instanceof Result.Output(var reply)) {
                 out.encoded(reply.array());
                 return;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.Result;
 import org.bellwether.machine.Machine;
 import org.bellwether.redis.CallingMachine;
@@ -28,7 +28,7 @@ class DefinitionBuilderTest {
         var command = Family.KEY.command("version", 1, CommandFlag.READONLY)
                 .handledBy(RulesVersion.V4, call -> call.reply().integer(call.rulesVersion()))
                 .since("1.0.0", "Returns the version of the rules.").call();
-        var call = new RedisCall(command, List.of(), false);
+        var call = new StoreCall(command, List.of(), false);
 
         var first = new Machine(new MemoryStorage(), RedisCommands.ALL);
         assertEquals(new Result.Output(Bytes.utf8(":1\r\n")),

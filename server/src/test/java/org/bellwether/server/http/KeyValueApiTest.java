@@ -63,8 +63,9 @@ class KeyValueApiTest {
 
     @Test
     void collectionCannotBeReadOrListed_butReplacedAndDeleted() throws Exception {
-        for (Command command : List.of(new Command.Call(RedisCommands.call("RPUSH", "a", "e")),
-                new Command.Call(RedisCommands.call("RPUSH", "b", "e")),
+        for (Command command : List.of(
+                new Command.DefinedCall(RedisCommands.call("RPUSH", "a", "e")),
+                new Command.DefinedCall(RedisCommands.call("RPUSH", "b", "e")),
                 new Command.InDatabase(3, new Command.Put(Bytes.utf8("c"), Bytes.utf8("v")))))
             server.store.write(command, Ack.QUORUM, TestServer.HANG).join().orThrow();
         var refused = server.get("/v1/kv/a");

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
 import org.bellwether.api.Backup;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.ClusterEvent;
@@ -161,7 +161,7 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
     }
 
     @Override
-    public Wait await(BlockingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
+    public Wait await(WaitingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
         if (waits == null)
             waits = new FakeWaitHost(this, member(1).id()).start(Objects.requireNonNull(loop),
                     machine);

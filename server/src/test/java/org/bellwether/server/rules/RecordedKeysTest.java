@@ -17,6 +17,7 @@ import org.bellwether.api.KeyEvent;
 import org.bellwether.api.RedisCall;
 import org.bellwether.api.RedisCommand;
 import org.bellwether.api.Revision;
+import org.bellwether.api.StoreCall;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.redis.RedisCommands;
@@ -71,20 +72,22 @@ class RecordedKeysTest {
             for (var part : parts(entry)) {
                 var call = part.call();
                 if (call == null) continue;
-                var released = new RedisCall(call.command(), call.arguments(), call.isResp3());
+                var command = RedisCommand.valueOf(call.signature().name());
+                var released = new RedisCall(command, call.arguments(), call.isResp3()).storeCall();
                 assertEquals(described(call), described(released), entry.source());
                 assertSame(call.signature(), RedisCommands.ALL.definitionOf(released));
-                unseen.remove(call.command());
+                unseen.remove(command);
             }
         }
         assertEquals(Set.of(), unseen);
     }
 
-    private static List<Object> described(RedisCall call) {
+    private static List<Object> described(StoreCall call) {
         var signature = call.signature();
         return List.of(signature.redisName(), signature.writes(), signature.onlyRemoves(),
                 signature.takesPayload(), signature.waitForm(), Set.copyOf(call.keys()),
-                Set.copyOf(call.readKeys()), Set.copyOf(call.writtenKeys()), call.keyUse().reach());
+                Set.copyOf(call.keyUse().read()), Set.copyOf(call.keyUse().written()),
+                call.keyUse().reach());
     }
 
     private record ChangedKeys(Set<Bytes> keys) implements ChangeFeed.Follower {

@@ -99,6 +99,8 @@ class RecordedLogTest {
     }
 
     private static void addKinds(Class<?> type, Set<String> kinds) {
+        // An adapter has the encoding of the type that replaces it.
+        if (type.isAnnotationPresent(Deprecated.class)) return;
         if (!type.isSealed()) {
             kinds.add(type.getName());
             return;

@@ -10,6 +10,8 @@ import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.redis.command.CommandDefinition;
+import org.bellwether.redis.command.HandledCommand;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
@@ -35,16 +37,18 @@ final class Rules {
         return Payload.decode(payload, RedisCommands.ALL);
     }
 
-    /// Returns the names that calls have in the log.
+    /// Returns the names that calls can have in the log.
     static List<String> callNames() {
         return RedisCommands.ALL.table().all().filter(command -> command.handled() != null)
-                .map(command -> command.call().name()).toList();
+                .map(CommandDefinition::call)
+                .filter(call -> call.firstVersion(List.of()) <= RulesVersion.NEWEST)
+                .map(HandledCommand::name).toList();
     }
 
     /// Returns the name that a call has in the log; null if the step is no call.
     static @Nullable String callName(Step step) {
-        if (step instanceof Command.Call(var call)) return call.signature().name();
-        return step instanceof Read.Query query ? query.call().signature().name() : null;
+        if (step instanceof Command.AnyCall any) return any.storeCall().signature().name();
+        return step instanceof Read.AnyQuery query ? query.storeCall().signature().name() : null;
     }
 
     /// Returns a call as a write, or as a read with this time and this seed.
@@ -53,7 +57,7 @@ final class Rules {
     static Step call(String name, List<Bytes> arguments, boolean isResp3, long nowMillis) {
         var call = RedisCommands.ALL.resolve(new NamedCall(name, isResp3, arguments));
         return call.signature().writes()
-                ? new Command.Call(call)
-                : new Read.Query(call, nowMillis, nowMillis);
+                ? new Command.DefinedCall(call)
+                : new Read.DefinedQuery(call, nowMillis, nowMillis);
     }
 }

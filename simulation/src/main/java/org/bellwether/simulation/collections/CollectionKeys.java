@@ -3,12 +3,12 @@ package org.bellwether.simulation.collections;
 import java.time.Duration;
 import java.util.Locale;
 import org.bellwether.api.Amendment;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Read;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.Step;
 import org.bellwether.redis.RedisCommands;
 
@@ -67,8 +67,8 @@ public record CollectionKeys(CollectionKind kind, ElementSize size, int number, 
     /// @param words a command of Redis, with a space between its arguments
     public static Step step(int database, String words) {
         var call = call(words);
-        if (call.signature().writes()) return in(database, new Command.Call(call));
-        return in(database, new Read.Query(call, 0, 0));
+        if (call.signature().writes()) return in(database, new Command.DefinedCall(call));
+        return in(database, new Read.DefinedQuery(call, 0, 0));
     }
 
     private static Step in(int database, Read.Plain read) {
@@ -80,11 +80,11 @@ public record CollectionKeys(CollectionKind kind, ElementSize size, int number, 
     }
 
     /// @param timeout zero for none
-    public BlockingCall blockingCall(CollectionRequest request, Duration timeout) {
-        return new BlockingCall(database(request.place()), call(words(request, timeout)));
+    public WaitingCall blockingCall(CollectionRequest request, Duration timeout) {
+        return new WaitingCall(database(request.place()), call(words(request, timeout)));
     }
 
-    private static RedisCall call(String line) {
+    private static StoreCall call(String line) {
         return RedisCommands.call(line.split(" ", -1));
     }
 

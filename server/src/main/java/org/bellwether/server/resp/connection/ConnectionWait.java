@@ -1,9 +1,9 @@
 package org.bellwether.server.resp.connection;
 
 import java.util.Objects;
-import org.bellwether.api.BlockingCall;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.RedisCall;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.Result;
 import org.bellwether.api.Wait;
 import org.bellwether.redis.command.HandledCommand;
@@ -40,10 +40,10 @@ public final class ConnectionWait {
     }
 
     /// Returns the call of a request; null if it never waits.
-    static @Nullable RedisCall callOf(Action action, Arguments arguments, boolean isResp3) {
+    static @Nullable StoreCall callOf(Action action, Arguments arguments, boolean isResp3) {
         if (!(Action.plannerOf(action) instanceof HandledCommand command)) return null;
-        var call = new RedisCall(command, arguments.allBytes(), isResp3);
-        return BlockingCall.mayWait(call) ? call : null;
+        var call = new StoreCall(command, arguments.allBytes(), isResp3);
+        return WaitingCall.mayWait(call) ? call : null;
     }
 
     /// @param started [blocks][RespRequest#blocks]
@@ -56,7 +56,7 @@ public final class ConnectionWait {
         started.expectOutcome(FORMAT);
         request = started;
         secondsWithoutLeader = 0;
-        var begun = session.server().store().await(new BlockingCall(session.database(), call),
+        var begun = session.server().store().await(new WaitingCall(session.database(), call),
                 session.consistency(), outcome -> onOutcome(started, outcome));
         if (request == null) return;
         wait = begun;
