@@ -185,6 +185,12 @@ public final class TestCluster implements AutoCloseable {
         run(node, List.of()).awaitLine("serving");
     }
 
+    /// Starts a node that a test has ended, and waits until it is ready for the next test.
+    public void restart(int node) {
+        start(node);
+        awaitReady(node);
+    }
+
     /// Starts a node that is suspended from its first instruction until the debugger is armed.
     public Debugger startArmed(int node, KillPoint point) {
         var process = run(node, List.of(Debugger.agent(true)), List.of());

@@ -28,10 +28,4 @@ abstract class OnRedisCluster {
     void stop() {
         cluster.close();
     }
-
-    /// Starts a node that a test has ended, so that the next test finds three.
-    void restart(int node) {
-        cluster.start(node);
-        cluster.awaitReady(node);
-    }
 }

@@ -90,7 +90,7 @@ class RedisFailoverTest extends OnRedisCluster {
         assertEquals(List.of(), List.copyOf(untrue));
         for (int node : cluster.others(leader))
             assertEquals(List.of(), missing(node, List.copyOf(acknowledged)), "at n" + node);
-        restart(leader);
+        cluster.restart(leader);
         assertEquals(List.of(), missing(leader, List.copyOf(acknowledged)), "at n" + leader);
     }
 

@@ -46,7 +46,7 @@ class RedisSentinelTest extends OnRedisCluster {
             List<Supplier<Long>> counting = new ArrayList<>();
             for (var client : clients)
                 counting.add(() -> client.incr("jedis"));
-            restart(Counting.throughFailover(cluster, counting,
+            cluster.restart(Counting.throughFailover(cluster, counting,
                     () -> clients.getFirst().get("jedis"), 0));
         } finally {
             clients.forEach(RedisSentinelClient::close);
@@ -71,7 +71,7 @@ class RedisSentinelTest extends OnRedisCluster {
                 counting.add(() -> client.sync().incr("lettuce"));
             }
             readFromReplicas(clients.getFirst());
-            restart(Counting.throughFailover(cluster, counting,
+            cluster.restart(Counting.throughFailover(cluster, counting,
                     () -> clients.getFirst().sync().get("lettuce"), 0));
         } finally {
             library.shutdown();

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,9 +28,15 @@ import redis.clients.jedis.RedisProtocol;
 
 /// Redis Cluster clients find the leader, read from replicas, and fail over to the next leader by themselves.
 @Timeout(300)
-class RedisClusterTest extends OnRedisCluster {
+abstract class RedisClusterCases {
     private static final int CLIENTS = 3;
     private static final int READS = 200;
+
+    private final TestCluster cluster;
+
+    RedisClusterCases(TestCluster cluster) {
+        this.cluster = cluster;
+    }
 
     private redis.clients.jedis.RedisClusterClient jedis(
             DefaultJedisClientConfig.Builder config) {
@@ -49,12 +56,12 @@ class RedisClusterTest extends OnRedisCluster {
             for (int i = 0; i < CLIENTS; i++) {
                 var client = jedis(DefaultJedisClientConfig.builder());
                 clients.add(client);
-                counting.add(() -> client.incr("jedis"));
+                counting.add(() -> client.incr("jedis:counter"));
             }
             assertEquals(3, clients.getFirst().getClusterNodes().size());
             // After a lost connection, Jedis sends the command again, although it may have been applied.
-            restart(Counting.throughFailover(cluster, counting,
-                    () -> clients.getFirst().get("jedis"), CLIENTS));
+            cluster.restart(Counting.throughFailover(cluster, counting,
+                    () -> clients.getFirst().get("jedis:counter"), CLIENTS));
         } finally {
             clients.forEach(redis.clients.jedis.RedisClusterClient::close);
         }
@@ -93,7 +100,7 @@ class RedisClusterTest extends OnRedisCluster {
                 });
             }
         }
-        restart(leader);
+        cluster.restart(leader);
     }
 
     @Test
@@ -115,11 +122,11 @@ class RedisClusterTest extends OnRedisCluster {
             for (int i = 0; i < CLIENTS; i++) {
                 var client = library.connect();
                 clients.add(client);
-                counting.add(() -> client.sync().incr("lettuce"));
+                counting.add(() -> client.sync().incr("lettuce:counter"));
             }
             readFromReplicas(clients.getFirst());
-            restart(Counting.throughFailover(cluster, counting,
-                    () -> clients.getFirst().sync().get("lettuce"), 0));
+            cluster.restart(Counting.throughFailover(cluster, counting,
+                    () -> clients.getFirst().sync().get("lettuce:counter"), 0));
         } finally {
             library.shutdown();
         }
@@ -128,15 +135,15 @@ class RedisClusterTest extends OnRedisCluster {
     private void readFromReplicas(StatefulRedisClusterConnection<String, String> client) {
         int leader = cluster.awaitLeader(cluster.nodes());
         var redis = client.sync();
-        assertEquals("OK", redis.set("near", "1"));
+        assertEquals("OK", redis.set("lettuce:near", "1"));
         assertEquals(3, client.getPartitions().size());
         client.setReadFrom(ReadFrom.REPLICA);
-        Await.until("the write on a replica", () -> "1".equals(redis.get("near")));
+        Await.until("the write on a replica", () -> "1".equals(redis.get("lettuce:near")));
         cluster.awaitLevel();
         assertTrue(redis.clusterInfo().contains("cluster_state:ok"));
         var served = new Served(cluster, cluster::respCluster);
         for (int i = 0; i < READS; i++)
-            assertEquals("1", redis.get("near"));
+            assertEquals("1", redis.get("lettuce:near"));
         served.expectByReplicas(leader, READS);
         client.setReadFrom(ReadFrom.UPSTREAM);
     }

@@ -8,7 +8,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,35 +18,38 @@ import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Redis clients of a node that leaves the cluster.
 @Timeout(120)
-class RedisLeaveTest {
+abstract class LeavingNodeCases {
     private static final int CLIENTS = 8;
     private static final int SOME = 100;
 
+    private final TestCluster cluster;
+
+    LeavingNodeCases(TestCluster cluster) {
+        this.cluster = cluster;
+    }
+
     @Test
-    void leavingNodeAnswersAndThenClosesConnections(@TempDir Path dir) throws Exception {
-        try (var cluster = TestCluster.steadyWithRedis(dir)) {
-            int leader = cluster.awaitLeader(cluster.nodes());
-            cluster.nodes().forEach(cluster::awaitReady);
-            int going = cluster.others(leader).getFirst();
-            var answered = new AtomicInteger();
-            var ends = new ArrayList<CompletableFuture<String>>();
-            for (int i = 0; i < CLIENTS; i++) {
-                var socket = new Socket(cluster.resp(going).host(), cluster.resp(going).port());
-                ends.add(CompletableFuture.supplyAsync(() -> count(socket, answered),
-                        task -> Thread.ofPlatform().daemon().start(task)));
-            }
-            Await.until("some writes", () -> answered.get() >= SOME);
-            Typed.run(Exit.OK, "leave", "--node", cluster.http(going).toString());
-            cluster.dismiss(going);
-            for (var end : ends)
-                assertEquals("the end", end.get(60, TimeUnit.SECONDS));
-            assertEquals(Exit.REMOVED, cluster.awaitExit(going));
-            assertTrue(answered.get() >= SOME);
+    void leavingNodeAnswersAndThenClosesConnections() throws Exception {
+        int leader = cluster.awaitLeader(cluster.nodes());
+        cluster.nodes().forEach(cluster::awaitReady);
+        int going = cluster.others(leader).getFirst();
+        var answered = new AtomicInteger();
+        var ends = new ArrayList<CompletableFuture<String>>();
+        for (int i = 0; i < CLIENTS; i++) {
+            var socket = new Socket(cluster.resp(going).host(), cluster.resp(going).port());
+            ends.add(CompletableFuture.supplyAsync(() -> count(socket, answered),
+                    task -> Thread.ofPlatform().daemon().start(task)));
         }
+        Await.until("some writes", () -> answered.get() >= SOME);
+        Typed.run(Exit.OK, "leave", "--node", cluster.http(going).toString());
+        cluster.dismiss(going);
+        for (var end : ends)
+            assertEquals("the end", end.get(60, TimeUnit.SECONDS));
+        assertEquals(Exit.REMOVED, cluster.awaitExit(going));
+        assertTrue(answered.get() >= SOME);
     }
 
     /// @return the first reply that is not a number, or the end of the connection

@@ -6,48 +6,31 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import org.bellwether.api.Address;
-import org.bellwether.server.config.StartException;
+import org.bellwether.tests.harness.Terminal;
 import org.bellwether.tests.harness.TestCluster;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /// `redis-cli` and `redis-benchmark` against all nodes. Debian 12 has no memtier_benchmark.
 @Timeout(300)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class RedisToolsTest {
-    private TestCluster cluster;
+abstract class RedisToolCases {
+    private final TestCluster cluster;
+
+    RedisToolCases(TestCluster cluster) {
+        this.cluster = cluster;
+    }
 
     @BeforeAll
-    void start(@TempDir Path dir) throws StartException {
-        assumeTrue(isInstalled("redis-cli") && isInstalled("redis-benchmark"),
+    static void requireTools() {
+        assumeTrue(Terminal.has("redis-cli") && Terminal.has("redis-benchmark"),
                 "redis-cli and redis-benchmark are not on the PATH: they were not tried");
-        cluster = TestCluster.steadyWithRedis(dir);
-        cluster.awaitLeader(cluster.nodes());
-        cluster.nodes().forEach(cluster::awaitReady);
-    }
-
-    @AfterAll
-    void stop() {
-        if (cluster != null) cluster.close();
-    }
-
-    private static boolean isInstalled(String program) {
-        return Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 
     private static Process begin(String program, Address server, String... options)
@@ -55,7 +38,7 @@ class RedisToolsTest {
         var command = new ArrayList<>(List.of(program, "-h", server.host(), "-p",
                 Integer.toString(server.port())));
         // Line by line, although the output is no terminal.
-        if (isInstalled("stdbuf")) command.addAll(0, List.of("stdbuf", "-oL"));
+        if (Terminal.has("stdbuf")) command.addAll(0, List.of("stdbuf", "-oL"));
         command.addAll(List.of(options));
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }
@@ -130,7 +113,7 @@ class RedisToolsTest {
 
     @Test
     void redisCliMonitorsAndSubscribes() throws Exception {
-        assumeTrue(isInstalled("stdbuf"), "stdbuf is not on the PATH: this was not tried");
+        assumeTrue(Terminal.has("stdbuf"), "stdbuf is not on the PATH: this was not tried");
         var stat = begin("redis-cli", cluster.resp(1), "--stat", "-i", "0.05");
         try (var out = stat.inputReader(UTF_8)) {
             awaitLine(out, line -> line.startsWith("keys"));
