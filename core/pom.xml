@@ -45,6 +45,7 @@
                 <include>org/bellwether/node/LocalCluster*.class</include>
                 <include>org/bellwether/node/Faulty*.class</include>
                 <include>org/bellwether/node/OrderedReader*.class</include>
+                <include>org/bellwether/node/loop/ThreadLoop.class</include>
               </includes>
             </configuration>
           </execution>
