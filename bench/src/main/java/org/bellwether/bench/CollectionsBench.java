@@ -122,7 +122,9 @@ public final class CollectionsBench {
 
     private static Step call(String... words) {
         var call = RedisCommands.call(words);
-        return command.writes() ? new Command.DefinedCall(call) : new Read.DefinedQuery(call, 0, 0);
+        return call.signature().writes()
+                ? new Command.DefinedCall(call)
+                : new Read.DefinedQuery(call, 0, 0);
     }
 
     private void measure(String name, IntFunction<Step> steps) {
