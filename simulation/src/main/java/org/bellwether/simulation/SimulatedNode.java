@@ -29,7 +29,7 @@ import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
-/// A machine with disks and a clock, on which one [NodeProcess] after the other starts and ends.
+/// A machine with disks and a clock, on which one [SimulatedProcess] after the other starts and ends.
 final class SimulatedNode {
     /// Shorter than an election timeout.
     private static final long STARVED_PERIOD = 150 * World.MILLI;
@@ -48,7 +48,7 @@ final class SimulatedNode {
     private final List<Runnable> onDeath = new ArrayList<>();
     private Runnable afterDeath = () -> {
     };
-    private @Nullable NodeProcess running;
+    private @Nullable SimulatedProcess running;
     private int starts;
     private boolean isFounder;
 
@@ -222,10 +222,10 @@ final class SimulatedNode {
             world.counts().count(FaultCounts.Kind.RESTARTS);
             clock.processRestarts();
         }
-        var process = new NodeProcess(environment,
-                new NodeProcess.Host(index, chance, disks, clock),
-                new NodeProcess.Start(identity(record), record, tables, machineVersion()),
-                new NodeProcess.Listeners(this::afterTurn, this::halted));
+        var process = new SimulatedProcess(environment,
+                new SimulatedProcess.Host(index, chance, disks, clock),
+                new SimulatedProcess.Start(identity(record), record, tables, machineVersion()),
+                new SimulatedProcess.Listeners(this::afterTurn, this::halted));
         running = process;
         process.start();
     }

@@ -106,7 +106,7 @@ record CommandParser(int database, boolean isResp3, long nowMillis) {
             case "size" -> new Read.Size();
             case "describe" -> new Read.Describe(all.get(0));
             case "unchanged" -> new Read.Unchanged(watch(words));
-            default -> Rules.call(name, all, isResp3, nowMillis);
+            default -> ProgramParts.call(name, all, isResp3, nowMillis);
         };
     }
 

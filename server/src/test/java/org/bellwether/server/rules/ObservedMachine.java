@@ -18,7 +18,7 @@ final class ObservedMachine implements ChangeFeed.Follower {
     private static final int LINE_CHARS_MAX = 600;
 
     private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = Rules.newMachine(storage);
+    private final Machine machine = ProgramParts.newMachine(storage);
     private final List<String> events = new ArrayList<>();
     private List<Outcome> outcomes = List.of();
 

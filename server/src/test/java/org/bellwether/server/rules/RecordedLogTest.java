@@ -73,9 +73,9 @@ class RecordedLogTest {
     @Test
     void eachCommandIsEncodedAsItWasRecorded() {
         entries().forEach(entry -> {
-            var payload = Rules.decode(entry.payload());
+            var payload = ProgramParts.decode(entry.payload());
             if (payload.commands().isEmpty()) return;
-            var commands = payload.commands().stream().map(Rules::encode).toList();
+            var commands = payload.commands().stream().map(ProgramParts::encode).toList();
             assertArrayEquals(entry.payload(), Payload.of(payload.stamp(), commands),
                     entry.source());
         });
@@ -83,12 +83,12 @@ class RecordedLogTest {
 
     @Test
     void eachCommandOfTheRulesIsRecorded() {
-        var missing = new TreeSet<>(Rules.callNames());
+        var missing = new TreeSet<>(ProgramParts.callNames());
         Stream.of(Step.class, Upload.class, Command.Transaction.class, Condition.class,
                 Expiry.class, Amendment.class).forEach(type -> addKinds(type, missing));
         Stream.of(Command.Expire.When.values()).forEach(when -> missing.add(kind(when)));
 
-        entries().flatMap(entry -> Rules.decode(entry.payload()).commands().stream())
+        entries().flatMap(entry -> ProgramParts.decode(entry.payload()).commands().stream())
                 .flatMap(RecordedLogTest::kinds).forEach(missing::remove);
 
         assertEquals(Set.of(), missing, "these are in no recorded log");
@@ -115,7 +115,7 @@ class RecordedLogTest {
 
     /// Returns the kinds of a command and of all its parts, and the names of its calls.
     private static Stream<String> kinds(Object part) {
-        var call = part instanceof Step step ? Rules.callName(step) : null;
+        var call = part instanceof Step step ? ProgramParts.callName(step) : null;
         if (call != null) return Stream.of(kind(part), call);
         List<?> inner = switch (part) {
             case Command.Transaction transaction -> transaction.steps();

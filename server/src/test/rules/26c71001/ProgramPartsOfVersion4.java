@@ -15,8 +15,8 @@ import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
 /// Replaces the class of the same name when the recorder is compiled with commit 26c71001.
-final class Rules {
-    private Rules() {}
+final class ProgramParts {
+    private ProgramParts() {}
 
     static int newestVersion() {
         return Machine.VERSION;

@@ -20,7 +20,7 @@ import org.bellwether.storage.Stamp;
 
 /// Plays the leader: makes entries from the scripts, applies them, and writes the [Recording]. It
 /// prints each entry with its effects. See `src/test/rules/README.md`.
-final class Recorder {
+final class LogRecorder {
     private static final long FIRST_DATE_MILLIS = 1_800_000_000_000L;
     private static final int SOURCE_CHARS_MAX = 200;
     private static final Pattern VALUE = Pattern
@@ -39,13 +39,13 @@ final class Recorder {
 
     /// @param args the name of the commit, the folder of the scripts, and that of the recordings
     static void main(String[] args) throws IOException {
-        var recorder = new Recorder();
+        var recorder = new LogRecorder();
         try (var files = Files.list(Path.of(args[1]))) {
             for (var file : files.sorted().toList())
                 recorder.playScript(file);
         }
         new Recording(args[0], recorder.entries)
-                .write(Path.of(args[2], "version-" + Rules.newestVersion() + ".gz"));
+                .write(Path.of(args[2], "version-" + ProgramParts.newestVersion() + ".gz"));
     }
 
     private void playScript(Path file) throws IOException {
@@ -134,7 +134,7 @@ final class Recorder {
             var refusal = Limits.DEFAULT.check(command);
             if (refusal != null) throw new IllegalArgumentException(refusal + ": " + line);
         }
-        append(line, Payload.of(stamp(), commands.stream().map(Rules::encode).toList()));
+        append(line, Payload.of(stamp(), commands.stream().map(ProgramParts::encode).toList()));
         keepReply(machine.outcomes().getLast());
     }
 

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The parts of the program whose names differ between commits. To record with an older commit,
 /// `src/test/rules/record` replaces this class with one for that commit.
-final class Rules {
-    private Rules() {}
+final class ProgramParts {
+    private ProgramParts() {}
 
     static int newestVersion() {
         return RulesVersion.NEWEST;

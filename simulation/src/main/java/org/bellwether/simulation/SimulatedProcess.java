@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One process of a [SimulatedNode], from its start to its end: the real code of a node, on
 /// simulated threads and with observed parts.
-final class NodeProcess {
+final class SimulatedProcess {
     final SimulatedLoop loop;
     final SlowStorage storage;
     final CorruptibleStorage corruptible;
@@ -48,7 +48,7 @@ final class NodeProcess {
 
     record Listeners(Runnable afterTurn, Consumer<Throwable> onHalt) {}
 
-    NodeProcess(SimulatedNode.Environment environment, Host host, Start start,
+    SimulatedProcess(SimulatedNode.Environment environment, Host host, Start start,
             Listeners listeners) {
         this.environment = environment;
         this.index = host.index;
