@@ -24,6 +24,7 @@ import java.util.function.Supplier;
 import org.bellwether.api.Address;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.tls.ForeignCertificateException;
 
 /// Sends HTTP requests to the given nodes in turn, until one answers.
 ///
@@ -145,7 +146,8 @@ public final class NodeClient {
         var tried = new ArrayList<String>();
         var addresses = http.expand(nodes);
         boolean maybeDone = false;
-        boolean isWrongUse = false;
+        boolean isUntrusted = false;
+        boolean isOfOtherCluster = false;
         for (int i = 0; i < addresses.size(); i++) {
             var node = addresses.get(i);
             boolean last = i == addresses.size() - 1;
@@ -154,7 +156,7 @@ public final class NodeClient {
                 if (!answer.isOfNode()) {
                     if (!call.repeatable()) throw unexpectedAnswer(answer);
                     maybeDone |= !needsTls(answer);
-                    isWrongUse |= needsTls(answer);
+                    isOfOtherCluster |= needsTls(answer);
                     tried.add(describeStranger(answer));
                 } else if (answer.status() != NOTHING_HAPPENED || last) {
                     return answer;
@@ -168,14 +170,18 @@ public final class NodeClient {
                             + reason(broken) + DOUBT);
                 }
                 maybeDone |= !unreached;
-                isWrongUse |= AuthenticatedHttp.isUntrusted(broken)
+                isUntrusted |= AuthenticatedHttp.isUntrusted(broken);
+                isOfOtherCluster |= ForeignCertificateException.isCauseOf(broken)
                         || AuthenticatedHttp.isWithoutTls(broken);
                 tried.add(node + " " + reason(broken));
             }
         }
-        int code = isWrongUse ? Exit.USAGE : Exit.UNAVAILABLE;
-        throw new Failure(maybeDone && !call.reads() ? Exit.UNKNOWN : code,
-                String.join("; ", tried) + hint.get());
+        int code = isUntrusted || isOfOtherCluster ? Exit.USAGE : Exit.UNAVAILABLE;
+        if (maybeDone && !call.reads()) code = Exit.UNKNOWN;
+        var message = String.join("; ", tried) + hint.get();
+        throw isOfOtherCluster
+                ? new OtherClusterFailure(code, message)
+                : new Failure(code, message);
     }
 
     /// Whether the connection failed, so that nothing was sent.

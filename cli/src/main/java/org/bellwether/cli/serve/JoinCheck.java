@@ -9,6 +9,7 @@ import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.Credentials;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.OtherClusterFailure;
 import org.bellwether.cli.login.LocalNodes;
 import org.bellwether.cli.login.LoginOptions;
 import org.bellwether.cli.terminal.Failure;
@@ -78,10 +79,7 @@ record JoinCheck(Path dir, List<Address> contacts, boolean hasToken,
             return answer.status() == 200
                     && !ClusterStatus.of(answer).cluster().equals(cluster.id().toString());
         } catch (Failure noAnswer) {
-            // The contact has another authority, or only one of the two clusters uses TLS. A handshake that a proxy
-            // ends proves nothing.
-            var why = String.valueOf(noAnswer.getMessage());
-            return why.contains("is not of this cluster") || why.contains("takes TLS only");
+            return noAnswer instanceof OtherClusterFailure;
         }
     }
 

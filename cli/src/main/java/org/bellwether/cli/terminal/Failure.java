@@ -1,7 +1,7 @@
 package org.bellwether.cli.terminal;
 
 /// An expected failure of a command. Its message is printed as one line, without a stack trace.
-public final class Failure extends RuntimeException {
+public class Failure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final int exitCode;

@@ -46,7 +46,7 @@ final class AuthorityTrust extends X509ExtendedTrustManager {
             if (hasSuccessor && isSigned(chain[1], authority) && isSigned(chain[0], chain[1]))
                 return;
         }
-        throw new CertificateException("the certificate is not of this cluster");
+        throw new ForeignCertificateException();
     }
 
     static boolean isSigned(X509Certificate certificate, X509Certificate by) {
