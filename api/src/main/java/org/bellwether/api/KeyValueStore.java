@@ -51,6 +51,23 @@ public interface KeyValueStore {
         read(getMany, consistency, timeout, reply);
     }
 
+    /// Replies when this node's data is as recent as a read with this consistency requires. It reads
+    /// no key.
+    default void awaitCaughtUp(Consistency consistency, Duration timeout,
+            Consumer<? super Outcome> reply) {
+        readAll(List.of(), consistency, timeout, new ReadCaller() {
+            @Override
+            public void accept(Outcome outcome) {
+                reply.accept(outcome);
+            }
+
+            @Override
+            public @Nullable Outcome refusal() {
+                return null;
+            }
+        });
+    }
+
     /// Performs a blocking command of Redis as soon as it finds data. Calls that take elements are served in the order in which
     /// they began, on all nodes together. A call waits through changes of the leader, and writes to the log only to take an element.
     ///

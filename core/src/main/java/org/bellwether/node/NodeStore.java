@@ -167,11 +167,10 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
         machine.unfollow(follower);
     }
 
-    /// When a read can be answered, the tables are as recent as its consistency requires.
     @Override
     public void list(Bytes prefix, Consistency consistency, Duration timeout,
             Consumer<? super Listing> opened, Consumer<? super Outcome> refused) {
-        read(new Read.Size(), consistency, timeout, outcome -> {
+        awaitCaughtUp(consistency, timeout, outcome -> {
             var listing = outcome instanceof Outcome.Applied ? maintenance.list(prefix) : null;
             if (listing != null) {
                 opened.accept(listing);

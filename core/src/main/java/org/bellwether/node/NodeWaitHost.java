@@ -86,4 +86,9 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
             Consumer<Outcome> reply) {
         store.get().read(read, consistency, timeout, reply);
     }
+
+    @Override
+    public void awaitCaughtUp(Duration timeout, Consumer<Outcome> reply) {
+        store.get().awaitCaughtUp(Consistency.LINEARIZABLE, timeout, reply);
+    }
 }

@@ -1,21 +1,15 @@
 package org.bellwether.node.waits;
 
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.SequencedSet;
-import org.bellwether.api.Bytes;
-import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.machine.CommandCodec;
 
 /// Tries each waiting call once in a dry run, after a linearizable read. That finds the errors of a call, and makes sure that an
 /// empty reply is not stale, without an entry in the log. All calls that begin at about the same time share the read.
 final class PopChecks {
-    private static final Read ANY_READ = new Read.Count(List.of(Bytes.utf8("-")));
-
     private final WaitParts parts;
     private final WaitTurn turn;
     /// Calls that wait for the next read, for the running one, and for their dry run.
@@ -56,8 +50,7 @@ final class PopChecks {
             beforeRead = new LinkedHashSet<>();
         }
         isReading = true;
-        parts.host().read(ANY_READ, Consistency.LINEARIZABLE, Limits.WAIT_LEADER_TIMEOUT,
-                this::onRead);
+        parts.host().awaitCaughtUp(Limits.WAIT_LEADER_TIMEOUT, this::onRead);
     }
 
     private void onRead(Outcome outcome) {

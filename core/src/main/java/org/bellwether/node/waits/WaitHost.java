@@ -42,4 +42,7 @@ public interface WaitHost {
 
     /// See [org.bellwether.api.KeyValueStore#read].
     void read(Read read, Consistency consistency, Duration timeout, Consumer<Outcome> reply);
+
+    /// Replies when this node has applied all that a linearizable read must see.
+    void awaitCaughtUp(Duration timeout, Consumer<Outcome> reply);
 }

@@ -1,7 +1,6 @@
 package org.bellwether.server.security;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.bellwether.api.Ack;
@@ -10,11 +9,9 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.SecurityRecord;
-import org.jspecify.annotations.Nullable;
 
 /// A change of the cluster's security settings. It is made from the settings that this node knows, and made again if
 /// another change came first. Used on the node's event loop.
@@ -124,16 +121,6 @@ public final class SettingsChange {
 
     /// Waits until this node has applied what the leader has committed.
     private void catchUp(Consumer<Outcome> then) {
-        store.readAll(List.of(), Consistency.LINEARIZABLE, timeLeft(), new ReadCaller() {
-            @Override
-            public void accept(Outcome outcome) {
-                then.accept(outcome);
-            }
-
-            @Override
-            public @Nullable Outcome refusal() {
-                return null;
-            }
-        });
+        store.awaitCaughtUp(Consistency.LINEARIZABLE, timeLeft(), then);
     }
 }

@@ -77,4 +77,9 @@ record FakeWaitHost(KeyValueStore store, NodeId self) implements WaitHost {
             Consumer<Outcome> reply) {
         store.read(read, consistency, timeout, reply);
     }
+
+    @Override
+    public void awaitCaughtUp(Duration timeout, Consumer<Outcome> reply) {
+        store.awaitCaughtUp(Consistency.LINEARIZABLE, timeout, reply);
+    }
 }

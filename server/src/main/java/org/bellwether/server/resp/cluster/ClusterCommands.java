@@ -274,7 +274,7 @@ public final class ClusterCommands {
         var server = session.server();
         if (!server.config().cluster() || server.store().node().leads()) return null;
         for (var request : requests) {
-            if (request.isServedByReplica(session)) continue;
+            if (isServedByReplica(session, request)) continue;
             var leader = nodes(session).leaderAddress();
             if (leader == null) return "CLUSTERDOWN The cluster is down";
             var key = request.firstKey();
@@ -283,6 +283,18 @@ public final class ClusterCommands {
                     : "MOVED " + KeySlot.of(key) + " " + leader.host() + ":" + leader.port();
         }
         return null;
+    }
+
+    private static boolean isServedByReplica(Session session, RespRequest request) {
+        return switch (request.action()) {
+            case Action.Immediate _ -> true;
+            case Action.Exclusive _, Action.Reads _ ->
+                request.firstKey() == null || session.isReadOnly() && !request.mayWrite();
+            case Action.Writes _ -> false;
+            // A script without keys is forwarded, because there is no slot to redirect it to.
+            case Action.RunsScript _ ->
+                request.firstKey() == null || session.isReadOnly() && request.onlyReads();
+        };
     }
 
     private static void setReadOnly(Session session, boolean readOnly, ReplyWriter out) {

@@ -11,6 +11,7 @@ import org.bellwether.api.Watch;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.server.security.CommandKind;
 
 /// The commands that a connection has queued since `MULTI`, and the keys that it watches. Watching needs no state in the
 /// store: the revision of each key is remembered here, and compared when the transaction is applied.
@@ -77,7 +78,7 @@ public final class Multi {
     /// Queues a request instead of running it.
     void queue(RespRequest request, ReplyWriter out) {
         try {
-            request.requireQueueable();
+            requireQueueable(request);
             if (request.bytes() > limits.respArgumentBytesMax()) requireShort(request.arguments());
             if (queued.size() >= commandsMax || bytes + request.bytes() > bytesMax) {
                 throw new CommandError("ERR a transaction is over the limit of " + commandsMax
@@ -90,6 +91,19 @@ public final class Multi {
         queued.add(request);
         bytes += request.bytes();
         out.simpleString("QUEUED");
+    }
+
+    private static void requireQueueable(RespRequest request) {
+        var command = request.requireCommand();
+        var denial = request.denial();
+        if (denial != null) throw new CommandError(denial.error());
+        var kind = command.rights().kind();
+        if (kind == CommandKind.FLUSHALL || kind == CommandKind.FLUSHDB)
+            request.session().requireFlushAllowed();
+        if (command.is(ServedCommand.Trait.NOT_IN_TRANSACTION)
+                || request.action() instanceof Action.Exclusive(var _, var queued)
+                        && queued == null)
+            throw new CommandError("ERR Command not allowed inside a transaction");
     }
 
     /// The parser lets the long value of a `SET` pass, which a transaction cannot contain.

@@ -1,9 +1,11 @@
 package org.bellwether.server.resp.connection;
 
 import java.util.List;
+import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.server.connections.RequestStatistics.Operation;
+import org.bellwether.server.resp.connection.ServedCommand.Trait;
 import org.bellwether.server.resp.protocol.RespWriter;
 
 /// Starts the requests of one connection. Each is refused, redirected, queued for a transaction, answered at once, or passed
@@ -35,20 +37,23 @@ final class RequestDispatcher {
         session.begin(request.name());
         server.turnLimit().onRequest();
         server.counters().commands++;
-        if (!session.isAuthenticated() && !request.isAllowedBeforeAuth()) {
+        // An invalid request gets its own error in every state of the connection.
+        var command = request.command();
+        if (!session.isAuthenticated() && command != null && !command.is(CommandFlag.NO_AUTH)) {
             refuse(request, "NOAUTH Authentication required.");
             return;
         }
         var multi = session.multi();
         if (!out.isResp3() && !session.subscriptions().isEmpty()
-                && !request.isAllowedWhileSubscribed()) {
+                && command != null && !command.is(Trait.WHILE_SUBSCRIBED)) {
             refuse(request, "ERR Can't execute '" + request.name()
                     + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed"
                     + " in this context");
             return;
         }
         if (server.config().cluster() && redirect(request, multi)) return;
-        if (multi.isOpen() && !request.isNeverQueued()) {
+        boolean isNeverQueued = command == null ? request.isExec() : command.is(Trait.NEVER_QUEUED);
+        if (multi.isOpen() && !isNeverQueued) {
             answer(request, (_, _, reply) -> multi.queue(request, reply));
             return;
         }

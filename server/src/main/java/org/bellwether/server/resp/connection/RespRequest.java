@@ -2,7 +2,6 @@ package org.bellwether.server.resp.connection;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bellwether.api.Ack;
@@ -25,9 +24,7 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.connections.LongValueQuota.Reservation;
 import org.bellwether.server.connections.RequestStatistics.Ending;
 import org.bellwether.server.connections.RequestStatistics.Operation;
-import org.bellwether.server.resp.connection.ServedCommand.Trait;
 import org.bellwether.server.resp.rights.Denial;
-import org.bellwether.server.security.CommandKind;
 import org.bellwether.server.security.Right;
 import org.jspecify.annotations.Nullable;
 
@@ -146,6 +143,18 @@ public final class RespRequest implements ReadCaller {
 
     public Arguments arguments() {
         return arguments;
+    }
+
+    /// Returns null if the request is invalid.
+    @Nullable
+    ServedCommand command() {
+        return command;
+    }
+
+    /// @throws CommandError if the request is invalid
+    ServedCommand requireCommand() {
+        if (command == null) throw new CommandError(String.valueOf(refusal));
+        return command;
     }
 
     public Session session() {
@@ -283,19 +292,6 @@ public final class RespRequest implements ReadCaller {
                     new Read.InDatabase(database, new Read.GetMany(keys)), consistency, TIMEOUT,
                     this);
         }
-    }
-
-    /// @throws CommandError if a transaction cannot contain this request
-    void requireQueueable() {
-        if (refusal != null) throw new CommandError(refusal);
-        var denial = denial();
-        if (denial != null) throw new CommandError(denial.error());
-        var kind = Objects.requireNonNull(command).rights().kind();
-        if (kind == CommandKind.FLUSHALL || kind == CommandKind.FLUSHDB)
-            session().requireFlushAllowed();
-        if (command.is(Trait.NOT_IN_TRANSACTION)
-                || action instanceof Action.Exclusive(var _, var queued) && queued == null)
-            throw new CommandError("ERR Command not allowed inside a transaction");
     }
 
     /// Returns why the client may not run this request; null if it may.
@@ -470,19 +466,7 @@ public final class RespRequest implements ReadCaller {
         return command == null ? "NULL" : command.name();
     }
 
-    /// Whether a node that is not the leader may serve the request of a Redis Cluster client.
-    public boolean isServedByReplica(Session session) {
-        return switch (action) {
-            case Action.Immediate _ -> true;
-            case Action.Exclusive _, Action.Reads _ ->
-                firstKey() == null || session.isReadOnly() && !mayWrite();
-            case Action.Writes _ -> false;
-            // A script without keys is forwarded, because there is no slot to redirect it to.
-            case Action.RunsScript _ -> firstKey() == null || session.isReadOnly() && onlyReads();
-        };
-    }
-
-    private boolean mayWrite() {
+    public boolean mayWrite() {
         return command != null && command.is(CommandFlag.WRITE);
     }
 
@@ -493,15 +477,6 @@ public final class RespRequest implements ReadCaller {
         if (spec.isFixed()) return arguments.raw(spec.first());
         var keys = command.spec().keysIn(arguments);
         return keys.isEmpty() ? null : keys.getFirst().array();
-    }
-
-    boolean isAllowedBeforeAuth() {
-        return command == null || command.is(CommandFlag.NO_AUTH);
-    }
-
-    /// Whether a RESP2 client may send the request while it has subscriptions.
-    boolean isAllowedWhileSubscribed() {
-        return command == null || command.is(Trait.WHILE_SUBSCRIBED);
     }
 
     /// Memory of the arguments, in bytes.
@@ -521,11 +496,6 @@ public final class RespRequest implements ReadCaller {
     /// Whether the request is an `EXEC`, valid or not.
     boolean isExec() {
         return isExec;
-    }
-
-    /// Whether the request runs at once even between `MULTI` and `EXEC`.
-    boolean isNeverQueued() {
-        return command == null ? isExec : command.is(Trait.NEVER_QUEUED);
     }
 
     void setArrived(long nanos) {

@@ -174,7 +174,7 @@ public final class Session implements CommandContext {
         this.readOnly = readOnly;
     }
 
-    boolean isReadOnly() {
+    public boolean isReadOnly() {
         return readOnly;
     }
 

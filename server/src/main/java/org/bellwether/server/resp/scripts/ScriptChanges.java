@@ -10,7 +10,6 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.redis.toolkit.CommandError;
@@ -156,17 +155,7 @@ final class ScriptChanges {
 
         /// Waits until this node has applied what the leader has committed.
         void catchUp(Consumer<Outcome> then) {
-            store.readAll(List.of(), Consistency.LINEARIZABLE, timeLeft(), new ReadCaller() {
-                @Override
-                public void accept(Outcome outcome) {
-                    then.accept(outcome);
-                }
-
-                @Override
-                public @Nullable Outcome refusal() {
-                    return null;
-                }
-            });
+            store.awaitCaughtUp(Consistency.LINEARIZABLE, timeLeft(), then);
         }
     }
 }
