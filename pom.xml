@@ -43,8 +43,7 @@
          OperatorPrecedence    we write `a || b && c` without parentheses
          MissingSummary        a comment that only explains a parameter or the result is enough
          ArrayRecordComponent  keys, values and messages are byte arrays, which we do not copy -->
-    <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RemoveUnusedImports:WARN -Xep:FutureReturnValueIgnored:${ignored.futures} -Xep:OperatorPrecedence:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF @../build/unused-checks.txt</javac.checks>
-    <ignored.futures>WARN</ignored.futures>
+    <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RemoveUnusedImports:WARN -Xep:OperatorPrecedence:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF @../build/unused-checks.txt</javac.checks>
     <!-- Published libraries change both. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <java.module.name>org.bellwether</java.module.name>

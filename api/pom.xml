@@ -14,7 +14,5 @@
     <maven.deploy.skip>false</maven.deploy.skip>
     <java.module.name>org.bellwether.api</java.module.name>
     <javadoc.checks>all,-missing</javadoc.checks>
-    <!-- ConfiguredClient passes each failure on to a future of its own, which the check cannot see. -->
-    <ignored.futures>OFF</ignored.futures>
   </properties>
 </project>

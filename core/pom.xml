@@ -44,6 +44,7 @@
                 <include>org/bellwether/machine/call/NoCalls.class</include>
                 <include>org/bellwether/node/LocalCluster*.class</include>
                 <include>org/bellwether/node/Faulty*.class</include>
+                <include>org/bellwether/node/ProgramsTest*.class</include>
                 <include>org/bellwether/node/OrderedReader*.class</include>
                 <include>org/bellwether/node/loop/ThreadLoop.class</include>
               </includes>

@@ -83,7 +83,7 @@ record ConfiguredClient(KeyValueClient client, Consistency consistency,
     private static <T> CompletableFuture<T> map(CompletableFuture<Outcome> reply,
             Function<Outcome.Applied, T> value) {
         var future = new CompletableFuture<T>();
-        reply.whenComplete((outcome, failure) -> {
+        var _ = reply.whenComplete((outcome, failure) -> {
             if (failure != null) {
                 future.completeExceptionally(failure);
             } else {
@@ -110,7 +110,7 @@ record ConfiguredClient(KeyValueClient client, Consistency consistency,
         }
 
         void read() {
-            get(key).whenComplete((current, failure) -> {
+            var _ = get(key).whenComplete((current, failure) -> {
                 if (failure == null) {
                     attempt(current.orElse(null));
                 } else {
@@ -126,7 +126,7 @@ record ConfiguredClient(KeyValueClient client, Consistency consistency,
                 var condition = current == null
                         ? Condition.ABSENT
                         : new Condition.At(current.modified());
-                client.write(new Command.Put(key, value, condition, Expiry.KEEP, false),
+                var _ = client.write(new Command.Put(key, value, condition, Expiry.KEEP, false),
                         Ack.QUORUM, timeLeft()).whenComplete(this::written);
             } catch (RuntimeException | Error failure) {
                 done.completeExceptionally(failure);
