@@ -34,7 +34,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- The storage contract's tests. -->
+        <!-- Clusters in one process, with faulty disks. -->
         <dependency>
           <groupId>org.bellwether</groupId>
           <artifactId>bellwether-core</artifactId>

@@ -81,7 +81,7 @@ public interface KeyValueStore {
         return Wait.ENDED;
     }
 
-    /// Performs a blocking command from the enum.
+    /// Performs a blocking command from the enum. A store implements the other `await`.
     ///
     /// @deprecated see [RedisCommand]
     @Deprecated

@@ -6,10 +6,11 @@ import java.util.function.Supplier;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.StoreCall;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
+import org.bellwether.api.StoreCall;
+import org.bellwether.machine.call.CallDefinition;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
@@ -137,7 +138,16 @@ final class CallRunner {
     }
 
     private Function<CommandScope, Result> taskOf(StoreCall call) {
-        return scope -> table.definitionOf(call).perform(call, scope);
+        return scope -> definitionOf(call).perform(call, scope);
+    }
+
+    /// Only a read can be unknown here: the node has checked each write before it entered the log.
+    private CallDefinition definitionOf(StoreCall call) {
+        try {
+            return table.definitionOf(call);
+        } catch (IllegalArgumentException unknown) {
+            throw new RefusalException(new Refusal.Malformed(String.valueOf(unknown.getMessage())));
+        }
     }
 
     private Work workFor(int arguments) {

@@ -118,6 +118,10 @@ public final class Machine implements ChangeFeed {
 
     /// Returns the refusal for a command that needs a newer version of the rules.
     public static Refusal needsNewerRules(int needed, int version) {
+        if (needed > RulesVersion.NEWEST) {
+            return new Refusal.Conflict("a write or a transaction cannot contain this option of a"
+                    + " Redis command yet; a read with it works by itself");
+        }
         return new Refusal.Conflict("this needs version " + needed + " of the cluster's rules, and "
                 + "version " + version + " is in effect: once every node runs the new program, "
                 + "`bell upgrade` changes that");

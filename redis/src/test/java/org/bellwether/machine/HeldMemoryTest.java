@@ -49,7 +49,7 @@ class HeldMemoryTest {
         large.say("SADD numbers " + numbered("#", 0, 3_000));
         large.say("GEOADD zset " + numbered("1 1 " + LONG + "#", 0, 200));
         large.say("HSET hash " + numbered("# " + LONG, 0, 200));
-        large.say("XGROUP_CREATE CREATE stream group 0 MKSTREAM");
+        large.say("XGROUP CREATE stream group 0 MKSTREAM");
         for (int i = 0; i < 200; i++) {
             large.say("XADD stream * field " + LONG);
             large.say("XREADGROUP GROUP group " + LONG + i + " STREAMS stream >");
@@ -100,7 +100,7 @@ class HeldMemoryTest {
             "ZINTER 2 zset set", "ZDIFF 1 zset", "SRANDMEMBER numbers 2000",
             "HRANDFIELD hash -200 WITHVALUES", "LPOS same a COUNT 0", "DUMP stream",
             "GEOSEARCH zset FROMLONLAT 1 1 BYRADIUS 1 km COUNT 1", "XPENDING stream group",
-            "XINFO_STREAM STREAM stream FULL"})
+            "XINFO STREAM stream FULL"})
     void aReadThatCollectsTooMuchIsRefused_butNotInAnEntry(String line) {
         assertOverLimit(readLong(small, line));
 

@@ -44,7 +44,7 @@ class CollectionsOnFaultyDiskTest {
             "LINSERT list BEFORE absent new", "LMOVE list new LEFT LEFT", "HSET hash new 1",
             "HINCRBY hash new 1", "HEXPIRE hash 100 FIELDS 1 1", "SADD set new",
             "SUNIONSTORE new set", "ZADD zset 1 new", "ZRANGESTORE new zset 0 -1",
-            "XADD stream * f v", "XGROUP_CREATE CREATE stream new 0", "SORT list ALPHA STORE new",
+            "XADD stream * f v", "XGROUP CREATE stream new 0", "SORT list ALPHA STORE new",
             "COPY list new DB 1", "SETBIT new 100 1", "PFADD new a");
     private static final List<String> SHRINKING = List.of("LPOP list 30", "RPOP list",
             "LTRIM list 30 -1", "LREM list 0 " + PADDING + 90, "HDEL hash " + numbered("#", 0, 50),
@@ -68,7 +68,7 @@ class CollectionsOnFaultyDiskTest {
         applyToBoth("ZADD zset " + numbered("# " + PADDING + "#", 0, 100));
         for (int i = 1; i <= 10; i++)
             applyToBoth("XADD stream " + i + "-1 f " + PADDING.repeat(10));
-        applyToBoth("XGROUP_CREATE CREATE stream g 0");
+        applyToBoth("XGROUP CREATE stream g 0");
         // More blocks than the entry removes that deletes the key.
         applyToBoth("RPUSH deleted " + numbered(PADDING.repeat(10), 0, 100));
     }

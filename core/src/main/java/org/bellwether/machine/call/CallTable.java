@@ -42,6 +42,8 @@ public interface CallTable {
         // The decoder of each node must accept it.
         var resolved = resolve(NamedCall.of(call));
         if (given.writes() != defined.writes() || given.waitForm() != defined.waitForm()
+                || given.onlyRemoves() != defined.onlyRemoves()
+                || given.takesPayload() != defined.takesPayload()
                 || call.firstVersion() != resolved.firstVersion()
                 || !new HashSet<>(call.keys()).equals(new HashSet<>(resolved.keys())))
             throw new IllegalArgumentException("this is not the signature of " + given.name());

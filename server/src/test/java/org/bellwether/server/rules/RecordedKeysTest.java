@@ -1,10 +1,12 @@
 package org.bellwether.server.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +18,7 @@ import org.bellwether.api.KeyChange;
 import org.bellwether.api.KeyEvent;
 import org.bellwether.api.RedisCall;
 import org.bellwether.api.RedisCommand;
+import org.bellwether.api.RedisSignature;
 import org.bellwether.api.Revision;
 import org.bellwether.api.StoreCall;
 import org.bellwether.machine.Machine;
@@ -23,6 +26,7 @@ import org.bellwether.machine.Payload;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RequestPart;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -80,6 +84,27 @@ class RecordedKeysTest {
             }
         }
         assertEquals(Set.of(), unseen);
+    }
+
+    /// The decoder of version 4 stops a node at another number of arguments.
+    @Test
+    @SuppressWarnings("deprecation")
+    void otherAritiesThanTheReleasedOnesNeedLaterRules() {
+        for (var released : RedisCommand.values()) {
+            var defined = Objects.requireNonNull(RedisCommands.ALL.find(released.name()));
+            for (int count = 1; count < 12; count++) {
+                if (!accepts(defined, count)) {
+                    assertFalse(accepts(released, count), released + " with " + count);
+                } else if (!accepts(released, count)) {
+                    var arguments = Collections.nCopies(count - 1, Bytes.EMPTY);
+                    assertTrue(defined.firstVersion(arguments) > RulesVersion.V4, released::name);
+                }
+            }
+        }
+    }
+
+    private static boolean accepts(RedisSignature command, int count) {
+        return command.arity() > 0 ? count == command.arity() : count >= -command.arity();
     }
 
     private static List<Object> described(StoreCall call) {
