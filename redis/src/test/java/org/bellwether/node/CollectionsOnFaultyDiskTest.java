@@ -51,7 +51,7 @@ class CollectionsOnFaultyDiskTest {
             "HGETDEL hash FIELDS 1 60", "SREM set " + numbered(PADDING + "#", 0, 50),
             "ZREM zset " + PADDING + 1, "ZPOPMIN zset 20", "ZREMRANGEBYSCORE zset 30 60",
             "XREADGROUP GROUP g c COUNT 2 STREAMS stream >", "XACK stream g 1-1", "XDEL stream 9-1",
-            "XTRIM stream MAXLEN 5", "XGROUP_DESTROY DESTROY stream g");
+            "XTRIM stream MAXLEN 5", "XGROUP DESTROY stream g");
 
     private final CallingMachine expected = new CallingMachine();
     private LocalCluster cluster;
