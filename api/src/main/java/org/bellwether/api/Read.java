@@ -126,6 +126,9 @@ public sealed interface Read extends StoreRequest {
     }
 
     /// The call of a command that only reads.
+    ///
+    /// @param nowMillis for durations in the reply; 0 for the time of the last write
+    /// @param seed      for commands that choose elements at random
     record DefinedQuery(StoreCall storeCall, long nowMillis, long seed) implements AnyQuery {
         public DefinedQuery {
             if (storeCall.signature().writes())

@@ -77,8 +77,12 @@ public final class RedisCommands implements CallTable {
     /// Like [#call(String...)], for any bytes and either version of the protocol.
     public static StoreCall call(Arguments arguments, boolean isResp3) {
         var command = ALL.table.find(arguments);
-        if (command == null || command.handled() == null)
-            throw new IllegalArgumentException("no call is named " + arguments.text(0));
+        if (command == null)
+            throw new IllegalArgumentException("no command on keys is named " + arguments.text(0));
+        if (command.handled() == null) {
+            throw new IllegalArgumentException(arguments.text(0)
+                    + " is no call: use a record of Command or Read, such as Command.Put");
+        }
         return new StoreCall(command.call(), arguments.allBytes(), isResp3);
     }
 

@@ -1,6 +1,7 @@
 package org.bellwether.server.resp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -49,6 +50,18 @@ class RankWithScoreTest {
         client.say("SET k v");
         assertEquals(List.of(0L, List.of(0L, "0.5"), "+OK"), client.say("EXEC"));
         assertEquals("v", client.say("GET k"));
+    }
+
+    @Test
+    void transactionAboveTheLimitsOfAScript_changesNothing_andSaysWhy() throws Exception {
+        client.call("SET", "long", "v".repeat(2 << 20));
+        client.say("MULTI");
+        client.say("SET k v");
+        client.say("GET long");
+        client.say("ZRANK z c WITHSCORE");
+        var error = (String) client.say("EXEC");
+        assertTrue(error.contains("nothing was changed") && error.contains("WITHSCORE"), error);
+        assertEquals(0L, client.say("EXISTS k"));
     }
 
     @Test

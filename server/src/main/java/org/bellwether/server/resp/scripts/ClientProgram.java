@@ -22,6 +22,8 @@ import org.bellwether.server.resp.connection.WatchedKey;
 public final class ClientProgram {
     private static final String UNREADABLE = "UNKNOWN this node cannot read the leader's reply;"
             + " the script may have run";
+    private static final String NO_SCRIPT = " (a transaction runs as a script if it has an option"
+            + " such as WITHSCORE; send that command by itself)";
 
     private final Session session;
     private final KeyValueStore store;
@@ -33,6 +35,7 @@ public final class ClientProgram {
     private final Set<Bytes> sentTexts = new HashSet<>();
     private List<ProgramOutput.CallReply> replies = List.of();
     private int repliesWritten;
+    private boolean hasScript;
 
     public ClientProgram(Session session, NodeScripts scripts) {
         this.session = session;
@@ -48,6 +51,7 @@ public final class ClientProgram {
         var action = request.action();
         if (action instanceof Action.RunsScript(EvalCommand command)) {
             calls.add(scriptCall(command, arguments));
+            hasScript = true;
         } else if (action instanceof Action.Reads || action instanceof Action.Writes) {
             calls.add(new ProgramCode.Call(session.database(), arguments, Bytes.EMPTY, null));
         } else {
@@ -96,7 +100,8 @@ public final class ClientProgram {
                 return true;
             }
             case ProgramOutput.WatchFailed() -> out.nullArray();
-            case ProgramOutput.Stopped(var error) -> out.error(error);
+            case ProgramOutput.Stopped(var error) ->
+                out.error(hasScript ? error : error + NO_SCRIPT);
         }
         return false;
     }
