@@ -127,7 +127,11 @@ final class CompactionPace {
         isMergingNewFiles = waiting >= memtableBytes / 2 && isMerging();
         // Such small tables have no space to give back.
         if (newFiles == 0 && fileBytes < memtableBytes) return 0;
-        return reserved + waiting + 2 * db.getLongProperty("rocksdb.cur-size-all-mem-tables");
+        // Up to a memtable of rows is accepted before it reaches RocksDB. On a small disk, that would
+        // take the space of a whole merge.
+        long accepted = Math.min(reserved, memtableBytes);
+        return reserved + waiting + 2 * accepted
+                + 2 * db.getLongProperty("rocksdb.cur-size-all-mem-tables");
     }
 
     /// RocksDB counts a merge as running also while it waits to try it again.

@@ -151,15 +151,24 @@ final class MountedChild {
     /// Leaves as much free as RocksDB needs to resume.
     private static void failMerge(RocksStorage storage, Path mount) throws Exception {
         BatchReplay.flush(storage);
-        fillUp(mount);
+        // A merge that was running may return space after the disk was filled.
+        int attempts = 0;
+        do {
+            check(attempts++ < 10, "the merge has found space");
+            fillUp(mount);
+        } while (mergesAll(storage));
+        try (var more = FileChannel.open(mount.resolve("more"), StandardOpenOption.WRITE)) {
+            more.truncate(Math.max(0, more.size() - 3 * StoredJobs.CONFIG.memtableBytes()));
+        }
+    }
+
+    private static boolean mergesAll(RocksStorage storage) {
         try (var all = new CompactRangeOptions().setBottommostLevelCompaction(
                 CompactRangeOptions.BottommostLevelCompaction.kForce)) {
             storage.database().db().compactRange(null, null, null, all);
-            check(false, "the merge has found space");
+            return true;
         } catch (RocksDBException noSpace) {
-            try (var more = FileChannel.open(mount.resolve("more"), StandardOpenOption.WRITE)) {
-                more.truncate(Math.max(0, more.size() - 3 * StoredJobs.CONFIG.memtableBytes()));
-            }
+            return false;
         }
     }
 
@@ -183,7 +192,8 @@ final class MountedChild {
     }
 
     private static void fillUp(Path mount) throws Exception {
-        try (var file = Files.newOutputStream(mount.resolve("more"))) {
+        try (var file = Files.newOutputStream(mount.resolve("more"), StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND)) {
             var block = new byte[4_096];
             while (true)
                 file.write(block);
