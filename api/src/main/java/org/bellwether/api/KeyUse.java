@@ -2,7 +2,7 @@ package org.bellwether.api;
 
 import java.util.List;
 
-/// What a request does with keys. The rights that it needs follow from this.
+/// The keys that a request reads and writes. The rights that it needs follow from this.
 ///
 /// @param read    the keys whose values the response or another key may show
 /// @param written the keys that it may change
@@ -11,7 +11,7 @@ public record KeyUse(List<Bytes> read, List<Bytes> written, Reach reach) {
     /// A request that uses no key.
     public static final KeyUse NONE = new KeyUse(List.of(), List.of());
 
-    /// What a request does with keys that it does not name.
+    /// The use of keys that a request does not name.
     public enum Reach {
         /// Nothing.
         NAMED_KEYS,

@@ -1,4 +1,4 @@
-/// What a request to the store does and needs, found without performing it.
+/// Describes a request to the store without performing it: databases, keys, version of the rules.
 @NullMarked
 package org.bellwether.request;
 

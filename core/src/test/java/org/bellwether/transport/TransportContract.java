@@ -9,7 +9,7 @@ import java.util.List;
 import org.bellwether.api.Ack;
 import org.junit.jupiter.api.Test;
 
-/// What every [Transport] promises. The test of each implementation extends this class.
+/// The contract of every [Transport]. The test of each implementation extends this class.
 public abstract class TransportContract {
     /// Starts the transport of the node with this number, with [TestPeer#LIMITS] and no peers.
     protected abstract TestPeer start(int number) throws IOException;

@@ -41,7 +41,7 @@ final class SimulatedProcess {
     /// The parts of the machine, which outlive the process.
     record Host(int index, Chance chance, NodeDisks disks, SimulatedLoop.Clock clock) {}
 
-    /// What the process finds on the disks.
+    /// The state of the disks when the process starts.
     ///
     /// @param versionMax the newest version of the rules that its program knows
     record Start(Identity identity, JoinRecord joinRecord, MemoryStorage tables, int versionMax) {}

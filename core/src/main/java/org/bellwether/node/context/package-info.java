@@ -1,4 +1,4 @@
-/// What the parts of a node share: the node as they see it, and its events.
+/// The context that the parts of a node share, and its event log.
 @NullMarked
 package org.bellwether.node.context;
 

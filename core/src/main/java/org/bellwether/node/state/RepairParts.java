@@ -2,7 +2,7 @@ package org.bellwether.node.state;
 
 import org.bellwether.node.log.LogApplier;
 
-/// What a node needs to find out that its tables are wrong, and to repair them.
+/// The collaborators with which a node detects and repairs wrong tables.
 ///
 /// @param quorum  finds the correct checksum
 /// @param archive keeps the wrong tables

@@ -12,7 +12,7 @@ import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.redis.toolkit.Arguments;
 import org.jspecify.annotations.Nullable;
 
-/// What a definition says about a [HandledCommand] beside its specification. [DefinitionBuilder]
+/// The properties of a [HandledCommand] beside its specification. [DefinitionBuilder]
 /// sets the fields and explains them; they stay as they are once the definition is complete.
 final class CallTraits {
     ToIntFunction<Arguments> firstVersion = _ -> Integer.MAX_VALUE;

@@ -8,7 +8,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.redis.toolkit.Arguments;
 import org.jspecify.annotations.Nullable;
 
-/// What `COMMAND INFO` and `COMMAND DOCS` tell about a command. The rights that it needs follow from
+/// A command as `COMMAND INFO` and `COMMAND DOCS` describe it. The rights that it needs follow from
 /// its categories and its keys.
 ///
 /// @param name        lower case; `container|name` for a subcommand

@@ -2,7 +2,7 @@ package org.bellwether.redis.command;
 
 import org.bellwether.redis.toolkit.CommandError;
 
-/// What a command knows of its client, on a connection or inside a script.
+/// The state of the client that a command is planned for, on a connection or inside a script.
 public interface PlanContext {
     /// Returns the number of the selected database.
     int database();

@@ -1,4 +1,4 @@
-/// What all commands use: their arguments, errors and replies.
+/// The arguments, errors and replies of all commands.
 @NullMarked
 package org.bellwether.redis.toolkit;
 

@@ -30,7 +30,7 @@ final class CollectionModel {
     private final Comparator<Item> order;
     private final Map<Integer, Long> ids;
 
-    /// What a key is while it has no items.
+    /// The state of a key without items.
     enum WhenEmpty {
         ABSENT,
         /// A stream exists also without entries.

@@ -1,4 +1,4 @@
-/// What the tests share: processes of `bell`, clusters of them, terminals, disks and machines.
+/// The fixtures of the tests: processes of `bell`, clusters of them, terminals, disks and machines.
 @NullMarked
 package org.bellwether.tests.harness;
 

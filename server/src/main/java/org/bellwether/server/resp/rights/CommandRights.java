@@ -13,7 +13,7 @@ import org.bellwether.server.security.Right;
 import org.bellwether.server.security.TypeCategory;
 import org.jspecify.annotations.Nullable;
 
-/// What a user must be allowed before a command starts.
+/// The rights that a user needs before a command starts.
 ///
 /// @param kind by which `ACL SETUSER` allows the command; null if every user may run it
 public record CommandRights(CommandSpec spec, Permission permission, @Nullable CommandKind kind) {
