@@ -1,22 +1,59 @@
 package org.bellwether.api;
 
-/// The keys as one program sees them, with its own changes. No other request is performed while it runs. Its changes count only
-/// when it has returned, all together.
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The keys as one program sees them, with its own changes. No other write is performed while it
+/// runs. Its changes count only when it has returned, all together.
 ///
-/// Used on the event loop, and only until [ProgramRunner#run] returns.
+/// Used only by the thread of [ProgramRunner#run], until that returns. Each method may end the run
+/// with an exception of the store, which the program must let pass: its changes are dropped then.
 public interface Draft {
     /// Performs a command or a read at once.
     ///
-    /// @return [Outcome.Applied] or [Outcome.Refused]. A [Read.Program] cannot write, and the writes of a [Command.Program]
-    ///         together have the limits of a transaction
+    /// @return [Outcome.Applied] or [Outcome.Refused]. A [Read.Program] cannot write, and the writes
+    ///         of a [Command.Program] together have the limits of a transaction
     Outcome perform(Step step);
 
     /// Drops all changes of this program. It must perform nothing afterwards.
     void discard();
 
-    /// Counts work of the program itself. One step takes about 20 ns.
+    /// Counts work of the program itself. One step takes about 20 ns. The store can stop a program
+    /// only in its methods, so a long computation calls this one every few thousand steps.
     void addSteps(long steps);
 
-    /// Returns the work so far, including that of [#perform]. The program must end soon after [Limits#PROGRAM_STEPS_MAX].
+    /// Returns the work so far, including that of [#perform]. The program must end soon after
+    /// [#stepsMax].
     long steps();
+
+    /// Returns the limit for [#steps]; [Long#MAX_VALUE] if the store limits the time instead.
+    default long stepsMax() {
+        return Limits.PROGRAM_STEPS_MAX;
+    }
+
+    /// Returns the limit for the program's response.
+    default int bytesMax() {
+        return Limits.ANSWER_BYTES_MAX;
+    }
+
+    /// Runs a task that uses what belongs to the event loop. If the program runs on another thread,
+    /// the loop waits meanwhile. The task must be short, and must not use this draft.
+    default <T extends @Nullable Object> T withLoop(Supplier<T> task) {
+        return task.get();
+    }
+
+    /// Adds a message to the changes. All nodes pass it to their [listeners][Messages#listen], in
+    /// the order of the log.
+    ///
+    /// @return false if this draft cannot do that
+    default boolean publish(Bytes channel, Bytes message) {
+        return false;
+    }
+
+    /// Lists keys, with the program's own changes.
+    ///
+    /// @return null if this draft cannot do that
+    default Result.@Nullable TypedPage scan(Read.ScanDatabase scan) {
+        return null;
+    }
 }

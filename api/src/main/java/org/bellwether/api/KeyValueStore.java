@@ -152,4 +152,11 @@ public interface KeyValueStore {
 
     /// Returns the limits for requests.
     Limits limits();
+
+    /// Returns the limits that writes are checked against at this moment. They rise with version 5
+    /// of the cluster's rules, and then follow the memory of the smallest voter; see
+    /// [Limits#forWritesOf].
+    default Limits writeLimits() {
+        return limits();
+    }
 }

@@ -158,6 +158,14 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int CHANGED_BYTES_MAX = 64 * 1024 * 1024;
     /// Longest value. One above [#valueBytesMax] is stored and replicated in pieces.
     public static final int STRING_BYTES_MAX = 32 * 1024 * 1024;
+    /// One write may bring, change and return this much on any node, …
+    public static final int WRITE_BYTES_MIN = 40 * 1024 * 1024;
+    /// … and up to this much if all voters have the memory.
+    public static final int WRITE_BYTES_MAX = 128 * 1024 * 1024;
+    /// Commands, keys or arguments of one write.
+    public static final int WRITE_PARTS_MAX = 1024 * 1024;
+    /// For how long a program may run, unless the node's settings say otherwise.
+    public static final Duration PROGRAM_TIME = Duration.ofSeconds(5);
     /// Number of databases, which are numbered from 0.
     public static final int DATABASES = 16;
     /// Work of one [StoreCall] in an entry, in the unit of [Draft#addSteps], …
@@ -272,6 +280,26 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
                 windowBytesMax, appendBytesMax, appendsInFlightMax, frameBytesMax,
                 peerBufferBytesMax, httpPipelineMax, httpConnectionsMax, httpHeaderBytesMax,
                 membersMax);
+    }
+
+    /// Returns how many bytes one write may bring, change and return, if this is the smallest heap
+    /// of a voter.
+    public static int writeBytesFor(long heapBytes) {
+        return Math.clamp(heapBytes / 16, WRITE_BYTES_MIN, WRITE_BYTES_MAX);
+    }
+
+    /// Returns the limits to [check][#check(Command)] writes against that the leader executes. They
+    /// are for checks alone: such writes are divided among entries, frames and rows of usual size.
+    ///
+    /// @param writeBytes see [#writeBytesFor]; it becomes [#batchBytesMax]
+    public Limits forWritesOf(int writeBytes) {
+        int entryBytes = writeBytes + 64 * WRITE_PARTS_MAX;
+        int frameBytes = entryBytes + appendBytesMax + 64 * KIB;
+        return new Limits(keyBytesMax, Math.min(STRING_BYTES_MAX, writeBytes - keyBytesMax),
+                WRITE_PARTS_MAX, writeBytes, timeoutMillisMax, inboxCommandsMax, inboxBytesMax,
+                pendingReadsMax, forwardsMax, forwardHopsMax, entryBytes, 2 * entryBytes,
+                windowBytesMax, appendBytesMax, appendsInFlightMax, frameBytes, 2 * frameBytes,
+                httpPipelineMax, httpConnectionsMax, httpHeaderBytesMax, membersMax);
     }
 
     /// Returns the limit for one argument of a Redis command. A request with a longer argument is skipped while it arrives, and

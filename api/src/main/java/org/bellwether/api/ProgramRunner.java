@@ -3,10 +3,12 @@ package org.bellwether.api;
 /// Runs the code of a [Command.Program] or a [Read.Program], which the store does not understand itself.
 @FunctionalInterface
 public interface ProgramRunner {
-    /// Called on the event loop, so it must not block. It can be called again with the same code if the first changes were not
-    /// used, so it must have no effect beside those in the draft.
+    /// Called on the event loop, so it must not block. A run that takes long is ended, and starts
+    /// again on another thread, which reaches the loop through [Draft#withLoop]. Meanwhile the loop
+    /// may call this for programs that only read. So a run must have no effect beside those in the
+    /// draft.
     ///
     /// @param code may be garbled; an exception refuses the request
-    /// @return the response for the caller, at most [Limits#ANSWER_BYTES_MAX] bytes
+    /// @return the response for the caller, at most [Draft#bytesMax] bytes
     Bytes run(Bytes code, Draft draft);
 }

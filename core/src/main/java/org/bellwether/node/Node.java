@@ -36,6 +36,7 @@ import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.SnapshotHead;
@@ -54,6 +55,7 @@ public final class Node {
     private final Storage storage;
     private final Loop loop;
     private final Limits limits;
+    private final Limits executedLimits;
     private final NodeId self;
     private final NodeContext context = new Context();
     private final PeerSender sender;
@@ -89,6 +91,7 @@ public final class Node {
         this.parts = parts;
         this.settings = parts.settings();
         this.limits = settings.limits();
+        this.executedLimits = limits.forWritesOf(Limits.WRITE_BYTES_MIN);
         this.self = settings.self();
         this.loop = new GuardedLoop(parts.platform().loop(), this::halt);
         var deadlines = new Deadlines(loop, limits);
@@ -311,6 +314,11 @@ public final class Node {
         @Override
         public @Nullable Raft core() {
             return state == State.RUNNING ? raft() : null;
+        }
+
+        @Override
+        public Limits writeLimits() {
+            return parts.state().machine().version() < RulesVersion.V5 ? limits : executedLimits;
         }
 
         @Override

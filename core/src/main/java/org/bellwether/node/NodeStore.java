@@ -243,4 +243,9 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     public Limits limits() {
         return limits;
     }
+
+    @Override
+    public Limits writeLimits() {
+        return context.writeLimits();
+    }
 }

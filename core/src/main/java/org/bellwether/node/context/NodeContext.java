@@ -1,5 +1,6 @@
 package org.bellwether.node.context;
 
+import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
@@ -36,6 +37,9 @@ public interface NodeContext {
 
     /// Whether this node's tables are correct, as far as it knows.
     boolean tablesAreTrusted();
+
+    /// See [org.bellwether.api.KeyValueStore#writeLimits].
+    Limits writeLimits();
 
     ProgramRunner programRunner();
 

@@ -1,6 +1,7 @@
 package org.bellwether.node.context;
 
 import java.util.List;
+import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
@@ -57,6 +58,11 @@ public class PartContext implements NodeContext {
     @Override
     public final boolean tablesAreTrusted() {
         return true;
+    }
+
+    @Override
+    public final Limits writeLimits() {
+        return Limits.DEFAULT;
     }
 
     @Override
