@@ -1,5 +1,7 @@
 package org.bellwether.lua;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.util.concurrent.CancellationException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -56,6 +58,23 @@ class LuaEngineTest {
         assertEquals(7.0, assertInstanceOf(LuaTable.class, error.value()).get(1));
         assertEquals("@user_script:2", error.chunkName() + ":" + error.line());
         assertEquals("@user_script:3", runner.run("\n\nreturn select(2, pcall(host.where))"));
+    }
+
+    @Test
+    void progressListenerEndsAnyLongWorkInSpiteOfPcall() {
+        runner.state.setProgressListener(() -> {
+            if (runner.state.stepsUsed() > 100_000) throw new CancellationException();
+        });
+        var unlimited = new LuaLimits(Long.MAX_VALUE, 1 << 26);
+        for (String work : List.of("while true do end",
+                "local _ = ('a'):rep(40):find(('a*'):rep(40) .. 'b')",
+                "table.sort({('x'):rep(7000):byte(1, -1)})",
+                "local t = {} for i = 1, 40 do t = {t, t} end cjson.encode(t)")) {
+            String script = "xpcall(function() pcall(function() " + work + " end) end, type)";
+            assertThrows(CancellationException.class, () -> runner.run(script, unlimited), work);
+            assertTrue(runner.state.stepsUsed() < 120_000, work);
+            assertEquals("2", runner.run("return 1 + 1", unlimited));
+        }
     }
 
     @Test

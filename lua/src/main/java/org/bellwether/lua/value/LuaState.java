@@ -16,13 +16,18 @@ public final class LuaState {
     /// Allocating and filling this many bytes takes one step.
     private static final int BYTES_PER_STEP = 64;
     private static final int ERROR_STEPS = 120;
+    private static final int REPORT_STEPS = 4_096;
     /// The JVM unwinds compiled frames slowly.
     private static final int UNWOUND_BYTES_PER_STEP = 8;
     /// The values that a host makes outside of runs have lower numbers.
     private static final int FIRST_SERIAL_NUMBER_OF_RUN = 1 << 16;
 
     private LuaLimits limits = LuaLimits.NONE;
+    /// The steps until the next report, and the number of used steps at which that is due.
     private long stepsLeft = limits.stepsMax();
+    private long reportAtSteps = stepsLeft;
+    private Runnable progressListener = () -> {
+    };
     private long memoryBytesLeft = limits.memoryBytesMax();
     private int stackBytes;
     private @Nullable Deviation deviation;
@@ -111,8 +116,28 @@ public final class LuaState {
     public void chargeSteps(long steps) {
         stepsLeft -= steps;
         if (stepsLeft < 0) {
+            reportProgress();
+        }
+    }
+
+    private void reportProgress() {
+        long used = stepsUsed();
+        if (used > limits.stepsMax()) {
             throw new LuaLimitException(LuaLimitException.Resource.STEPS);
         }
+        scheduleReport(used);
+        progressListener.run();
+    }
+
+    private void scheduleReport(long stepsUsed) {
+        stepsLeft = Math.min(REPORT_STEPS, limits.stepsMax() - stepsUsed);
+        reportAtSteps = stepsUsed + stepsLeft;
+    }
+
+    /// Sets a task that runs every few thousand steps, also inside library functions. It can end
+    /// the run with any exception but a [LuaError]; `pcall` lets that pass.
+    public void setProgressListener(Runnable listener) {
+        progressListener = listener;
     }
 
     /// Charges memory that is about to be allocated, and the steps to fill it.
@@ -134,7 +159,7 @@ public final class LuaState {
     }
 
     public long stepsUsed() {
-        return limits.stepsMax() - stepsLeft;
+        return reportAtSteps - stepsLeft;
     }
 
     public long memoryBytesUsed() {
@@ -280,7 +305,7 @@ public final class LuaState {
     public void reset(LuaLimits newLimits) {
         deviation = null;
         limits = newLimits;
-        stepsLeft = newLimits.stepsMax();
+        scheduleReport(0);
         memoryBytesLeft = newLimits.memoryBytesMax();
         stackBytes = 0;
         serialNumber = FIRST_SERIAL_NUMBER_OF_RUN;

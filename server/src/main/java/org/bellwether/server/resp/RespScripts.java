@@ -42,10 +42,14 @@ public final class RespScripts implements ProgramRunner {
 
     @Override
     public Bytes run(Bytes code, Draft draft) {
+        return draft.withLoop(this::runner).run(code, draft);
+    }
+
+    private ScriptRunner runner() {
         if (runner == null) {
             runner = new ScriptRunner(new ScriptHost(store, security, newTable(), channels),
                     scripts);
         }
-        return runner.run(code, draft);
+        return runner;
     }
 }

@@ -107,7 +107,7 @@ public final class FunctionCommands {
         };
         List<Library> added;
         try {
-            added = scripts.engine().load(List.of(arguments.bytes(last)));
+            added = scripts.withEngine(engine -> engine.load(List.of(arguments.bytes(last))));
         } catch (CommandError invalid) {
             // Redis reports an existing name first.
             checkName.accept(loaded(request.session()));
@@ -146,7 +146,8 @@ public final class FunctionCommands {
             throw new CommandError("ERR Wrong restore policy given, value should be either FLUSH,"
                     + " APPEND or REPLACE.");
         }
-        var added = scripts.engine().load(FunctionDump.decode(arguments.raw(2)));
+        var codes = FunctionDump.decode(arguments.raw(2));
+        var added = scripts.withEngine(engine -> engine.load(codes));
         scripts.changes().make(request, loaded -> {
             for (var library : added) {
                 if (appends && loaded.libraries().containsKey(library.name()))

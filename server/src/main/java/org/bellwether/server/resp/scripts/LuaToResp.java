@@ -18,13 +18,16 @@ final class LuaToResp {
     private final LuaState state;
     private final boolean isScriptResp3;
     private final ReplyWriter out;
+    private final int bytesMax;
     private int depth;
 
     /// @param isScriptResp3 whether the script has called `redis.setresp(3)`; the client's protocol is that of `out`
-    LuaToResp(LuaState state, boolean isScriptResp3, ReplyWriter out) {
+    /// @param bytesMax      for all that `out` holds
+    LuaToResp(LuaState state, boolean isScriptResp3, ReplyWriter out, int bytesMax) {
         this.state = state;
         this.isScriptResp3 = isScriptResp3;
         this.out = out;
+        this.bytesMax = bytesMax;
     }
 
     static boolean isLineEnd(char character) {
@@ -42,6 +45,8 @@ final class LuaToResp {
     /// @throws ScriptStoppedException if the reply is too long or too deep
     void write(@Nullable Object value) {
         state.chargeSteps(VALUE_STEPS);
+        // A small table can contain another one many times.
+        requireRoom(LuaString.EMPTY);
         switch (value) {
             case LuaString text -> {
                 requireRoom(text);
@@ -66,8 +71,8 @@ final class LuaToResp {
     }
 
     private void requireRoom(LuaString text) {
-        if ((long) out.pendingBytes() + text.length() > Limits.ANSWER_BYTES_MAX)
-            throw ScriptStoppedException.output();
+        if ((long) out.pendingBytes() + text.length() > bytesMax)
+            throw ScriptStoppedException.output(bytesMax);
     }
 
     /// Charges for a string that is written character by character.

@@ -1,5 +1,7 @@
 package org.bellwether.server.resp.scripts;
 
+import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicReference;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.ScriptRecord;
@@ -8,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The scripts that one node knows: those that the cluster has replicated, and those that only this node has seen. All Redis
-/// ports of the node and its [ScriptRunner] share them.
+/// ports of the node and its [ScriptRunner] share them. Used on the event loop.
 public final class NodeScripts {
     private static final Logger log = LoggerFactory.getLogger(NodeScripts.class);
 
@@ -17,7 +19,8 @@ public final class NodeScripts {
     private LoadedScripts loaded = new LoadedScripts();
     private long version;
     private boolean isReadable = true;
-    private @Nullable ScriptEngine engine;
+    private final ShaCache<ScriptEngine.Compiled> compiled = new ShaCache<>();
+    private final AtomicReference<@Nullable ScriptEngine> idleEngine = new AtomicReference<>();
 
     /// @param bytes of the texts
     public record Counts(int scripts, int functions, int libraries, long bytes) {}
@@ -62,9 +65,12 @@ public final class NodeScripts {
     }
 
     /// Keeps a script on this node, unless the node knows it.
-    void keep(KeyValueStore store, Script script) {
-        if (find(store, script.sha()) == null)
-            local.put(script.sha(), script, script.text().length());
+    ///
+    /// @return whether the script is new
+    boolean keep(KeyValueStore store, Script script) {
+        boolean isNew = find(store, script.sha()) == null;
+        if (isNew) local.put(script.sha(), script, script.text().length());
+        return isNew;
     }
 
     /// Drops this node's own copy of a script that is replicated.
@@ -74,16 +80,22 @@ public final class NodeScripts {
 
     void dropLocal() {
         local.clear();
-        if (engine != null) engine.dropCompiled();
+        compiled.clear();
     }
 
     ScriptChanges changes() {
         return changes;
     }
 
-    /// The first call loads the interpreter.
-    ScriptEngine engine() {
-        if (engine == null) engine = new ScriptEngine();
-        return engine;
+    /// Lends an engine to a task. Any thread may call this: while a long script has one engine, the
+    /// event loop gets another. The first call loads the interpreter.
+    <T> T withEngine(Function<ScriptEngine, T> task) {
+        var engine = idleEngine.getAndSet(null);
+        if (engine == null) engine = new ScriptEngine(compiled);
+        try {
+            return task.apply(engine);
+        } finally {
+            idleEngine.set(engine);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package org.bellwether.server.resp.scripts;
 
+import java.util.function.Supplier;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /// One run of a program. It performs Redis commands on the [Draft], through the same rows of the command table as a connection
 /// does, and checks each against the rights of the user.
+///
+/// The run may be on another thread than the event loop, so it uses the node only through
+/// [#withLoop].
 final class ProgramRun implements CommandContext {
     private static final String NO_WRITES = "ERR Write commands are not allowed from read-only"
             + " scripts.";
@@ -42,6 +46,7 @@ final class ProgramRun implements CommandContext {
     private static final int MESSAGE_STEPS = 100;
     /// The length fields of a message or a key in the output.
     private static final int FIELD_BYTES = 8;
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     private final ScriptHost host;
     private final ProgramCode.Options options;
@@ -64,7 +69,7 @@ final class ProgramRun implements CommandContext {
         this.host = host;
         this.options = program.options();
         this.draft = draft;
-        this.access = host.security().accessOf(program.user());
+        this.access = draft.withLoop(() -> host.security().accessOf(program.user()));
         this.readKeys = options.tracksReads() ? new LinkedHashSet<>() : null;
     }
 
@@ -72,10 +77,29 @@ final class ProgramRun implements CommandContext {
         return access;
     }
 
+    /// See [Draft#withLoop].
+    <T extends @Nullable Object> T withLoop(Supplier<T> task) {
+        return draft.withLoop(task);
+    }
+
     // Limits.
 
+    long stepsMax() {
+        return draft.stepsMax();
+    }
+
     long stepsLeft() {
-        return Limits.PROGRAM_STEPS_MAX - draft.steps();
+        return draft.stepsMax() - draft.steps();
+    }
+
+    int bytesMax() {
+        return draft.bytesMax();
+    }
+
+    /// A script can hold the longest reply and a copy of it, unless the heap is small.
+    int memoryBytesMax() {
+        return (int) Math.max(Limits.SCRIPT_MEMORY_BYTES_MAX,
+                Math.min(2L * bytesMax(), HEAP_BYTES / 4));
     }
 
     /// Counts work that is done, even beyond the limit.
@@ -86,12 +110,12 @@ final class ProgramRun implements CommandContext {
     /// @throws ScriptStoppedException if the program has used up its steps
     void charge(long steps) {
         draft.addSteps(steps);
-        if (stepsLeft() < 0) throw ScriptStoppedException.steps();
+        if (stepsLeft() < 0) throw ScriptStoppedException.steps(stepsMax());
     }
 
     void addOutput(long bytes) {
         outputBytes += bytes + FIELD_BYTES;
-        if (outputBytes > Limits.ANSWER_BYTES_MAX) throw ScriptStoppedException.output();
+        if (outputBytes > bytesMax()) throw ScriptStoppedException.output(bytesMax());
     }
 
     // Commands.
@@ -264,7 +288,7 @@ final class ProgramRun implements CommandContext {
 
     @Override
     public long clusterMillis() {
-        if (clusterMillis == 0) clusterMillis = host.store().clusterMillis();
+        if (clusterMillis == 0) clusterMillis = withLoop(host.store()::clusterMillis);
         return clusterMillis;
     }
 
@@ -291,16 +315,27 @@ final class ProgramRun implements CommandContext {
     @Override
     public int publish(Bytes channel, Bytes message) {
         if (isReadOnly) throw new CommandError(NO_WRITES);
-        addOutput((long) channel.length() + message.length());
         charge(MESSAGE_STEPS);
-        if (messages.isEmpty()) messages = new ArrayList<>();
-        messages.add(new ProgramOutput.Publication(channel, message));
-        int receivers = 0;
-        for (var port : host.channels()) {
-            // The channel is matched with every pattern.
-            charge(port.patternCount() * (2L + channel.length() / 8));
-            receivers += port.receiverCount(channel);
+        if (!draft.publish(channel, message)) {
+            addOutput((long) channel.length() + message.length());
+            if (messages.isEmpty()) messages = new ArrayList<>();
+            messages.add(new ProgramOutput.Publication(channel, message));
         }
-        return receivers;
+        var audience = withLoop(() -> audienceOf(channel));
+        // The channel is matched with every pattern.
+        charge(audience.patterns * (2L + channel.length() / 8));
+        return audience.receivers;
+    }
+
+    private record Audience(int receivers, int patterns) {}
+
+    private Audience audienceOf(Bytes channel) {
+        int receivers = 0;
+        int patterns = 0;
+        for (var port : host.channels()) {
+            receivers += port.receiverCount(channel);
+            patterns += port.patternCount();
+        }
+        return new Audience(receivers, patterns);
     }
 }

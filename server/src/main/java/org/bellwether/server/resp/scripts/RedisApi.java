@@ -41,6 +41,7 @@ final class RedisApi {
 
     RedisApi(LuaState state) {
         this.state = state;
+        state.setProgressListener(this::countSteps);
     }
 
     /// Called after the state has begun a run.
@@ -52,13 +53,14 @@ final class RedisApi {
 
     /// Passes the script's steps since the last call to its program.
     void countSteps() {
-        long used = state.stepsUsed();
-        if (run != null && used > countedSteps) run.addSteps(used - countedSteps);
-        countedSteps = Math.max(used, countedSteps);
+        long more = state.stepsUsed() - countedSteps;
+        if (run == null || more <= 0) return;
+        countedSteps += more;
+        run.addSteps(more);
     }
 
+    /// Does not use the program, whose draft may have ended the run.
     void end() {
-        countSteps();
         run = null;
         if (replies.pendingBytes() > 0) replies.takeBytes();
     }

@@ -176,7 +176,7 @@ public final class ScriptCommands {
     private Script compile(Arguments arguments) {
         var script = Script.of(arguments.bytes(2));
         try {
-            scripts.engine().compile(script, null);
+            scripts.withEngine(engine -> engine.compile(script, null));
         } catch (ScriptStoppedException exceeded) {
             throw new CommandError(exceeded.reply());
         }

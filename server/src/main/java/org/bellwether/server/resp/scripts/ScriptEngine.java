@@ -26,12 +26,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The code of a library runs again before each call of one of its functions. So no value outlives a run: a function has the same
 /// effect on every node, and holds no memory between calls.
+///
+/// One thread at a time uses an engine; see [NodeScripts#withEngine]. It stays usable after any
+/// exception.
 final class ScriptEngine {
     private static final LuaString KEYS = LuaString.of("KEYS");
     private static final LuaString ARGV = LuaString.of("ARGV");
     /// A script can make an error of any length from one that it has caught.
     private static final int STOP_CHARS_MAX = 1_000;
     /// Estimates for compiling.
+    private static final int BYTES_PER_STEP = 2;
     private static final int STEPS_PER_TOKEN = 8;
     private static final int COMPILED_BYTES_PER_TOKEN = 48;
 
@@ -39,7 +43,8 @@ final class ScriptEngine {
     private final LuaState state = lua.state();
     private final RedisApi api = new RedisApi(state);
     private final FunctionRegistry registry = new FunctionRegistry(state);
-    private final ShaCache<Compiled> compiled = new ShaCache<>();
+    /// Shared with other engines, so it belongs to the event loop.
+    private final ShaCache<Compiled> compiled;
     private final LuaGlobals scriptGlobals;
     private final LuaGlobals functionGlobals;
     private final LuaGlobals libraryGlobals;
@@ -49,7 +54,8 @@ final class ScriptEngine {
     /// Keeps Lua's types out of the classes that every node loads.
     record Compiled(LuaChunk chunk) {}
 
-    ScriptEngine() {
+    ScriptEngine(ShaCache<Compiled> compiled) {
+        this.compiled = compiled;
         scriptGlobals = lua.seal(standardGlobalsWith(api.newScriptTable()), KEYS, ARGV);
         functionGlobals = lua.seal(standardGlobalsWith(api.newFunctionTable()));
         var redis = api.newLibraryTable();
@@ -76,10 +82,6 @@ final class ScriptEngine {
         return metatable;
     }
 
-    void dropCompiled() {
-        compiled.clear();
-    }
-
     // Compiling.
 
     /// @param run pays for the work; null outside of a program
@@ -103,21 +105,33 @@ final class ScriptEngine {
     }
 
     private Compiled compile(Bytes sha, Bytes text, String name, @Nullable ProgramRun run) {
-        var known = compiled.get(sha);
+        var known = withLoop(run, () -> compiled.get(sha));
         if (known != null) return known;
-        var limits = limits(run == null ? Limits.PROGRAM_STEPS_MAX : run.stepsLeft());
-        if (run != null) run.addSteps(compileSteps(text));
+        var limits = limits(run);
+        if (run != null) {
+            // The first charge takes a long text off the event loop before its tokens are counted.
+            run.addSteps(text.length() / BYTES_PER_STEP);
+            run.addSteps(STEPS_PER_TOKEN * tokens(text));
+        }
         try {
             var made = new Compiled(LuaEngine.compile(Shebang.source(text.array()), name, limits));
-            compiled.put(sha, made, text.length() + COMPILED_BYTES_PER_TOKEN * tokens(text));
-            return made;
+            long bytes = text.length() + COMPILED_BYTES_PER_TOKEN * tokens(text);
+            return withLoop(run, () -> {
+                compiled.put(sha, made, bytes);
+                return made;
+            });
         } catch (LuaLimitException exceeded) {
-            throw limitOf(exceeded);
+            throw limitOf(exceeded, run);
         }
     }
 
+    private static <T extends @Nullable Object> T withLoop(@Nullable ProgramRun run,
+            Supplier<T> task) {
+        return run == null ? task.get() : run.withLoop(task);
+    }
+
     private static long compileSteps(Bytes text) {
-        return text.length() / 2 + STEPS_PER_TOKEN * tokens(text);
+        return text.length() / BYTES_PER_STEP + STEPS_PER_TOKEN * tokens(text);
     }
 
     /// Counts words and punctuation, also in comments and strings.
@@ -132,15 +146,20 @@ final class ScriptEngine {
         return tokens;
     }
 
-    private static LuaLimits limits(long steps) {
-        return new LuaLimits(steps, Limits.SCRIPT_MEMORY_BYTES_MAX);
+    private static LuaLimits limits(@Nullable ProgramRun run) {
+        return run == null
+                ? new LuaLimits(Limits.PROGRAM_STEPS_MAX, Limits.SCRIPT_MEMORY_BYTES_MAX)
+                : new LuaLimits(run.stepsLeft(), run.memoryBytesMax());
     }
 
-    private static ScriptStoppedException limitOf(LuaLimitException exceeded) {
+    private static ScriptStoppedException limitOf(LuaLimitException exceeded,
+            @Nullable ProgramRun run) {
         return switch (exceeded.resource()) {
-            case STEPS -> ScriptStoppedException.steps();
-            case MEMORY -> ScriptStoppedException.limit(
-                    Limits.SCRIPT_MEMORY_BYTES_MAX + " bytes of memory");
+            case STEPS ->
+                ScriptStoppedException
+                        .steps(run == null ? Limits.PROGRAM_STEPS_MAX : run.stepsMax());
+            case MEMORY ->
+                ScriptStoppedException.limit(limits(run).memoryBytesMax() + " bytes of memory");
         };
     }
 
@@ -149,7 +168,7 @@ final class ScriptEngine {
     /// @throws CommandError if a library is invalid, or a limit is exceeded
     List<Library> load(List<Bytes> codes) {
         var libraries = new ArrayList<Library>();
-        lua.begin(libraryGlobals, limits(Limits.PROGRAM_STEPS_MAX), 0);
+        lua.begin(libraryGlobals, limits(null), 0);
         try {
             for (var code : codes) {
                 var name = Library.nameOf(code);
@@ -164,7 +183,7 @@ final class ScriptEngine {
         } catch (LuaError failed) {
             throw new CommandError("ERR Error registering functions: " + messageOf(failed));
         } catch (LuaLimitException exceeded) {
-            throw new CommandError(limitOf(exceeded).reply());
+            throw new CommandError(limitOf(exceeded, null).reply());
         } catch (ScriptStoppedException exceeded) {
             throw new CommandError(exceeded.reply());
         }
@@ -198,13 +217,14 @@ final class ScriptEngine {
             Supplier<@Nullable Object> body) {
         var run = call.run();
         run.charge(0);
-        lua.begin(globals, limits(run.stepsLeft()), randomState);
+        lua.begin(globals, limits(run), randomState);
         api.begin(run);
         try {
             var result = body.get();
             var deviation = state.deviation();
             if (deviation != null) stopAtDeviation(deviation, RespToLua.errorIn(result));
-            new LuaToResp(state, api.isResp3(), out).write(result);
+            new LuaToResp(state, api.isResp3(), out, run.bytesMax()).write(result);
+            api.countSteps();
         } catch (LuaError failed) {
             api.countSteps();
             var deviation = state.deviation();
@@ -213,7 +233,8 @@ final class ScriptEngine {
             out.error(message + " script: " + call.name().toUtf8() + ", on "
                     + failed.chunkName() + ":" + failed.line() + ".");
         } catch (LuaLimitException exceeded) {
-            throw limitOf(exceeded);
+            api.countSteps();
+            throw limitOf(exceeded, run);
         } finally {
             api.end();
             randomState = lua.randomState();

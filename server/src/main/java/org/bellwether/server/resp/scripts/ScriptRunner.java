@@ -4,17 +4,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Draft;
-import org.bellwether.api.Limits;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.connections.RateLimitedLogger;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// Runs the programs that [ClientProgram] makes.
+/// Runs the programs that [ClientProgram] makes. Several runs may overlap on different threads.
 public final class ScriptRunner implements ProgramRunner {
     /// Decoding an argument, and making a Lua string of it.
     private static final int ARGUMENT_STEPS = 4;
@@ -23,7 +23,6 @@ public final class ScriptRunner implements ProgramRunner {
 
     private final ScriptHost host;
     private final NodeScripts scripts;
-    private final RespWriter out = RespWriter.onHeap();
     private final RateLimitedLogger log = new RateLimitedLogger(
             LoggerFactory.getLogger(ScriptRunner.class));
 
@@ -36,24 +35,24 @@ public final class ScriptRunner implements ProgramRunner {
     public Bytes run(Bytes code, Draft draft) {
         var program = ProgramCode.decode(code);
         var run = new ProgramRun(host, program, draft);
-        out.setResp3(program.options().isResp3());
         try {
             var output = runAll(program, run).encode();
-            if (output.length() > Limits.ANSWER_BYTES_MAX) throw ScriptStoppedException.output();
+            if (output.length() > draft.bytesMax())
+                throw ScriptStoppedException.output(draft.bytesMax());
             return output;
         } catch (ScriptStoppedException stopped) {
             draft.discard();
             // Some libraries repeat a script for ever, and show its error nowhere.
             log.warn("stopped a script: {}", stopped.reply().replaceAll("[^ -~]", "?"));
             return new ProgramOutput.Stopped(stopped.reply()).encode();
-        } finally {
-            out.takeBytes();
         }
     }
 
     private ProgramOutput runAll(ProgramCode program, ProgramRun run) {
         for (var watch : program.watches())
             if (!run.isUnchanged(watch)) return new ProgramOutput.WatchFailed();
+        var out = RespWriter.onHeap();
+        out.setResp3(program.options().isResp3());
         var replies = new ArrayList<ProgramOutput.CallReply>(program.calls().size());
         var texts = new HashMap<Bytes, Bytes>();
         for (var call : program.calls()) {
@@ -61,7 +60,7 @@ public final class ScriptRunner implements ProgramRunner {
             run.charge((long) ARGUMENT_STEPS * call.arguments().count());
             boolean hasCompiled = false;
             try {
-                hasCompiled = runCall(call, texts.get(call.sha()), run);
+                hasCompiled = runCall(call, texts.get(call.sha()), run, out);
             } catch (CommandError refused) {
                 out.error(refused.reply());
             }
@@ -76,7 +75,8 @@ public final class ScriptRunner implements ProgramRunner {
     ///
     /// @param sentText of the call's script, from this call or an earlier one
     /// @return whether it has a script without syntax errors
-    private boolean runCall(ProgramCode.Call call, @Nullable Bytes sentText, ProgramRun run) {
+    private boolean runCall(ProgramCode.Call call, @Nullable Bytes sentText, ProgramRun run,
+            ReplyWriter out) {
         run.select(call.database());
         var arguments = call.arguments();
         var command = host.commands().find(arguments);
@@ -89,35 +89,40 @@ public final class ScriptRunner implements ProgramRunner {
             return false;
         }
         if (eval.source() == EvalCommand.Source.FUNCTION) {
-            runFunction(eval, arguments, run);
+            runFunction(eval, arguments, run, out);
             return false;
         }
         int keyCount = eval.keyCount(arguments);
         var script = script(call.sha(),
                 eval.source() == EvalCommand.Source.TEXT ? arguments.bytes(1) : sentText, run);
-        var chunk = scripts.engine().compile(script, run);
-        scripts.keep(host.store(), script);
-        run.beginScript(script.flags(), eval.isReadOnly());
-        scripts.engine().runScript(chunk, new ScriptCall(script.sha(), arguments, keyCount, run),
-                out);
-        return true;
+        return scripts.withEngine(engine -> {
+            var chunk = engine.compile(script, run);
+            run.withLoop(() -> scripts.keep(host.store(), script));
+            run.beginScript(script.flags(), eval.isReadOnly());
+            engine.runScript(chunk, new ScriptCall(script.sha(), arguments, keyCount, run), out);
+            return true;
+        });
     }
 
     private Script script(Bytes sha, @Nullable Bytes text, ProgramRun run) {
-        var known = scripts.find(host.store(), sha);
+        var known = run.withLoop(() -> scripts.find(host.store(), sha));
         if (known != null) return known;
         if (text == null) throw new CommandError(EvalCommand.NO_SCRIPT);
         run.charge(text.length() / HASHED_BYTES_PER_STEP);
         return Script.of(text);
     }
 
-    private void runFunction(EvalCommand eval, Arguments arguments, ProgramRun run) {
-        var callable = scripts.loaded(host.store()).function(arguments.text(1));
+    private void runFunction(EvalCommand eval, Arguments arguments, ProgramRun run,
+            ReplyWriter out) {
+        var name = arguments.text(1);
+        var callable = run.withLoop(() -> scripts.loaded(host.store()).function(name));
         if (callable == null) throw new CommandError("ERR Function not found");
         int keyCount = eval.keyCount(arguments);
         run.beginScript(callable.function().flags(), eval.isReadOnly());
-        scripts.engine().runFunction(callable,
-                new ScriptCall(Bytes.utf8(callable.function().name()), arguments, keyCount, run),
-                out);
+        var call = new ScriptCall(Bytes.utf8(callable.function().name()), arguments, keyCount, run);
+        scripts.withEngine(engine -> {
+            engine.runFunction(callable, call, out);
+            return true;
+        });
     }
 }

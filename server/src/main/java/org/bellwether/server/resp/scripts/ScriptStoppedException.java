@@ -1,7 +1,6 @@
 package org.bellwether.server.resp.scripts;
 
 import java.io.Serial;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 
@@ -32,12 +31,12 @@ final class ScriptStoppedException extends RuntimeException {
                 over.actual(), over.unit()));
     }
 
-    static ScriptStoppedException steps() {
-        return limit(Limits.PROGRAM_STEPS_MAX + " steps");
+    static ScriptStoppedException steps(long stepsMax) {
+        return limit(stepsMax + " steps");
     }
 
-    static ScriptStoppedException output() {
-        return limit(Limits.ANSWER_BYTES_MAX + " bytes of replies and messages");
+    static ScriptStoppedException output(int bytesMax) {
+        return limit(bytesMax + " bytes of replies and messages");
     }
 
     String reply() {
