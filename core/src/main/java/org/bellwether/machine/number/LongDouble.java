@@ -4,37 +4,46 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.math.RoundingMode;
+
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The numbers of `INCRBYFLOAT`. They behave like C's `long double` on x86-64 with a mantissa of 64 bits. So sums
 /// have the same digits as in Redis, for example 0.1 + 0.2 = 0.3, on every machine.
 ///
-/// The value is stored as an exact decimal fraction; [#round] reduces it to the precision of a long double.
+/// The value is a mantissa times a power of two, so that a sum needs only shifts, however far
+/// apart the exponents are.
 public final class LongDouble {
     private static final int MANTISSA_BITS = 64;
     /// Length of the longest text that Redis accepts as a number.
     private static final int TEXT_BYTES_MAX = 5 * 1024 - 1;
     private static final int DECIMAL_PLACES = 17;
+    /// Twice the digits that a mantissa has.
+    private static final int LEADING_DIGITS = 40;
     /// Numbers with a larger exponent are infinite, and those with a smaller one are zero.
     private static final int EXPONENT_MAX = 4932;
     private static final int EXPONENT_MIN = -4951;
-    private static final BigDecimal OVERFLOW = new BigDecimal(BigInteger.TWO.pow(16_384));
+    /// The finite numbers are below 2 to the power of this.
+    private static final int MAGNITUDE_MAX = 16_384;
+    private static final BigInteger FIVE = BigInteger.valueOf(5);
+    private static final BigInteger PLACES_FACTOR = BigInteger.TEN.pow(DECIMAL_PLACES);
     /// Possessive quantifiers avoid backtracking.
     private static final Pattern NUMBER = Pattern
-            .compile("([+-]?(?:\\d++(?:\\.\\d*+)?|\\.\\d++))(?:[eE]([+-]?)(\\d++))?");
+            .compile("([+-]?)(?=\\.?\\d)(\\d*+)\\.?+(\\d*+)(?:[eE]([+-]?\\d++))?");
     private static final Pattern INFINITY = Pattern.compile("[+-]?inf(inity)?",
             Pattern.CASE_INSENSITIVE);
 
-    private static final LongDouble ZERO = new LongDouble(BigDecimal.ZERO);
+    private static final LongDouble ZERO = new LongDouble(BigInteger.ZERO, 0);
     /// Infinity of either sign; no sum with it is a number.
-    private static final LongDouble INFINITE = new LongDouble(OVERFLOW);
+    private static final LongDouble INFINITE = new LongDouble(BigInteger.ONE, MAGNITUDE_MAX);
 
-    private final BigDecimal value;
+    /// With the sign.
+    private final BigInteger mantissa;
+    private final int powerOfTwo;
 
-    private LongDouble(BigDecimal value) {
-        this.value = value;
+    private LongDouble(BigInteger mantissa, int powerOfTwo) {
+        this.mantissa = mantissa;
+        this.powerOfTwo = powerOfTwo;
     }
 
     /// @return null if the text is `not a valid float`
@@ -44,19 +53,49 @@ public final class LongDouble {
         if (INFINITY.matcher(text).matches()) return INFINITE;
         var number = NUMBER.matcher(text);
         if (!number.matches()) return null;
-        var digits = new BigDecimal(number.group(1));
-        if (digits.signum() == 0) return ZERO;
-        int power = 0;
-        if (number.group(3) != null) {
-            var announced = new BigInteger(number.group(3));
+        var digits = withoutLeadingZeros(number.group(2) + number.group(3));
+        if (digits.isEmpty()) return ZERO;
+        int power = -number.group(3).length();
+        if (number.group(4) != null) {
+            var announced = new BigInteger(number.group(4));
             // Larger than the digits in front of it could compensate.
             if (announced.bitLength() > 16) return null;
-            power = number.group(2).equals("-") ? -announced.intValue() : announced.intValue();
+            power += announced.intValue();
         }
-        long exponent = (long) digits.precision() - digits.scale() - 1 + power;
+        int exponent = digits.length() - 1 + power;
         if (exponent > EXPONENT_MAX || exponent < EXPONENT_MIN) return null;
-        var rounded = round(digits.scaleByPowerOfTen(power));
-        return isFinite(rounded) ? new LongDouble(rounded) : null;
+        return nearest(number.group(1), digits, power).ifFinite();
+    }
+
+    private static String withoutLeadingZeros(String digits) {
+        int start = 0;
+        while (start < digits.length() && digits.charAt(start) == '0')
+            start++;
+        return digits.substring(start);
+    }
+
+    /// A large sum is stored with thousands of digits. The first ones decide its value, unless it is
+    /// almost a tie.
+    private static LongDouble nearest(String sign, String digits, int powerOfTen) {
+        int omitted = digits.length() - LEADING_DIGITS;
+        if (omitted > 0) {
+            var leading = new BigInteger(sign + digits.substring(0, LEADING_DIGITS));
+            var inner = nearest(leading, powerOfTen + omitted);
+            var outer = nearest(leading.add(BigInteger.valueOf(leading.signum())),
+                    powerOfTen + omitted);
+            if (inner.mantissa.equals(outer.mantissa)) return inner;
+        }
+        return nearest(new BigInteger(sign + digits), powerOfTen);
+    }
+
+    private static LongDouble nearest(BigInteger digits, int powerOfTen) {
+        var fives = FIVE.pow(Math.abs(powerOfTen));
+        if (powerOfTen >= 0) return round(digits.multiply(fives), powerOfTen);
+        // The quotient gets bits to round away, and one more that tells of a remainder.
+        int shift = Math.max(0, MANTISSA_BITS + 3 + fives.bitLength() - digits.bitLength());
+        var division = digits.shiftLeft(shift).divideAndRemainder(fives);
+        return round(division[0].shiftLeft(1).add(BigInteger.valueOf(division[1].signum())),
+                powerOfTen - shift - 1);
     }
 
     public boolean isInfinite() {
@@ -67,54 +106,45 @@ public final class LongDouble {
     @Nullable
     public LongDouble plus(LongDouble other) {
         if (this == INFINITE || other == INFINITE) return null;
-        var sum = round(value.add(other.value));
-        return isFinite(sum) ? new LongDouble(sum) : null;
+        int lower = Math.min(powerOfTwo, other.powerOfTwo);
+        return round(mantissa.shiftLeft(powerOfTwo - lower)
+                .add(other.mantissa.shiftLeft(other.powerOfTwo - lower)), lower).ifFinite();
     }
 
     /// Returns the same as C's `(long long) ceill(this * factor)` on x86-64: the smallest number if
     /// the product does not fit.
     public long timesRoundedUp(int factor) {
-        var product = round(value.multiply(BigDecimal.valueOf(factor)))
-                .setScale(0, RoundingMode.CEILING).toBigInteger();
-        return product.bitLength() < Long.SIZE ? product.longValue() : Long.MIN_VALUE;
+        var product = round(mantissa.multiply(BigInteger.valueOf(factor)), powerOfTwo);
+        // A shift to the right rounds down.
+        var whole = product.mantissa.negate().shiftLeft(product.powerOfTwo).negate();
+        return whole.bitLength() < Long.SIZE ? whole.longValue() : Long.MIN_VALUE;
     }
 
     /// Returns the same text as C's `%.17Lf`, without trailing zeros.
     @Override
     public String toString() {
-        var places = value.setScale(DECIMAL_PLACES, RoundingMode.HALF_EVEN);
-        return places.signum() == 0 ? "0" : places.stripTrailingZeros().toPlainString();
+        if (powerOfTwo >= 0) return mantissa.shiftLeft(powerOfTwo).toString();
+        var units = dropBits(mantissa.multiply(PLACES_FACTOR), -powerOfTwo);
+        return new BigDecimal(units, DECIMAL_PLACES).stripTrailingZeros().toPlainString();
     }
 
-    private static boolean isFinite(BigDecimal value) {
-        return value.abs().compareTo(OVERFLOW) < 0;
+    private @Nullable LongDouble ifFinite() {
+        return mantissa.abs().bitLength() + powerOfTwo <= MAGNITUDE_MAX ? this : null;
     }
 
-    /// Rounds to the nearest number with a mantissa of 64 bits; a tie is rounded to even (IEEE 754 §4.3.1).
-    private static BigDecimal round(BigDecimal exact) {
-        if (exact.signum() == 0) return BigDecimal.ZERO;
-        var numerator = exact.scale() > 0
-                ? exact.unscaledValue().abs()
-                : exact.abs().toBigIntegerExact();
-        var denominator = BigInteger.TEN.pow(Math.max(0, exact.scale()));
-        int shift = MANTISSA_BITS - numerator.bitLength() + denominator.bitLength();
-        // The quotient has 64 or 65 bits with this shift.
-        if (scaled(numerator, denominator, shift)[0].bitLength() > MANTISSA_BITS) shift--;
-        var quotient = scaled(numerator, denominator, shift);
-        var mantissa = quotient[0];
-        var divisor = shift < 0 ? denominator.shiftLeft(-shift) : denominator;
-        int half = quotient[1].shiftLeft(1).compareTo(divisor);
-        if (half > 0 || half == 0 && mantissa.testBit(0)) mantissa = mantissa.add(BigInteger.ONE);
-        var rounded = shift > 0
-                ? new BigDecimal(mantissa.multiply(BigInteger.valueOf(5).pow(shift)), shift)
-                : new BigDecimal(mantissa.shiftLeft(-shift));
-        return exact.signum() < 0 ? rounded.negate() : rounded;
+    /// Returns the nearest number with a mantissa of 64 bits.
+    private static LongDouble round(BigInteger exact, int powerOfTwo) {
+        if (exact.signum() == 0) return ZERO;
+        int excess = Math.max(0, exact.abs().bitLength() - MANTISSA_BITS);
+        return new LongDouble(dropBits(exact, excess), powerOfTwo + excess);
     }
 
-    /// Returns numerator / denominator × 2^shift: the quotient and the remainder.
-    private static BigInteger[] scaled(BigInteger numerator, BigInteger denominator, int shift) {
-        return shift < 0
-                ? numerator.divideAndRemainder(denominator.shiftLeft(-shift))
-                : numerator.shiftLeft(shift).divideAndRemainder(denominator);
+    /// Divides by 2 to the power of `count`. A tie is rounded to even (IEEE 754 §4.3.1).
+    private static BigInteger dropBits(BigInteger number, int count) {
+        if (count == 0) return number;
+        var lower = number.shiftRight(count);
+        boolean isNearerAbove = number.testBit(count - 1)
+                && (lower.testBit(0) || number.getLowestSetBit() < count - 1);
+        return isNearerAbove ? lower.add(BigInteger.ONE) : lower;
     }
 }
