@@ -214,7 +214,8 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int SCRIPTS_BYTES_MAX = 1024 * 1024;
     /// Work of one program, see [Draft#steps]. Its effects are a transaction, so it must not exceed [#TRANSACTION_STEPS_MAX].
     public static final int PROGRAM_STEPS_MAX = 2_000_000;
-    /// All strings, tables and closures that one script makes, including those that it drops again.
+    /// The strings, tables and closures that one script holds. If its draft allows a large
+    /// [response][Draft#bytesMax], the limit is three times that, or a fifth of the heap.
     public static final int SCRIPT_MEMORY_BYTES_MAX = 16 * 1024 * 1024;
     /// Levels of nested arrays in the reply of a script.
     public static final int SCRIPT_REPLY_DEPTH_MAX = 1_000;

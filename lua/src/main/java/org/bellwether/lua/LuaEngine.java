@@ -4,7 +4,9 @@ import java.util.List;
 import org.bellwether.lua.library.StandardLibraries;
 import org.bellwether.lua.syntax.LuaParser;
 import org.bellwether.lua.value.ChunkName;
+import org.bellwether.lua.value.LuaError;
 import org.bellwether.lua.value.LuaFunction;
+import org.bellwether.lua.value.LuaLimitException;
 import org.bellwether.lua.value.LuaLimits;
 import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaString;
@@ -74,6 +76,7 @@ public final class LuaEngine {
     public static LuaChunk compile(byte[] source, String chunkName, LuaLimits limits) {
         var budget = new LuaState();
         budget.reset(limits);
+        budget.holdAllocations();
         return new LuaChunk(LuaParser.parse(source, ChunkName.of(chunkName), budget));
     }
 

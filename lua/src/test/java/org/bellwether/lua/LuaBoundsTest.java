@@ -1,5 +1,7 @@
 package org.bellwether.lua;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import java.util.stream.Collectors;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -51,18 +53,82 @@ class LuaBoundsTest {
 
     @Test
     void memoryIsCountedBeforeItIsAllocated() {
-        assertExceeds(LuaLimitException.Resource.MEMORY, new LuaLimits(1L << 40, 1 << 20), """
-                local _ = ('x'):rep(2^31 - 1)
-                local _ = ('x'):rep(1e5):rep(2^31 - 1)
-                local s = 'x' while true do s = s .. s end
-                local t = {} for i = 1, 1e9 do t[i] = i end
-                local t = {} for i = 1, 1e9 do t[-i] = i end
-                local t while true do t = {t} end
-                local f while true do local g = f f = function() return g end end
-                local s = ('x'):rep(1e4) s:gsub('.', s)
-                local function f(...) return f(1, ...) end f()
-                loadstring(('f() '):rep(1e5))
-                """);
+        assertExceeds(LuaLimitException.Resource.MEMORY, new LuaLimits(1L << 40, 1 << 20),
+                """
+                        local _ = ('x'):rep(2^31 - 1)
+                        local _ = ('x'):rep(1e5):rep(2^31 - 1)
+                        local s = 'x' while true do s = s .. s end
+                        local t = {} for i = 1, 1e9 do t[i] = i end
+                        local t = {} for i = 1, 1e9 do t[-i] = i end
+                        local t while true do t = {t} end
+                        local f while true do local g = f f = function() return g end end
+                        local s = ('x'):rep(1e4) s:gsub('.', s)
+                        local function f(...) return f(1, ...) end f()
+                        loadstring(('f() '):rep(1e5))
+                        local t = {} for i = 1, 100 do t[i] = ('x'):rep(1e5):gmatch('.') end
+                        local t = {} for i = 1, 100 do t[i] = loadstring('return "' .. ('x'):rep(5e4) .. '"') end
+                        local t = {} for i = 1, 100 do t = setmetatable({('x'):rep(1e5)}, t) end
+                        cjson.decode('[' .. ('{},'):rep(1e5) .. '0]')
+                        """);
+    }
+
+    /// Each of 20 nested calls holds a tenth of the limit, in a place that is no variable.
+    @Test
+    void operandsThatWaitForACallCountAsHeld() {
+        String scripts = """
+                return s() .. f()
+                return s() == f()
+                return s() < f()
+                return ({s()}) + f()
+                return ({s()})[f()]
+                return {s(), f()}
+                return {[s()] = f()}
+                return {k = s(), f()}
+                return s(), f()
+                type(s(), f())
+                s():len(f())
+                local function g() local v = s() return function() return v end end g()(f())
+                local function g(v) v = nil f() end g(s())
+                local function g(...) f() end g(s())
+                ({s()}).k = f()
+                local t = {} t[s()] = f()
+                local t = {} t[s()], t.k = 1, f()
+                local t = setmetatable({}, {__newindex = f}) t.k = s()
+                local t = setmetatable({}, {__newindex = f}) local v v, t.k = s(), 1
+                local _ = setmetatable({s()}, {__index = f}).k
+                for _ in pairs{0, s()} do f() end
+                for _ = 1, ('0'):rep(1e5) .. 1 do f() end
+                pcall(f, s())
+                s():gsub('^', f)
+                local n = 0 local _ = ('ab'):gsub('.', function() n = n + 1 return n == 1 and s() or f() end)
+                """
+                .lines().map(body -> "local depth = 0 local function s() return ('x'):rep(1e5) end"
+                        + " local function f() depth = depth + 1 if depth <= 20 then " + body
+                        + " end end f()")
+                .collect(Collectors.joining("\n"));
+        assertExceeds(LuaLimitException.Resource.MEMORY, new LuaLimits(1L << 40, 1 << 20), scripts);
+    }
+
+    @Test
+    void droppedValuesDoNotCount_andASharedOneCountsOnce() {
+        var limits = new LuaLimits(1L << 40, 1 << 20);
+        for (String script : """
+                local s = '' for i = 1, 1000 do s = s .. ('%036d,'):format(i) end
+                local s, t = ('x'):rep(1e5), {} for i = 1, 1e3 do t[i] = s local _ = s .. i end
+                for i = 1, 2e4 do local t = {i, k = {function() return i end}} t.t = t end
+                local i = 0 while ('x'):rep(1e4) .. i and i < 1e3 do i = i + 1 end
+                for i = 1, 100 do pcall(function() error(('x'):rep(5e4) .. i) end) end
+                for i = 1, 100 do cjson.decode(cjson.encode({('x'):rep(1e5)})) end
+                local function f(s, n) if n > 0 then return f(s:upper(), n - 1) end end f(('x'):rep(1e5), 99)
+                table.foreachi({('x'):rep(99):byte(1, -1)}, function() local _ = ('x'):rep(1e5) end)
+                for _ in ('x '):rep(5e4):gmatch('x') do end
+                """
+                .lines().toList()) {
+            assertEquals("done", assertDoesNotThrow(
+                    () -> runner.run(script + " return 'done'", limits), script));
+        }
+        assertEquals("true", runner.run("local s = ('x'):rep(5e5) local with = gcinfo() s = nil"
+                + " collectgarbage() return gcinfo() < with - 400"));
     }
 
     @Test

@@ -77,7 +77,11 @@ final class BaseLibrary {
             case "count" -> (double) arguments.state().memoryBytesUsed() / 1024;
             case "step" -> true;
             case "setpause", "setstepmul" -> 200.0;
-            case "collect", "stop", "restart" -> 0.0;
+            case "collect" -> {
+                arguments.state().countMemory();
+                yield 0.0;
+            }
+            case "stop", "restart" -> 0.0;
             default -> throw arguments.bad(1, "invalid option '" + option + "'");
         };
     }
@@ -86,9 +90,11 @@ final class BaseLibrary {
         LuaState state = arguments.state();
         int level = arguments.integerOr(2, 1);
         LuaString message = level > 0 ? state.toText(arguments.get(1)) : null;
-        throw message == null
-                ? state.raise(arguments.get(1))
-                : state.errorWithoutPosition(state.position(level) + message);
+        if (message == null) {
+            throw state.raise(arguments.get(1));
+        }
+        state.chargeCopies(message.length());
+        throw state.errorWithoutPosition(state.position(level) + message);
     }
 
     private static @Nullable Object getMetatable(LuaArguments arguments) {
@@ -136,6 +142,7 @@ final class BaseLibrary {
             if (!(error.value() instanceof LuaTable table)) {
                 return LuaValues.results(false, error.value());
             }
+            state.frame().hold(table);
             Object text = Operators.indexFromJava(state, table, ERR);
             return text instanceof LuaString || text instanceof Double
                     ? LuaValues.results(false, text)

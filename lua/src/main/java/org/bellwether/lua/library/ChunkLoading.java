@@ -32,12 +32,14 @@ final class ChunkLoading {
     /// Returns the function, or nil and the error.
     private static @Nullable Object compile(LuaState state, String name,
             Supplier<LuaString> source) {
-        state.chargeMemory(name.length());
         try {
             // The call restores the count of the stack after an error.
-            return state.call(state.newFunction(_ -> LuaParser
-                    .parse(source.get().bytes(), ChunkName.of(name), state)
-                    .newMainFunction(state)));
+            return state.call(state.newFunction(_ -> {
+                state.chargeMemory(name.length());
+                var code = LuaParser.parse(source.get().bytes(), ChunkName.of(name), state);
+                state.keepAllocations();
+                return code.newMainFunction(state);
+            }));
         } catch (LuaError error) {
             return LuaValues.results(null, error.value());
         }

@@ -82,9 +82,9 @@ final class PatternFunctions {
     static Object iterate(LuaArguments arguments) {
         LuaState state = arguments.state();
         LuaString text = arguments.string(1);
-        var matcher = new PatternMatcher(state, text, arguments.string(2));
-        state.chargeMemory(128);
-        return state.newFunction(new MatchIterator(matcher, text.length()));
+        LuaString pattern = arguments.string(2);
+        var matcher = new PatternMatcher(state, text, pattern);
+        return state.newFunction(new MatchIterator(matcher, text.length()), text, pattern);
     }
 
     private static final class MatchIterator implements JavaFunction {

@@ -31,7 +31,9 @@ public final class ArithmeticOperation extends Expression {
     @Nullable
     Object evaluate(LuaFrame frame) {
         Object a = left.evaluate(frame);
+        var held = frame.hold(right.isPlain() ? null : a);
         Object b = right.evaluate(frame);
+        frame.held = held;
         if (readsLeftLate) {
             a = left.evaluate(frame);
         }

@@ -80,14 +80,17 @@ public final class Assignments {
         @Override
         Completion execute(LuaFrame frame) {
             Variables.@Nullable TableSlot[] slots = new Variables.TableSlot[targets.length];
+            var held = frame.held;
             for (int i = 0; i < targets.length; i++) {
                 slots[i] = targets[i].locate(frame);
             }
             @Nullable
             Object[] all = values.evaluate(frame, 0);
+            frame.hold(all);
             for (int i = targets.length - 1; i >= 0; i--) {
                 targets[i].store(frame, slots[i], i < all.length ? all[i] : null);
             }
+            frame.held = held;
             return Completion.NORMAL;
         }
     }

@@ -54,6 +54,7 @@ public final class CallExpression extends Expression {
     @Nullable
     Object call(LuaFrame frame, boolean isTailCall) {
         Object function = target.evaluate(frame);
+        var held = frame.hold(function);
         @Nullable
         Object[] values;
         if (method == null) {
@@ -61,9 +62,11 @@ public final class CallExpression extends Expression {
         } else {
             Object receiver = function;
             function = findMethod(frame, receiver, method);
+            frame.hold(function);
             values = arguments.evaluate(frame, 1);
             values[0] = receiver;
         }
+        frame.hold(values);
         frame.location = this;
         LuaState state = frame.state;
         if (!(function instanceof LuaFunction)) {
@@ -77,6 +80,7 @@ public final class CallExpression extends Expression {
         state.useStack(stackBytes + CALL_STACK_BYTES);
         Object results = ((LuaFunction) function).invoke(state, values);
         state.releaseStack(stackBytes + CALL_STACK_BYTES);
+        frame.held = held;
         return results;
     }
 

@@ -41,6 +41,7 @@ public final class Concatenation extends Expression {
     @Nullable
     Object evaluate(LuaFrame frame) {
         var values = new @Nullable Object[operands.length];
+        var held = frame.hold(values);
         for (int i = 0; i < values.length; i++) {
             values[i] = operands[i].evaluate(frame);
         }
@@ -57,6 +58,7 @@ public final class Concatenation extends Expression {
             }
             last = first;
         }
+        frame.held = held;
         return values[0];
     }
 

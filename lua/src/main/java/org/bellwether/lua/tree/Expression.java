@@ -32,6 +32,13 @@ public abstract class Expression extends TreeNode {
         return null;
     }
 
+    /// Returns true if evaluating this runs no code and allocates nothing, so that an earlier
+    /// operand need not be [held][LuaFrame#hold] meanwhile.
+    final boolean isPlain() {
+        return this instanceof PrimaryExpressions.Literal || this instanceof Variables.LocalVariable
+                || this instanceof Variables.Upvalue;
+    }
+
     /// Returns true if this operand must be read again after a later one. Lua reads a local
     /// variable only when it performs the operation, so it sees what a call has assigned.
     final boolean isReadAfter(Expression later) {

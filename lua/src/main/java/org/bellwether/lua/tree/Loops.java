@@ -83,6 +83,7 @@ public final class Loops {
         Completion execute(LuaFrame frame) {
             @Nullable
             Object[] values = range.evaluate(frame, 0);
+            var held = frame.hold(values);
             double first = number(frame, values[0], "initial value");
             double limit = number(frame, values[1], "limit");
             double step = number(frame, values[2], "step");
@@ -91,9 +92,11 @@ public final class Loops {
                 frame.slots[slot] = i;
                 Completion completion = body.execute(frame);
                 if (completion != Completion.NORMAL) {
+                    frame.held = held;
                     return leave(completion);
                 }
             }
+            frame.held = held;
             return Completion.NORMAL;
         }
 
@@ -126,26 +129,28 @@ public final class Loops {
         Completion execute(LuaFrame frame) {
             @Nullable
             Object[] values = Arrays.copyOf(start.evaluate(frame, 0), 3);
-            while (advance(frame, values)) {
-                Completion completion = body.execute(frame);
-                if (completion != Completion.NORMAL) {
-                    return leave(completion);
-                }
+            var held = frame.hold(values);
+            Completion completion = Completion.NORMAL;
+            while (completion == Completion.NORMAL && advance(frame, values)) {
+                completion = body.execute(frame);
             }
-            return Completion.NORMAL;
+            frame.held = held;
+            return leave(completion);
         }
 
         private boolean advance(LuaFrame frame, @Nullable Object[] values) {
             LuaState state = frame.state;
             frame.location = this;
             state.chargeSteps(1 + count / 4);
-            int callBytes = stackBytes + 3 * CallExpression.CALL_STACK_BYTES;
+            int callBytes = stackBytes + 4 * CallExpression.CALL_STACK_BYTES;
             state.useStack(callBytes);
+            var held = frame.held;
             @Nullable
             Object[] results = LuaValues.all(values[0] instanceof LuaFunction iterator
                     ? iterator.invoke(state, LuaValues.results(values[1], values[2]))
                     : Operators.callHandler(state, values[0], null).invoke(state, values.clone()));
             state.releaseStack(callBytes);
+            frame.held = held;
             for (int i = 0; i < count; i++) {
                 frame.slots[firstSlot + i] = i < results.length ? results[i] : null;
             }

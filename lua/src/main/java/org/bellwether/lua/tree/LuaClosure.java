@@ -1,5 +1,6 @@
 package org.bellwether.lua.tree;
 
+import org.bellwether.lua.value.MemoryCount;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Arrays;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A function written in Lua, with the variables that it has captured.
 final class LuaClosure extends LuaFunction {
+    private static final int CLOSURE_BYTES = 48;
+    private static final int UPVALUE_BYTES = 48;
+
     final FunctionCode code;
     final SharedVariable[] upvalues;
 
@@ -19,6 +23,18 @@ final class LuaClosure extends LuaFunction {
         super(state);
         this.code = code;
         this.upvalues = upvalues;
+    }
+
+    static long bytesWith(int upvalueCount) {
+        return CLOSURE_BYTES + (long) UPVALUE_BYTES * upvalueCount;
+    }
+
+    @Override
+    protected void addTo(MemoryCount count) {
+        count.addBytes(bytesWith(upvalues.length));
+        for (SharedVariable upvalue : upvalues) {
+            count.add(upvalue.value);
+        }
     }
 
     @Override
@@ -37,7 +53,7 @@ final class LuaClosure extends LuaFunction {
         return frame.results;
     }
 
-    private LuaFrame enter(LuaState state, @Nullable CallFrame caller,
+    private LuaFrame enter(LuaState state, CallFrame caller,
             @Nullable Object[] arguments) {
         // Checks that the deepest expression fits. Calls count only the stack above themselves.
         state.useStack(code.stackBytesMax);

@@ -1,5 +1,6 @@
 package org.bellwether.lua.tree;
 
+import org.bellwether.lua.value.MemoryCount;
 import org.bellwether.lua.value.CallFrame;
 import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaValues;
@@ -22,10 +23,25 @@ final class LuaFrame extends CallFrame {
     @Nullable
     Object chainValue;
 
-    LuaFrame(LuaState state, @Nullable CallFrame caller, LuaClosure closure) {
+    LuaFrame(LuaState state, CallFrame caller, LuaClosure closure) {
         super(caller, closure.code.chunk);
         this.state = state;
         this.slots = new Object[closure.code.slotCount];
         this.upvalues = closure.upvalues;
+    }
+
+    @Override
+    protected void addTo(MemoryCount count) {
+        super.addTo(count);
+        for (Object slot : slots) {
+            count.add(slot instanceof SharedVariable shared ? shared.value : slot);
+        }
+        for (SharedVariable upvalue : upvalues) {
+            count.add(upvalue.value);
+        }
+        count.add(varargs);
+        count.add(results);
+        count.add(tailCallee);
+        count.add(chainValue);
     }
 }

@@ -147,13 +147,16 @@ public final class Operators {
             @Nullable Object... arguments) {
         CallFrame frame = state.frame();
         int stackBytes = METAMETHOD_STACK_BYTES
-                + (frame != null && frame.location instanceof TreeNode node ? node.stackBytes : 0);
+                + (frame.location instanceof TreeNode node ? node.stackBytes : 0);
         state.chargeSteps(3);
         state.useStack(stackBytes);
+        var held = frame.hold(arguments);
+        frame.hold(handler);
         Object results = handler instanceof LuaFunction function
                 ? function.invoke(state, arguments)
                 : callHandler(state, handler, null).invoke(state,
                         state.prepend(handler, arguments));
+        frame.held = held;
         state.releaseStack(stackBytes);
         return LuaValues.first(results);
     }

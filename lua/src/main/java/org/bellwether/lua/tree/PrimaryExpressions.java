@@ -118,9 +118,6 @@ public final class PrimaryExpressions {
 
     /// `function ... end`
     public static final class FunctionLiteral extends Expression {
-        private static final int CLOSURE_BYTES = 48;
-        private static final int UPVALUE_BYTES = 40;
-
         private final FunctionCode code;
         private final int[] captures;
 
@@ -134,7 +131,7 @@ public final class PrimaryExpressions {
 
         @Override
         Object evaluate(LuaFrame frame) {
-            frame.state.chargeMemory(CLOSURE_BYTES + (long) UPVALUE_BYTES * captures.length);
+            frame.state.chargeMemory(LuaClosure.bytesWith(captures.length));
             var upvalues = new SharedVariable[captures.length];
             for (int i = 0; i < captures.length; i++) {
                 int source = captures[i];

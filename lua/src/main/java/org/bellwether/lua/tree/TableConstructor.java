@@ -53,6 +53,8 @@ public final class TableConstructor extends Expression {
         LuaTable table = frame.state.newTable(roundUp(listSize), roundUp(keyedCount));
         @Nullable
         Object[] list = listSize == 0 ? LuaValues.NONE : new Object[listSize];
+        var held = frame.hold(table);
+        frame.hold(listSize == 0 ? null : list);
         int count = 0;
         int stored = 0;
         for (int i = 0; i < listSize + keyedCount; i++) {
@@ -65,9 +67,12 @@ public final class TableConstructor extends Expression {
                 }
             } else {
                 Object key = item.key.evaluate(frame);
+                var heldByTable = frame.hold(key);
                 Object value = item.value.evaluate(frame);
                 requireKey(frame, item, key);
+                frame.hold(value);
                 table.set(key, value);
+                frame.held = heldByTable;
             }
         }
         if (endsWithMany) {
@@ -76,6 +81,7 @@ public final class TableConstructor extends Expression {
         if (count > stored) {
             store(table, list, stored, count);
         }
+        frame.held = held;
         return table;
     }
 
@@ -97,6 +103,7 @@ public final class TableConstructor extends Expression {
     private void append(LuaState state, LuaTable table, @Nullable Object results) {
         @Nullable
         Object[] values = LuaValues.all(results);
+        state.frame().hold(values);
         state.chargeSteps(2 + values.length / 8);
         table.reserve(listSize + values.length);
         for (int i = 0; i < values.length; i++) {

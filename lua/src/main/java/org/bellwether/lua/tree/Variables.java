@@ -20,6 +20,7 @@ public final class Variables {
         }
 
         /// Evaluates the operands, which a multiple assignment does before it evaluates any value.
+        /// The frame holds them until the caller releases them.
         @Nullable
         TableSlot locate(LuaFrame frame) {
             return null;
@@ -138,7 +139,9 @@ public final class Variables {
         @Nullable
         Object evaluate(LuaFrame frame) {
             Object object = table.evaluate(frame);
+            var held = frame.hold(key.isPlain() ? null : object);
             Object index = key.evaluate(frame);
+            frame.held = held;
             if (table.isReadAfter(key)) {
                 object = table.evaluate(frame);
             }
@@ -154,7 +157,11 @@ public final class Variables {
 
         @Override
         TableSlot locate(LuaFrame frame) {
-            return new TableSlot(table.evaluate(frame), key.evaluate(frame));
+            Object object = table.evaluate(frame);
+            frame.hold(object);
+            Object index = key.evaluate(frame);
+            frame.hold(index);
+            return new TableSlot(object, index);
         }
 
         @Override
@@ -166,8 +173,11 @@ public final class Variables {
         @Override
         void assign(LuaFrame frame, Expression source) {
             Object object = table.evaluate(frame);
+            var held = frame.hold(object);
             Object index = key.evaluate(frame);
+            frame.hold(index);
             Object value = source.evaluate(frame);
+            frame.hold(value);
             if (table.isReadAfter(source) || table.isReadAfter(key)) {
                 object = table.evaluate(frame);
             }
@@ -180,6 +190,7 @@ public final class Variables {
             } else {
                 store(frame, new TableSlot(object, index), value);
             }
+            frame.held = held;
         }
 
         @Override

@@ -82,6 +82,7 @@ public final class LuaArguments {
     public String text(int number) {
         LuaString text = string(number);
         state.chargeSteps(1 + text.length() / 8);
+        state.chargeCopies(text.length());
         return text.textBeforeZero();
     }
 
@@ -106,8 +107,7 @@ public final class LuaArguments {
 
     /// Makes the error `bad argument #1 to 'name' (problem)`.
     public LuaError bad(int number, String problem) {
-        CallFrame caller = state.frame();
-        CodeLocation location = caller == null ? null : caller.location;
+        CodeLocation location = state.frame().location;
         String name = location == null ? "?" : location.calleeName();
         int shown = location != null && location.isMethodCall() ? number - 1 : number;
         return state.error(shown == 0

@@ -2,13 +2,15 @@ package org.bellwether.lua.value;
 
 import java.util.Arrays;
 
-/// Builds a string, and charges its memory before it grows. The caller charges for each append.
+/// Builds a string within one Java function, and charges its memory before it grows. The caller
+/// charges for each append.
 public final class LuaBuffer {
     private static final int INITIAL_BYTES = 48;
 
     private final LuaState state;
     private byte[] bytes = new byte[INITIAL_BYTES];
     private int length;
+    private long chargedBytes;
 
     public LuaBuffer(LuaState state) {
         this.state = state;
@@ -40,8 +42,11 @@ public final class LuaBuffer {
         }
     }
 
+    /// The buffer must not be used afterwards.
     public LuaString finish() {
-        return state.newString(bytes, 0, length);
+        LuaString text = state.newString(bytes, 0, length);
+        state.releaseMemory(chargedBytes);
+        return text;
     }
 
     private void makeRoom(int more) {
@@ -49,6 +54,8 @@ public final class LuaBuffer {
             long size = Math.max((long) length + more, bytes.length * 3L / 2);
             state.chargeMemory(size);
             bytes = Arrays.copyOf(bytes, (int) size);
+            state.releaseMemory(chargedBytes);
+            chargedBytes = size;
         }
     }
 }

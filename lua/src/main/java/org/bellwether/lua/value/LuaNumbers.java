@@ -218,6 +218,7 @@ public final class LuaNumbers {
             return startsWith(text, digits, "nan") ? Double.NaN : sign * Double.POSITIVE_INFINITY;
         }
         state.chargeSteps(30 + 3L * (end - start));
+        state.chargeCopies(end - start);
         String number = new String(text, start, end - start, ISO_8859_1);
         boolean lacksExponent = end > digits + 1 && startsWith(text, digits, "0x")
                 && number.indexOf('p') < 0 && number.indexOf('P') < 0;

@@ -12,7 +12,11 @@ public final class LuaState {
     /// and the innermost Java function needs some more.
     private static final int STACK_BYTES_MAX = 660 * 1024;
     private static final int JAVA_CALL_STACK_BYTES = 1800;
-    private static final int STRING_BYTES = 40;
+    private static final int STRING_BYTES = MemoryCount.STRING_BYTES;
+    /// Includes the Java objects that only the function refers to.
+    private static final int JAVA_FUNCTION_BYTES = 256;
+    /// Shorter copies of a text are not charged.
+    private static final int LONG_TEXT_BYTES = 1024;
     /// Allocating and filling this many bytes takes one step.
     private static final int BYTES_PER_STEP = 64;
     private static final int ERROR_STEPS = 120;
@@ -28,11 +32,13 @@ public final class LuaState {
     private long reportAtSteps = stepsLeft;
     private Runnable progressListener = () -> {
     };
-    private long memoryBytesLeft = limits.memoryBytesMax();
+    private final MemoryBudget memory = new MemoryBudget(this::reachableBytes,
+            limits.memoryBytesMax());
     private int stackBytes;
     private @Nullable Deviation deviation;
     private int serialNumber;
-    private @Nullable CallFrame frame;
+    /// The outermost frame is that of the host.
+    private CallFrame frame = new CallFrame(null, null);
     private final LuaTable stringMetatable = newTable();
     private LuaTable globals = newTable();
 
@@ -45,13 +51,23 @@ public final class LuaState {
         return new LuaTable(this, arraySize, hashSize);
     }
 
-    public LuaFunction newFunction(JavaFunction body) {
-        chargeMemory(64);
+    /// @param captured the values of the script that `body` refers to
+    public LuaFunction newFunction(JavaFunction body, Object... captured) {
+        chargeMemory(JAVA_FUNCTION_BYTES);
         return new LuaFunction(this) {
             @Override
             public @Nullable Object invoke(LuaState state, @Nullable Object[] arguments) {
                 state.chargeSteps(2);
-                return body.apply(new LuaArguments(state, arguments));
+                state.holdAllocations();
+                Object results = body.apply(new LuaArguments(state, arguments));
+                state.frame.isInJavaFunction = false;
+                return results;
+            }
+
+            @Override
+            protected void addTo(MemoryCount count) {
+                count.addBytes(JAVA_FUNCTION_BYTES);
+                count.add(captured);
             }
         };
     }
@@ -73,6 +89,12 @@ public final class LuaState {
         return LuaString.wrap(Arrays.copyOfRange(bytes, start, end));
     }
 
+    /// Makes a string without a copy, so the caller must not change the bytes.
+    public LuaString adoptString(byte[] bytes) {
+        chargeMemory((long) STRING_BYTES + bytes.length);
+        return LuaString.wrap(bytes);
+    }
+
     public LuaString newString(String text) {
         chargeMemory((long) STRING_BYTES + text.length());
         return LuaString.of(text);
@@ -88,6 +110,8 @@ public final class LuaState {
         try {
             useStack(JAVA_CALL_STACK_BYTES);
             frame = new CallFrame(caller, null);
+            frame.hold(function);
+            frame.hold(arguments);
             if (function instanceof LuaFunction direct) {
                 return direct.invoke(this, arguments);
             }
@@ -106,7 +130,7 @@ public final class LuaState {
     }
 
     public @Nullable Object[] prepend(@Nullable Object first, @Nullable Object[] rest) {
-        chargeValues(rest.length);
+        chargeValues(rest.length, rest);
         var all = new @Nullable Object[rest.length + 1];
         all[0] = first;
         System.arraycopy(rest, 0, all, 1, rest.length);
@@ -142,11 +166,57 @@ public final class LuaState {
 
     /// Charges memory that is about to be allocated, and the steps to fill it.
     public void chargeMemory(long bytes) {
-        if (bytes > memoryBytesLeft) {
-            throw new LuaLimitException(LuaLimitException.Resource.MEMORY);
-        }
-        memoryBytesLeft -= bytes;
+        memory.charge(bytes);
+        frame.javaFunctionBytes += bytes;
         chargeSteps(1 + bytes / BYTES_PER_STEP);
+    }
+
+    /// Takes back what the running Java function has charged for memory that it has dropped.
+    void releaseMemory(long bytes) {
+        memory.release(bytes);
+        frame.javaFunctionBytes -= bytes;
+    }
+
+    /// Charges the copies that Java makes of a text on its way into a message or a name.
+    public void chargeCopies(int textBytes) {
+        if (textBytes >= LONG_TEXT_BYTES) {
+            chargeMemory(2L * textBytes);
+        }
+    }
+
+    /// Counts all memory that is charged from here on as held, until the Java function returns.
+    public void holdAllocations() {
+        frame.isInJavaFunction = true;
+        frame.javaFunctionBytes = 0;
+    }
+
+    /// Counts what the running Java function has charged as held until the run ends. For compiled
+    /// code, whose size no value tells.
+    public void keepAllocations() {
+        memory.keep(frame.javaFunctionBytes);
+        frame.javaFunctionBytes = 0;
+    }
+
+    /// Makes [#memoryBytesUsed] what the run holds at this moment.
+    public void countMemory() {
+        memory.count();
+    }
+
+    private long reachableBytes() {
+        var count = new MemoryCount(this);
+        count.add(globals);
+        for (CallFrame at = frame; at != null; at = at.caller) {
+            chargeSteps(2);
+            at.addTo(count);
+        }
+        return count.total();
+    }
+
+    /// Like [#chargeValues(int)], for a copy of values that no variable refers to.
+    public void chargeValues(int count, @Nullable Object[] copied) {
+        CallFrame.Held before = frame.hold(copied);
+        chargeValues(count);
+        frame.held = before;
     }
 
     /// Charges for a list of arguments or results. A long list counts as memory, because every
@@ -162,8 +232,9 @@ public final class LuaState {
         return reportAtSteps - stepsLeft;
     }
 
+    /// Returns what the run held at the last count, and all that it has allocated since.
     public long memoryBytesUsed() {
-        return limits.memoryBytesMax() - memoryBytesLeft;
+        return memory.estimate();
     }
 
     /// Counts stack that a recursion is about to use, and raises `stack overflow` at the limit.
@@ -306,10 +377,10 @@ public final class LuaState {
         deviation = null;
         limits = newLimits;
         scheduleReport(0);
-        memoryBytesLeft = newLimits.memoryBytesMax();
+        memory.reset(newLimits.memoryBytesMax());
         stackBytes = 0;
         serialNumber = FIRST_SERIAL_NUMBER_OF_RUN;
-        frame = null;
+        frame = new CallFrame(null, null);
     }
 
     public LuaTable globals() {
@@ -320,11 +391,11 @@ public final class LuaState {
         this.globals = globals;
     }
 
-    public @Nullable CallFrame frame() {
+    public CallFrame frame() {
         return frame;
     }
 
-    public void setFrame(@Nullable CallFrame frame) {
+    public void setFrame(CallFrame frame) {
         this.frame = frame;
     }
 

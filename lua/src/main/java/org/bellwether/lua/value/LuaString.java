@@ -12,6 +12,10 @@ public final class LuaString implements Comparable<LuaString> {
     private final byte[] bytes;
     /// Zero until the first use.
     private int hash;
+    /// For [MemoryCount]. Runs on other threads may overwrite it in a constant, which then counts
+    /// once more.
+    @Nullable
+    Object mark;
 
     private LuaString(byte[] bytes) {
         this.bytes = bytes;

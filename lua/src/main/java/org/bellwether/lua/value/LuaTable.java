@@ -39,11 +39,8 @@ public final class LuaTable extends LuaObject {
         this.state = state;
         state.chargeSteps(2);
         state.chargeMemory(TABLE_BYTES);
-        if (arraySize > 0) {
-            growArray(arraySize);
-        }
-        if (hashSize > 0) {
-            allocateSlots(hashSize);
+        if (arraySize > 0 || hashSize > 0) {
+            resize(arraySize, hashSize);
         }
     }
 
@@ -225,6 +222,17 @@ public final class LuaTable extends LuaObject {
         }
     }
 
+    @Override
+    protected void addTo(MemoryCount count) {
+        count.addBytes(
+                TABLE_BYTES + (long) ELEMENT_BYTES * array.length
+                        + (long) SLOT_BYTES * keys.length);
+        count.addEach(array);
+        count.addEach(keys);
+        count.addEach(values);
+        count.add(metatable);
+    }
+
     private void requireWritable() {
         if (readOnly) {
             throw state.errorWithoutPosition(READ_ONLY_MESSAGE);
@@ -396,9 +404,9 @@ public final class LuaTable extends LuaObject {
         Object[] oldKeys = keys;
         @Nullable
         Object[] oldValues = values;
-        if (arraySize > oldArray.length) {
-            growArray(arraySize);
-        } else if (arraySize < oldArray.length) {
+        // One charge for both parts: a count of the memory must not find the table half moved.
+        chargeGrowth(arraySize, hashSize);
+        if (arraySize != oldArray.length) {
             array = Arrays.copyOf(oldArray, arraySize);
         }
         if (hashSize > 0 || oldKeys.length > 0) {
@@ -416,14 +424,17 @@ public final class LuaTable extends LuaObject {
         }
     }
 
-    private void growArray(int size) {
-        state.chargeMemory((long) ELEMENT_BYTES * (size - array.length));
-        array = Arrays.copyOf(array, size);
+    private void chargeGrowth(int arraySize, int hashSize) {
+        state.chargeMemory((long) ELEMENT_BYTES * Math.max(0, arraySize - array.length)
+                + (long) SLOT_BYTES * Math.max(0, slotsFor(hashSize) - keys.length));
+    }
+
+    private static int slotsFor(int keyCount) {
+        return keyCount == 0 ? 0 : 1 << bitsOf(keyCount);
     }
 
     private void allocateSlots(int count) {
-        int size = count == 0 ? 0 : 1 << bitsOf(count);
-        state.chargeMemory((long) SLOT_BYTES * Math.max(0, size - keys.length));
+        int size = slotsFor(count);
         keys = new Object[size];
         values = new Object[size];
         links = new int[size];

@@ -7,4 +7,9 @@ public final class LuaUserdata extends LuaObject {
     private LuaUserdata() {
         super(0);
     }
+
+    @Override
+    protected void addTo(MemoryCount count) {
+        // All runs share the only one.
+    }
 }

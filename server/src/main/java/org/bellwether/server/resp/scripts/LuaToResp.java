@@ -78,6 +78,7 @@ final class LuaToResp {
     /// Charges for a string that is written character by character.
     private LuaString charged(LuaString text) {
         requireRoom(text);
+        RespToLua.requireShortLine(text);
         state.chargeSteps(text.length() / 4);
         return text;
     }

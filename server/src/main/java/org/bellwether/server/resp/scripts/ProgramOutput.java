@@ -32,7 +32,14 @@ sealed interface ProgramOutput {
     record Publication(Bytes channel, Bytes message) {}
 
     default Bytes encode() {
-        var out = new FieldWriter(64).u8(FORMAT);
+        // A reply may be so long that the heap has no room for a buffer that grows.
+        var out = new FieldWriter(Math.toIntExact(FieldWriter.measure(this::write)));
+        write(out);
+        return Bytes.wrap(out.toBytes());
+    }
+
+    private void write(FieldWriter out) {
+        out.u8(FORMAT);
         switch (this) {
             case Finished(var replies, var readKeys, var readAt) -> {
                 out.u8(1).i32(replies.size());
@@ -49,7 +56,6 @@ sealed interface ProgramOutput {
             case WatchFailed() -> out.u8(2);
             case Stopped(var error) -> out.u8(3).text(error);
         }
-        return Bytes.wrap(out.toBytes());
     }
 
     /// @throws IllegalArgumentException if the output is not valid

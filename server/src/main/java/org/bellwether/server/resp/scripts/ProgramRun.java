@@ -46,7 +46,8 @@ final class ProgramRun implements CommandContext {
     private static final int MESSAGE_STEPS = 100;
     /// The length fields of a message or a key in the output.
     private static final int FIELD_BYTES = 8;
-    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+    /// The request, the changes and the reply to a command need the rest of the heap.
+    private static final long HEAP_SHARE_BYTES = Runtime.getRuntime().maxMemory() / 5;
 
     private final ScriptHost host;
     private final ProgramCode.Options options;
@@ -96,10 +97,10 @@ final class ProgramRun implements CommandContext {
         return draft.bytesMax();
     }
 
-    /// A script can hold the longest reply and a copy of it, unless the heap is small.
+    /// A script can hold the longest reply and two copies of it, unless the heap is small.
     int memoryBytesMax() {
         return (int) Math.max(Limits.SCRIPT_MEMORY_BYTES_MAX,
-                Math.min(2L * bytesMax(), HEAP_BYTES / 4));
+                Math.min(3L * bytesMax(), HEAP_SHARE_BYTES));
     }
 
     /// Counts work that is done, even beyond the limit.
@@ -111,6 +112,13 @@ final class ProgramRun implements CommandContext {
     void charge(long steps) {
         draft.addSteps(steps);
         if (stepsLeft() < 0) throw ScriptStoppedException.steps(stepsMax());
+    }
+
+    /// A script can pass one long string a thousand times.
+    void requireCommandFits(long argumentBytes) {
+        int bytesMax = Math.max(bytesMax(), Limits.STRING_BYTES_MAX);
+        if (argumentBytes > bytesMax)
+            throw ScriptStoppedException.limit(bytesMax + " bytes in one command");
     }
 
     void addOutput(long bytes) {

@@ -153,6 +153,7 @@ final class RedisApi {
         }
         state.chargeSteps(arguments.count());
         var words = new byte[arguments.count()][];
+        long bytes = 0;
         for (int i = 0; i < words.length; i++) {
             var value = arguments.get(i + 1);
             if (value instanceof Double number)
@@ -163,7 +164,9 @@ final class RedisApi {
             }
             state.chargeSteps(text.length() / ARGUMENT_BYTES_PER_STEP);
             words[i] = text.bytes();
+            bytes += text.length();
         }
+        Objects.requireNonNull(run).requireCommandFits(bytes);
         return Arguments.of(words);
     }
 

@@ -1,8 +1,10 @@
 package org.bellwether.server.resp.scripts;
 
+import org.bellwether.api.Limits;
 import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaString;
 import org.bellwether.lua.value.LuaTable;
+import org.bellwether.server.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the reply of a command into a Lua value, as Redis does. The reply comes from a [RespWriter], so it is well-formed.
@@ -29,8 +31,22 @@ final class RespToLua {
 
     static @Nullable String errorIn(@Nullable Object value) {
         return value instanceof LuaTable table && table.get(ERR) instanceof LuaString text
-                ? text.textBeforeZero()
+                ? lineOf(text)
                 : null;
+    }
+
+    /// Returns the text of an error or a status, which is copied several times on its way.
+    ///
+    /// @throws ScriptStoppedException if it is too long for that
+    static String lineOf(LuaString text) {
+        requireShortLine(text);
+        return text.textBeforeZero();
+    }
+
+    static void requireShortLine(LuaString text) {
+        if (text.length() > Limits.ANSWER_BYTES_MAX)
+            throw ScriptStoppedException
+                    .limit(Limits.ANSWER_BYTES_MAX + " bytes in an error or status");
     }
 
     static LuaTable tableWith(LuaState state, LuaString key, @Nullable Object value) {

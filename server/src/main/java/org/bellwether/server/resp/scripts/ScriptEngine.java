@@ -260,9 +260,9 @@ final class ScriptEngine {
     private String messageOf(LuaError error) {
         state.reset(LuaLimits.NONE);
         if (!(error.value() instanceof LuaTable table))
-            return "ERR " + LuaValues.describe(error.value()).textBeforeZero();
+            return "ERR " + RespToLua.lineOf(LuaValues.describe(error.value()));
         var message = state.toText(table.get(RespToLua.ERR));
-        return message == null ? "ERR unknown error" : message.textBeforeZero();
+        return message == null ? "ERR unknown error" : RespToLua.lineOf(message);
     }
 
     private LuaTable keys(ScriptCall call) {
@@ -276,8 +276,10 @@ final class ScriptEngine {
 
     private LuaTable strings(Arguments arguments, int first, int count) {
         var table = state.newTable(count, 0);
+        var held = state.frame().hold(table);
         for (int i = 0; i < count; i++)
-            table.set(i + 1, LuaString.wrap(arguments.raw(first + i)));
+            table.set(i + 1, state.adoptString(arguments.raw(first + i)));
+        state.frame().held = held;
         return table;
     }
 }
