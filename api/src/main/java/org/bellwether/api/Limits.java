@@ -182,7 +182,8 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int CHANGED_BLOCK_BYTES_MAX = 40 * 1024 * 1024;
     /// Work of a read that exceeds [#TURN_CALL_STEPS] and so runs in the background; less on a heap below 2.4 GB.
     public static final long LONG_READ_STEPS_MAX = 100_000_000;
-    /// The reply to such a read, or a twelfth of the heap if that is less.
+    /// The reply to such a read, or a twelfth of the heap if that is less; but as much as
+    /// [#WRITE_BYTES_MIN] if that is a sixth of the heap.
     public static final int LONG_READ_BYTES_MAX = 128 * 1024 * 1024;
 
     /// Keys that one [WaitingCall] waits for.

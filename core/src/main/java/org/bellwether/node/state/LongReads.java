@@ -25,6 +25,8 @@ final class LongReads {
     private static final int HEAP_BYTES_PER_STEP = 24;
     /// A reply exists up to three times while it grows and is copied.
     private static final int HEAP_PER_REPLY = 12;
+    /// A small heap gives a reply up to this share, so that a read can return what a write stored.
+    private static final int HEAP_PER_REPLY_MIN = 6;
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.FULL,
             "this node has not finished the long read in time");
 
@@ -50,7 +52,9 @@ final class LongReads {
         this.machine = state.machine();
         this.background = background;
         this.stepsMax = Math.min(Limits.LONG_READ_STEPS_MAX, heapBytes / HEAP_BYTES_PER_STEP);
-        this.replyBytesMax = (int) Math.min(Limits.LONG_READ_BYTES_MAX, heapBytes / HEAP_PER_REPLY);
+        this.replyBytesMax = Math.clamp(heapBytes / HEAP_PER_REPLY,
+                (int) Math.min(Limits.WRITE_BYTES_MIN, heapBytes / HEAP_PER_REPLY_MIN),
+                Limits.LONG_READ_BYTES_MAX);
     }
 
     void add(Read.Plain read, PendingRead caller) {

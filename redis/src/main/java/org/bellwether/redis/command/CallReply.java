@@ -16,12 +16,15 @@ public final class CallReply extends ReplyWriter {
     private static final int INITIAL_BYTES = 16;
     /// A type, a number of 20 characters, and a line end.
     private static final int LINE_BYTES_MAX = 23;
+    /// The first longer string of a reply does not count as [held][Work#hold].
+    private static final int LONG_STRING_BYTES = 4 << 20;
 
     private final boolean isResp3;
     private final Work work;
     private final int bytesMax;
     private byte[] bytes = new byte[INITIAL_BYTES + LINE_BYTES_MAX];
     private int length;
+    private boolean hasLongString;
 
     /// @param bytesMax the last string may exceed it
     CallReply(boolean isResp3, Work work, int bytesMax) {
@@ -41,6 +44,11 @@ public final class CallReply extends ReplyWriter {
         requireRoom(value.length);
         work.addBytes(value.length);
         line(type, value.length);
+        if (value.length > LONG_STRING_BYTES && !hasLongString) {
+            // One element of any length must fit into a reply, on the smallest heap too.
+            hasLongString = true;
+            bytes = Arrays.copyOf(bytes, Math.max(bytes.length, length + value.length + 2));
+        }
         append(value);
     }
 
@@ -91,7 +99,7 @@ public final class CallReply extends ReplyWriter {
     }
 
     Bytes toBytes() {
-        return Bytes.wrap(Arrays.copyOf(bytes, length));
+        return Bytes.wrap(length == bytes.length ? bytes : Arrays.copyOf(bytes, length));
     }
 
     @Override
@@ -139,7 +147,7 @@ public final class CallReply extends ReplyWriter {
     private void reserve(int more) {
         if (length + more <= bytes.length) return;
         int fullBytes = bytesMax + LINE_BYTES_MAX;
-        int capacity = Math.max(length + more, bytes.length < fullBytes
+        int capacity = Math.max(length + more, bytes.length < fullBytes && !hasLongString
                 ? Math.min(2 * bytes.length, fullBytes)
                 : bytes.length + bytes.length / 8);
         // The reply exists twice while it is copied.

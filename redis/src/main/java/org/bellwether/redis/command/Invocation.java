@@ -1,11 +1,14 @@
 package org.bellwether.redis.command;
 
 import org.bellwether.api.Bytes;
-import org.bellwether.api.StoreCall;
+import org.bellwether.api.Limits;
 import org.bellwether.api.RedisSignature;
 import org.bellwether.api.Result;
+import org.bellwether.api.StoreCall;
 import org.bellwether.machine.scope.CommandScope;
+import org.bellwether.machine.scope.RefusalException;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.request.RulesVersion;
 
 /// One run of a [Handler]: the arguments, the keys, and the reply.
 public final class Invocation extends CommandScope implements Arguments {
@@ -51,6 +54,16 @@ public final class Invocation extends CommandScope implements Arguments {
     /// Returns an argument that names a key.
     public Bytes key(int index) {
         return arguments.bytes(index);
+    }
+
+    /// Checks an element that the command stores, and that is none of its arguments.
+    ///
+    /// @throws RefusalException if no argument could be this long
+    public void checkElement(byte[] element) {
+        var tooLong = rulesVersion() >= RulesVersion.V5
+                ? Limits.checkString(element.length)
+                : limits().checkValue(element.length);
+        if (tooLong != null) throw new RefusalException(tooLong);
     }
 
     public CallReply reply() {

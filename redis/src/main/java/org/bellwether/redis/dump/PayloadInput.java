@@ -3,7 +3,6 @@ package org.bellwether.redis.dump;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.machine.number.Integers;
-import org.bellwether.machine.scope.RefusalException;
 import org.bellwether.machine.scope.StringValue;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.rdb.Packing;
@@ -69,8 +68,7 @@ final class PayloadInput {
     }
 
     private byte[] checked(byte[] element) {
-        var tooLong = call.limits().checkValue(element.length);
-        if (tooLong != null) throw new RefusalException(tooLong);
-        return element;
+        call.checkElement(element);
+        return call.work().held(element);
     }
 }

@@ -10,6 +10,7 @@ import java.util.ListIterator;
 import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.RefusalException;
@@ -22,12 +23,16 @@ import org.bellwether.redis.stream.StreamContent.Entry;
 import org.bellwether.redis.stream.StreamContent.Group;
 import org.bellwether.redis.stream.StreamContent.Pending;
 import org.bellwether.redis.stream.StreamId;
+import org.bellwether.request.RulesVersion;
 
 /// Reads one stream in the format that [StreamDumper] describes, or in that of Redis 5 or 7.2.
 final class StreamRestorer {
     /// See [Group#entriesRead].
     private static final long UNKNOWN = -1;
     private static final int PENDING_STEPS = 10;
+    // The objects of each, with those of its elements in the tree.
+    private static final int ENTRY_OBJECTS = 7;
+    private static final int PENDING_OBJECTS = 11;
 
     private final Invocation call;
     private final PayloadInput in;
@@ -98,12 +103,16 @@ final class StreamRestorer {
         entries.add(new Entry(id, fields));
     }
 
-    /// An entry is at most as large as `XADD` can make it.
+    /// An entry is at most as large as `XADD` can make it. Entries share the names of their fields
+    /// in a payload, so they may take far more memory than it.
     private void checkSize(List<byte[]> fields) {
         long bytes = StreamDumper.bytesOf(fields);
-        int bytesMax = call.limits().batchBytesMax();
+        int bytesMax = call.rulesVersion() >= RulesVersion.V5
+                ? Limits.WRITE_BYTES_MAX
+                : call.limits().batchBytesMax();
         if (bytes > bytesMax)
             throw new RefusalException(new Refusal.OverLimit("entry", bytes, bytesMax, "bytes"));
+        call.work().hold(ENTRY_OBJECTS, bytes + (long) Long.BYTES * fields.size());
     }
 
     private static byte[] next(ListIterator<byte[]> items) {
@@ -124,6 +133,7 @@ final class StreamRestorer {
         var unowned = new TreeMap<StreamId, Pending>();
         for (int left = in.fields.readCount(); left > 0; left--) {
             call.work().add(PENDING_STEPS);
+            call.work().hold(PENDING_OBJECTS, 0);
             var pending = new Pending(idIn(in.fields.readBytes(ID_BYTES)), in.fields.readFixed(),
                     in.fields.readNumber());
             require(unowned.put(pending.id(), pending) == null);

@@ -66,9 +66,11 @@ public final class StoredHash {
         var elements = new ArrayList<Element>();
         long sequence = 0;
         for (var field : live) {
+            scope.work().hold(4, (long) field.name().length + field.value().length);
             elements.add(new Element(hash.treeKey(field.name()),
                     FieldFormat.encode(field, isLarge ? 0 : sequence++)));
             if (field.expires()) {
+                scope.work().hold(2, field.name().length);
                 elements.add(new Element(FieldFormat.dateKey(field.expiresMillis(), field.name()),
                         Element.NONE));
             }

@@ -24,6 +24,7 @@ public final class ListElements {
     /// Replaces whatever a key holds with these elements. The caller announces the change.
     public static void store(Invocation call, Bytes key, List<byte[]> values) {
         call.work().add(values.size());
+        call.work().hold(values.size(), 0);
         var elements = new ArrayList<Element>(values.size());
         for (var value : values)
             elements.add(new Element(Element.NONE, value));

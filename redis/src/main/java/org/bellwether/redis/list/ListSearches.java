@@ -76,6 +76,7 @@ final class ListSearches {
         while (positions.size() < wanted) {
             long position = matches.next();
             if (position < 0) break;
+            call.work().hold(1, 0);
             positions.add(position);
         }
         remove(list, count < 0 ? positions : positions.reversed());

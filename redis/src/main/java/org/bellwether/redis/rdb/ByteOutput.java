@@ -43,6 +43,12 @@ final class ByteOutput {
         return Arrays.copyOf(bytes, length);
     }
 
+    /// Removes all bytes, and frees their memory.
+    void clear() {
+        bytes = new byte[INITIAL_BYTES];
+        length = 0;
+    }
+
     private void reserve(int more) {
         // The spare bytes let a footer follow a long string without another copy.
         if (more > bytes.length - length)

@@ -54,10 +54,12 @@ public final class RdbWriter {
         out.littleEndian(number, 1 << size);
     }
 
-    /// Adds the version and the checksum, and returns the payload.
+    /// Adds the version and the checksum, and returns the payload. The writer is then empty.
     public byte[] finish(int version) {
         out.littleEndian(version, Short.BYTES);
         out.littleEndian(out.checksum(), Long.BYTES);
-        return out.toArray();
+        var payload = out.toArray();
+        out.clear();
+        return payload;
     }
 }

@@ -54,7 +54,7 @@ public final class StoredSet {
     public static boolean store(Invocation call, Bytes key, List<byte[]> members) {
         var treeKeys = new ArrayList<byte[]>();
         for (var member : members)
-            treeKeys.add(HashOrder.key(MEMBERS, member, call.work()));
+            treeKeys.add(call.work().held(HashOrder.key(MEMBERS, member, call.work())));
         var unique = sortedOnce(treeKeys, treeKeys.size(), call.work());
         load(call, key, unique);
         return unique.size() == members.size();
@@ -63,6 +63,7 @@ public final class StoredSet {
     /// @param treeKeys in their order, each once
     static StoredCollection load(Invocation call, Bytes key, List<byte[]> treeKeys) {
         call.work().add(treeKeys.size());
+        call.work().hold(treeKeys.size(), 0);
         var elements = new ArrayList<Element>(treeKeys.size());
         for (var treeKey : treeKeys)
             elements.add(new Element(treeKey, Element.NONE));

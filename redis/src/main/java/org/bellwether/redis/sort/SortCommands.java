@@ -180,8 +180,7 @@ public final class SortCommands {
 
     private byte[] asElement(byte @Nullable [] value) {
         if (value == null) return Element.NONE;
-        var tooLong = call.limits().checkValue(value.length);
-        if (tooLong != null) throw new RefusalException(tooLong);
+        call.checkElement(value);
         return value;
     }
 

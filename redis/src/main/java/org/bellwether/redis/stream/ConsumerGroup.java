@@ -183,6 +183,7 @@ final class ConsumerGroup {
                 inGroup.next();
             } while (cursor.position() < own.to()
                     && StreamId.atEndOf(cursor.key()).equals(StreamId.atEndOf(inGroup.key())));
+            stream.scope.work().hold(1, 0);
             runs.add(new Span(from, inGroup.position()));
         }
         return runs;

@@ -1,8 +1,10 @@
 package org.bellwether.redis.string;
 
 import java.util.BitSet;
+import org.bellwether.api.Limits;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.StringValue;
+import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.redis.command.CallReply;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
@@ -76,7 +78,11 @@ final class CommonSubsequence {
         if (wantsLength && wantsMatches)
             throw new CommandError(
                     "ERR If you want both the length and indexes, please just use IDX.");
-        call.work().add((first.length + 1L) * (second.length + 1L) / CELLS_PER_STEP);
+        long steps = (first.length + 1L) * (second.length + 1L) / CELLS_PER_STEP;
+        call.work().add(steps);
+        // Nothing interrupts the comparison, so it has a limit also where steps have none.
+        if (steps > Limits.LONG_READ_STEPS_MAX)
+            throw new WorkLimitException("command", steps, Limits.LONG_READ_STEPS_MAX, "steps");
         call.work().hold(1, (long) first.length * second.length / Byte.SIZE);
         var table = new CommonSubsequence(first, second);
         if (wantsMatches) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.redis.collection.Doubles;
 import org.bellwether.redis.command.Handler;
@@ -129,6 +130,13 @@ final class Combination {
     }
 
     private List<ScoredMember> union() {
+        var result = new ArrayList<ScoredMember>();
+        call.work().releaseAfter(() -> result.addAll(unionByMember().values()));
+        result.forEach(each -> each.heldBy(call.work()));
+        return result;
+    }
+
+    private Map<Bytes, ScoredMember> unionByMember() {
         var union = new LinkedHashMap<Bytes, ScoredMember>();
         for (var operand : operands) {
             for (var elements = operand.iterator(); elements.hasNext();) {
@@ -143,7 +151,7 @@ final class Combination {
                     call.work().hold(ENTRY_OBJECTS, next.member().length);
             }
         }
-        return new ArrayList<>(union.values());
+        return union;
     }
 
     private List<ScoredMember> intersection() {

@@ -42,6 +42,7 @@ public final class StoredSortedSet {
     private static final int COMPACT_MEMBER_BYTES_MAX = 64;
     /// The keys and objects of one member in a new tree.
     private static final int LOAD_STEPS = 10;
+    private static final int LOAD_OBJECTS = 6;
     /// A command removes the entries of a range of up to this many members itself, until it has used this many steps.
     private static final int REMOVED_MEMBERS_MAX = 2_000;
     private static final int REMOVING_STEPS_MAX = 300_000;
@@ -317,6 +318,8 @@ public final class StoredSortedSet {
     /// @return false if a member occurs twice
     private boolean load(List<ScoredMember> elements) {
         work.add((long) LOAD_STEPS * elements.size());
+        for (var each : elements)
+            work.hold(LOAD_OBJECTS, 2L * each.member().length);
         var rows = new ArrayList<Element>(2 * elements.size());
         var ordered = new ArrayList<>(elements);
         ScoredMember.sort(ordered, work);
