@@ -45,6 +45,11 @@ public class ForwardingStorage implements Storage {
     }
 
     @Override
+    public List<Change> prepare(List<Change> changes) {
+        return real.prepare(changes);
+    }
+
+    @Override
     public void commit(List<Change> changes, CommitMetadata metadata) {
         real.commit(changes, metadata);
     }

@@ -99,12 +99,20 @@ public final class MemoryStorage implements Storage {
     }
 
     @Override
+    public List<Change> prepare(List<Change> changes) {
+        return new Expiries.Sorted(changes);
+    }
+
+    @Override
     public void commit(List<Change> changes, CommitMetadata next) {
         requireForward(next);
         forgetClosedViews();
         requireRoom(changes, next);
-        for (var change : changes) {
-            expiries.update(change.key(), change.before(), change.value());
+        expiries.update(changes);
+        for (int i = 0; i < changes.size(); i++) {
+            if (i % RowIndex.WARMED_MAX == 0 && changes instanceof PreparedChanges)
+                warm(changes.subList(i, Math.min(changes.size(), i + RowIndex.WARMED_MAX)));
+            var change = changes.get(i);
             if (change.value() == null) {
                 rows.remove(change.key());
             } else {
@@ -113,6 +121,11 @@ public final class MemoryStorage implements Storage {
         }
         metadata = next;
         heldBytes = bytesHeld();
+    }
+
+    /// The rows of a large commit have left the processor's caches since they were read.
+    private void warm(List<Change> next) {
+        rows.warm(next.stream().map(Change::key).toList());
     }
 
     private void requireRoom(List<Change> changes, CommitMetadata next) {

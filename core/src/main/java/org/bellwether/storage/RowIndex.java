@@ -29,7 +29,7 @@ public final class RowIndex {
     private static final int PARTS = 64;
     /// The upper bits of a slot's number are the number of its part.
     private static final int PART_AT = 25;
-    private static final int WARMED_MAX = 64;
+    static final int WARMED_MAX = 64;
     private static final int LINE_BYTES = 64;
     private static final int WARM_BYTES = 4 * LINE_BYTES;
     private static final long MARK = 1L << 31;

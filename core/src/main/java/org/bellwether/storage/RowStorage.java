@@ -35,6 +35,14 @@ public interface RowStorage extends RowReader {
         done.run();
     }
 
+    /// Does a part of the work of a large [#commit] or [#replace] in advance, which would otherwise
+    /// hold the event loop for seconds. It can be called on any thread, and uses no stored rows.
+    ///
+    /// @return the same changes, for one successful commit
+    default List<Change> prepare(List<Change> changes) {
+        return changes;
+    }
+
     /// Applies changes to different keys and replaces the metadata, atomically. The caller must ensure that the
     /// metadata's checksum matches the new rows.
     ///

@@ -1,34 +1,43 @@
 package org.bellwether.storage;
 
+import java.util.Arrays;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Versioned;
-import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.jspecify.annotations.Nullable;
 
 /// A range of rows, in order, in the format for snapshots and saved tables; see `docs/formats.md`.
+/// A value that is longer than a slice stays apart, so that it is never copied as a whole.
 ///
-/// @param keys number of rows
-/// @param next first key of the next slice; null if this slice contains the last row
-public record Slice(byte[] rows, int keys, @Nullable Bytes next) {
+/// @param rows      the encoded rows, up to where `longValue` begins
+/// @param longValue the value of the last row if it is long; otherwise empty
+/// @param keys      number of rows
+/// @param next      first key of the next slice; null if this slice contains the last row
+record Slice(byte[] rows, Bytes longValue, int keys, @Nullable Bytes next) {
+    /// More than any value: a row holds at most what one write has changed.
+    static final int VALUE_BYTES_MAX = Limits.WRITE_BYTES_MAX + (1 << 20);
     private static final int NUMBERS_BYTES = 4 + 4 + 4 * 8;
 
-    /// Reads rows from a view, starting at `from`: at least one if there is one, and as many as `bytesMin` requires.
-    public static Slice read(View view, Bytes from, int bytesMin) {
-        return read(view, from, bytesMin, (_, _) -> true);
-    }
-
+    /// Reads rows from a view, starting at `from`: at least one if there is one, and as many as
+    /// `bytesMin` requires.
+    ///
     /// @param visitor gets each of these rows too; its return value is ignored
-    public static Slice read(View view, Bytes from, int bytesMin, View.Visitor visitor) {
+    static Slice read(View view, Bytes from, int bytesMin, View.Visitor visitor) {
         var rows = new FieldWriter(bytesMin + bytesMin / 8);
         int[] keys = {0};
-        var next = view.scan(from, (key, value) -> {
-            rows.raw(numbers(key, value)).raw(key.array()).raw(value.value().array());
-            visitor.visit(key, value);
+        Bytes[] longValue = {Bytes.EMPTY};
+        var next = view.scan(from, (key, row) -> {
+            rows.raw(numbers(key, row)).raw(key.array());
+            visitor.visit(key, row);
             keys[0]++;
-            return rows.length() < bytesMin;
+            if (row.value().length() > bytesMin) {
+                longValue[0] = row.value();
+                return false;
+            }
+            return rows.raw(row.value().array()).length() < bytesMin;
         });
-        return new Slice(rows.toBytes(), keys[0], next);
+        return new Slice(rows.toBytes(), longValue[0], keys[0], next);
     }
 
     /// Returns the header of a row, which precedes the key and the value.
@@ -38,21 +47,16 @@ public record Slice(byte[] rows, int keys, @Nullable Bytes next) {
                 .i64(value.version()).i64(value.expires()).toBytes();
     }
 
-    /// Passes encoded rows to a visitor, in order; its return value is ignored.
-    ///
-    /// @throws IllegalArgumentException if the rows are damaged
-    public static void visit(byte[] rows, View.Visitor visitor) {
-        var in = new FieldReader(rows);
-        while (!in.isAtEnd()) {
-            int keyBytes = in.i32();
-            int valueBytes = in.i32();
-            var created = in.revision();
-            var modified = in.revision();
-            long version = in.i64();
-            long expires = in.i64();
-            var key = Bytes.wrap(in.raw(keyBytes));
-            visitor.visit(key, new Versioned(Bytes.wrap(in.raw(valueBytes)), created, modified,
-                    version, expires));
-        }
+    /// Returns up to `bytesMax` bytes of the long value, from an offset on.
+    byte[] partOfValue(int from, int bytesMax) {
+        int count = Math.min(bytesMax, longValue.length() - from);
+        return Arrays.copyOfRange(longValue.array(), from, from + count);
+    }
+
+    /// Returns the rows with the long value in its place.
+    byte[] whole() {
+        if (longValue.isEmpty()) return rows;
+        return new FieldWriter(rows.length + longValue.length()).raw(rows).raw(longValue.array())
+                .toBytes();
     }
 }

@@ -20,8 +20,9 @@ public final class TableFormat {
     private static final int FIXED_BYTES = 8;
     private static final int NUMBERS_BYTES = 48;
     private static final int BLOCK_HEADER_BYTES = 8;
-    /// Much larger than any row; checked before memory is allocated.
-    private static final int BLOCK_BYTES_MAX = 64 << 20;
+    // These are checked before memory is allocated.
+    private static final int ORIGIN_BYTES_MAX = 64 << 20;
+    private static final int BLOCK_BYTES_MAX = Slice.VALUE_BYTES_MAX + 2 * BLOCK_BYTES;
 
     private TableFormat() {}
 
@@ -51,9 +52,14 @@ public final class TableFormat {
 
     /// Encodes tables part by part, and reads them meanwhile.
     public static final class Encoder {
+        private static final Slice END = new Slice(new byte[0], Bytes.EMPTY, 0, null);
+
         private final View tables;
         private @Nullable Head head;
         private @Nullable Bytes from = Bytes.EMPTY;
+        /// The rows of the last block, and how much of their long value was returned.
+        private Slice block = END;
+        private int valueAt;
         private boolean isComplete;
 
         public Encoder(Head head, View tables) {
@@ -68,19 +74,31 @@ public final class TableFormat {
                 head = null;
                 return first;
             }
+            if (valueAt < block.longValue().length()) {
+                var part = block.partOfValue(valueAt, BLOCK_BYTES);
+                valueAt += part.length;
+                return part;
+            }
             while (from != null) {
-                var slice = Slice.read(tables, from, BLOCK_BYTES);
+                var slice = Slice.read(tables, from, BLOCK_BYTES, (_, _) -> true);
                 from = slice.next();
-                if (slice.keys() > 0) return block(slice.rows());
+                if (slice.keys() > 0) return begin(slice);
             }
             if (isComplete) return new byte[0];
             isComplete = true;
-            return block(new byte[0]);
+            return begin(END);
         }
 
-        private static byte[] block(byte[] rows) {
-            return ByteBuffer.allocate(BLOCK_HEADER_BYTES + rows.length).putInt(rows.length)
-                    .putInt(crc(rows, rows.length)).put(rows).array();
+        /// Returns a block up to its long value.
+        private byte[] begin(Slice slice) {
+            block = slice;
+            valueAt = 0;
+            var crc = new CRC32C();
+            crc.update(slice.rows());
+            crc.update(slice.longValue().array());
+            return ByteBuffer.allocate(BLOCK_HEADER_BYTES + slice.rows().length)
+                    .putInt(slice.rows().length + slice.longValue().length())
+                    .putInt((int) crc.getValue()).put(slice.rows()).array();
         }
     }
 
@@ -136,7 +154,7 @@ public final class TableFormat {
             var bytes = next(numbersBytes(dated));
             var numbers = ByteBuffer.wrap(bytes);
             int originBytes = numbers.getInt(24);
-            if (originBytes < 0 || originBytes > BLOCK_BYTES_MAX)
+            if (originBytes < 0 || originBytes > ORIGIN_BYTES_MAX)
                 throw damaged(32, "an invalid length of " + originBytes);
             var origin = nextOfLength(originBytes, "the header gives its origin");
             var crc = new CRC32C();
@@ -161,6 +179,10 @@ public final class TableFormat {
 
         TableChecksum rows(View.Visitor visitor) throws IOException {
             var sum = new TableChecksum.Sum();
+            var decoder = new SliceDecoder((key, value) -> {
+                sum.add(key, value);
+                return visitor.visit(key, value);
+            });
             while (true) {
                 long at = offset;
                 var header = ByteBuffer.wrap(next(BLOCK_HEADER_BYTES));
@@ -172,10 +194,8 @@ public final class TableFormat {
                     throw damaged(at, "a block fails its checksum");
                 if (length == 0) return sum.checksum();
                 try {
-                    Slice.visit(rows, (key, value) -> {
-                        sum.add(key, value);
-                        return visitor.visit(key, value);
-                    });
+                    decoder.decode(rows);
+                    decoder.end();
                 } catch (IllegalArgumentException bad) {
                     throw damaged(at, String.valueOf(bad.getMessage()));
                 }

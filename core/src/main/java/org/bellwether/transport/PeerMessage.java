@@ -124,7 +124,7 @@ public sealed interface PeerMessage {
     /// The first response of a transfer.
     record SnapshotBegin(long transfer, SnapshotHead head) implements OfSnapshot {}
 
-    /// @param rows rows in key order, encoded as a [org.bellwether.storage.Slice]
+    /// @param rows rows in key order, from a [org.bellwether.storage.SliceEncoder]
     /// @param last whether this is the last slice
     record SnapshotSlice(long transfer, int part, boolean last,
             byte[] rows) implements OfSnapshot {}

@@ -51,7 +51,7 @@ import org.bellwether.raft.Message;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.MemoryStorage;
-import org.bellwether.storage.Slice;
+import org.bellwether.storage.SliceEncoder;
 import org.bellwether.storage.Stamp;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.SnapshotHead;
@@ -148,7 +148,7 @@ class OlderSnapshotTest implements Loop, Transport {
             assertNull(early.get(), "the tables are behind");
 
             receiver().received(FIRST, new PeerMessage.SnapshotSlice(transfer, 1, true,
-                    Slice.read(state, Bytes.EMPTY, 1 << 20).rows()));
+                    new SliceEncoder(state, 1 << 20, (_, _) -> true).next().bytes()));
             runAll(background);
             tables.commitFault = FaultyStorage.CommitFault.NONE;
             pass(Duration.ofMillis(20));

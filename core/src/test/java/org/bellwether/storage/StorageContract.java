@@ -35,6 +35,50 @@ public abstract class StorageContract extends RowStorageContract {
     /// Returns the folder with the storage's files; null if it has none.
     protected abstract @Nullable Path files();
 
+    /// The commit has rows of all sizes, and is larger than any buffer that RocksDB gets through
+    /// the heap.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void largePreparedCommitIsReadAsItWasWritten(boolean replaces) {
+        var random = new SplittableRandom(7);
+        var expected = new TreeMap<Bytes, Versioned>();
+        var changes = new ArrayList<RowStorage.Change>();
+        var expiring = new Versioned(A, new Revision(1), new Revision(1), 1, 5);
+        commit(1, List.of(TestCommits.change(A, expiring), TestCommits.change(B, value(1))));
+        if (!replaces) {
+            changes.add(new RowStorage.Change(A, expiring, null));
+            expected.put(B, value(1));
+        }
+        for (int i = 0; i < 3_000; i++) {
+            var bytes = new byte[i == 1_000 ? 25 << 20 : random.nextInt(i < 10 ? 400_000 : 3_000)];
+            random.nextBytes(bytes);
+            var row = new Versioned(Bytes.wrap(bytes), new Revision(2), new Revision(2), 1,
+                    i % 1_000 == 0 ? 9_000 - i : Versioned.NEVER);
+            changes.add(new RowStorage.Change(Bytes.utf8("row " + i), null, row));
+            expected.put(Bytes.utf8("row " + i), row);
+        }
+        var metadata = TestCommits.of(2, new Revision(2), expected);
+
+        if (replaces) {
+            storage.replace(storage.prepare(changes), metadata);
+        } else {
+            storage.commit(storage.prepare(changes), metadata);
+        }
+
+        Runnable check = () -> {
+            assertTrue(expected.equals(contents()));
+            expected.forEach((key, row) -> assertTrue(row.equals(storage.get(key)), key::toString));
+            assertEquals(Stream.of("row 2000", "row 1000", "row 0").map(Bytes::utf8).toList(),
+                    storage.expiredKeys(9_000, 10));
+        };
+        check.run();
+        try (var view = storage.view()) {
+            if (storage.flush(view) == 0) return;
+        }
+        reopen();
+        check.run();
+    }
+
     // Views.
 
     @Test

@@ -75,7 +75,7 @@ public final class TableFormatTarget implements FuzzTarget {
             file.get(start, rows);
             file.putInt(at + Integer.BYTES, crc(rows));
             try {
-                Slice.visit(rows, sum);
+                new SliceDecoder(sum).decode(rows);
             } catch (RuntimeException damaged) {
                 break; // The decoder meets the same exception.
             }

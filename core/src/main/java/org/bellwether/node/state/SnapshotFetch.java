@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.Versioned;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Event;
 import org.bellwether.storage.Restore;
-import org.bellwether.storage.Slice;
+import org.bellwether.storage.SliceDecoder;
 import org.bellwether.storage.SnapshotStorage;
 import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageFullException;
@@ -80,6 +82,8 @@ final class SnapshotFetch {
         final boolean repair;
         /// Checksum of the received rows. Used by the background thread.
         final TableChecksum.Sum sum = new TableChecksum.Sum();
+        /// Used by the background thread.
+        final SliceDecoder slices = new SliceDecoder(this::store);
         long heardNanos;
         long askedNanos;
         int part;
@@ -99,6 +103,11 @@ final class SnapshotFetch {
             this.from = from;
             this.transfer = transfer;
             this.heardNanos = now;
+        }
+
+        private boolean store(Bytes key, Versioned value) {
+            if (restore != null) restore.put(key, value);
+            return sum.visit(key, value);
         }
     }
 
@@ -189,22 +198,13 @@ final class SnapshotFetch {
         now.hasArrived = slice.last();
         now.unstored++;
         background.run(() -> {
-            store(now, slice.rows());
+            now.slices.decode(slice.rows());
             return now;
         }, _ -> {
             now.unstored--;
             if (!now.ended) next(now);
         }, failed -> failed(now, failed));
         if (now.unstored < UNSTORED_MAX) next(now);
-    }
-
-    private static void store(Transfer now, byte[] rows) {
-        var restore = now.restore;
-        if (restore == null) return;
-        Slice.visit(rows, (key, value) -> {
-            restore.put(key, value);
-            return now.sum.visit(key, value);
-        });
     }
 
     private void next(Transfer now) {
@@ -236,6 +236,7 @@ final class SnapshotFetch {
         background.run(() -> {
             var restore = now.restore;
             if (restore == null) throw new IllegalStateException("nothing was restored");
+            now.slices.end();
             var announced = head.metadata().checksum();
             if (!now.sum.checksum().equals(announced)) {
                 throw new IllegalArgumentException("it has " + now.sum.checksum()

@@ -4,14 +4,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Raft;
-import org.bellwether.storage.Slice;
+import org.bellwether.storage.SliceEncoder;
 import org.bellwether.storage.SnapshotStorage;
 import org.bellwether.storage.TableChecksum;
 import org.bellwether.storage.View;
@@ -44,7 +43,7 @@ public final class SnapshotSource {
     private long nextSliceNanos;
 
     /// The transfer to one peer.
-    private static final class OutgoingTransfer {
+    private final class OutgoingTransfer {
         final NodeId to;
         final long transfer;
         final View view;
@@ -53,9 +52,9 @@ public final class SnapshotSource {
         final long bytesApplied;
         /// Checksum of the rows that were read. Used by the background thread.
         final TableChecksum.Sum sum = new TableChecksum.Sum();
-        /// First key of the next slice; null after the last one.
-        @Nullable
-        Bytes next = Bytes.EMPTY;
+        /// Used by the background thread.
+        final SliceEncoder slices;
+        boolean hasSentAll;
         /// Number of the last slice that was sent.
         int part;
         PeerMessage lastSent;
@@ -65,15 +64,16 @@ public final class SnapshotSource {
         long keys;
         long bytes;
 
-        OutgoingTransfer(NodeId to, long transfer, View view, SnapshotHead head, long bytesApplied,
-                long now) {
+        OutgoingTransfer(NodeId to, long transfer, View view, SnapshotHead head,
+                long bytesApplied) {
+            this.slices = new SliceEncoder(view, config.sliceBytes(), sum);
             this.to = to;
             this.transfer = transfer;
             this.view = view;
             this.head = head;
-            this.startedNanos = now;
+            this.startedNanos = loop.nanoTime();
             this.bytesApplied = bytesApplied;
-            this.usedNanos = now;
+            this.usedNanos = startedNanos;
             this.lastSent = new PeerMessage.SnapshotBegin(transfer, head);
         }
     }
@@ -105,8 +105,8 @@ public final class SnapshotSource {
         sending.usedNanos = loop.nanoTime();
         if (request.part() == sending.part) {
             context.send(from, sending.lastSent);
-        } else if (request.part() == sending.part + 1 && sending.next != null) {
-            readNext(sending, sending.next);
+        } else if (request.part() == sending.part + 1 && !sending.hasSentAll) {
+            readNext(sending);
         }
     }
 
@@ -128,27 +128,25 @@ public final class SnapshotSource {
         var view = storage.view();
         var head = new SnapshotHead(core.termAt(applied), context.appliedMembership(),
                 view.metadata());
-        var sending = new OutgoingTransfer(from, transfer, view, head, bytesApplied,
-                loop.nanoTime());
+        var sending = new OutgoingTransfer(from, transfer, view, head, bytesApplied);
         transfers.put(from, sending);
         context.send(from, sending.lastSent);
     }
 
-    private void readNext(OutgoingTransfer sending, Bytes from) {
+    private void readNext(OutgoingTransfer sending) {
         if (sending.reading) return;
         sending.reading = true;
-        background.run(() -> Slice.read(sending.view, from, config.sliceBytes(),
-                sending.sum), slice -> {
-                    long wait = nextSliceNanos - loop.nanoTime();
-                    delayNextSlice(slice.rows().length);
-                    if (wait <= 0) {
-                        send(sending, slice);
-                    } else {
-                        loop.schedule(Duration.ofNanos(wait), () -> send(sending, slice));
-                    }
-                }, failed -> {
-                    if (!sending.closed) context.fail(failed);
-                });
+        background.run(sending.slices::next, slice -> {
+            long wait = nextSliceNanos - loop.nanoTime();
+            delayNextSlice(slice.bytes().length);
+            if (wait <= 0) {
+                send(sending, slice);
+            } else {
+                loop.schedule(Duration.ofNanos(wait), () -> send(sending, slice));
+            }
+        }, failed -> {
+            if (!sending.closed) context.fail(failed);
+        });
     }
 
     /// Delays the next slice by the time that this one takes at the configured rate. The actual
@@ -161,23 +159,23 @@ public final class SnapshotSource {
         nextSliceNanos = Math.min(after, now + WAIT_MAX.toNanos());
     }
 
-    private void send(OutgoingTransfer sending, Slice slice) {
+    private void send(OutgoingTransfer sending, SliceEncoder.Encoded slice) {
         if (sending.closed || context.core() == null) return;
         sending.reading = false;
-        if (slice.next() == null && !isIntact(sending)) {
+        if (slice.isLast() && !isIntact(sending)) {
             context.send(sending.to, new PeerMessage.SnapshotGone(sending.transfer));
             close(sending);
             transfers.remove(sending.to, sending);
             damaged.accept(sending.sum.checksum());
             return;
         }
-        sending.next = slice.next();
+        sending.hasSentAll = slice.isLast();
         sending.part++;
         sending.keys += slice.keys();
-        sending.bytes += slice.rows().length;
+        sending.bytes += slice.bytes().length;
         sending.usedNanos = loop.nanoTime();
         sending.lastSent = new PeerMessage.SnapshotSlice(sending.transfer, sending.part,
-                slice.next() == null, slice.rows());
+                slice.isLast(), slice.bytes());
         context.send(sending.to, sending.lastSent);
     }
 
@@ -204,7 +202,7 @@ public final class SnapshotSource {
     @Nullable
     public Progress progress(NodeId to) {
         var sending = transfers.get(to);
-        return sending == null || sending.next == null
+        return sending == null || sending.hasSentAll
                 ? null
                 : new Progress(sending.keys, sending.head.metadata().keys(), sending.bytes,
                         sending.head.position().index(), sending.startedNanos);

@@ -6,8 +6,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.bellwether.api.Bytes;
 import org.bellwether.storage.CommitMetadata;
-import org.bellwether.storage.Storage;
+import org.bellwether.storage.PreparedChanges;
+import org.bellwether.storage.RowIndex;
 import org.bellwether.storage.RowStorage.Change;
+import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /// The commits that RocksDB does not have yet: the buffer that is being filled, and the frozen buffers before it.
@@ -23,13 +25,36 @@ final class Backlog {
         return Math.clamp(heapBytes / 7, 64 << 20, 128 << 20);
     }
 
-    private CommitBuffer filling = new CommitBuffer(false);
+    private CommitBuffer filling = new CommitBuffer();
     /// Newest first.
     private final AtomicReference<List<CommitBuffer>> frozen = new AtomicReference<>(List.of());
     private final AtomicLong frozenBytes = new AtomicLong();
 
-    void commit(List<Change> changes, CommitMetadata metadata) {
-        filling.commit(changes, metadata);
+    /// The changes of one commit, in a buffer of their own.
+    static final class Buffered extends PreparedChanges {
+        private final CommitBuffer buffer = new CommitBuffer();
+
+        Buffered(List<Change> changes) {
+            super(changes);
+            buffer.add(changes);
+        }
+    }
+
+    /// Whether a commit begins a new buffer. The caller must [#freeze] the earlier ones first.
+    static boolean needsNewBuffer(List<Change> changes, boolean replaces) {
+        return replaces || changes instanceof Buffered;
+    }
+
+    /// @param replaces whether nothing older counts
+    void commit(List<Change> changes, CommitMetadata metadata, boolean replaces) {
+        if (needsNewBuffer(changes, replaces) && !filling.isEmpty())
+            throw new IllegalStateException("earlier commits are not frozen");
+        if (changes instanceof Buffered buffered) {
+            filling = buffered.buffer;
+        } else {
+            filling.add(changes);
+        }
+        filling.commit(metadata, replaces);
     }
 
     /// Calls [RowIndex#warm] for the buffer of the next commit.
@@ -37,18 +62,11 @@ final class Backlog {
         filling.warm(keys);
     }
 
-    /// Commits changes after which nothing older counts. Earlier commits are frozen.
-    void replace(List<Change> changes, CommitMetadata metadata) {
-        freeze();
-        filling = new CommitBuffer(true);
-        filling.commit(changes, metadata);
-    }
-
     /// Freezes everything that was committed so far.
     void freeze() {
         if (filling.isEmpty()) return;
         var ended = filling;
-        filling = new CommitBuffer(false);
+        filling = new CommitBuffer();
         frozenBytes.addAndGet(ended.bytes());
         frozen.updateAndGet(before -> {
             var now = new ArrayList<CommitBuffer>(before.size() + 1);

@@ -3,11 +3,13 @@ package org.bellwether.storage.rocksdb;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Versioned;
 import org.rocksdb.WriteBatch;
 
 /// Builds a [WriteBatch] directly in its binary format, because a native call for every row takes as long as the
 /// write itself. The format is a sequence number of 8 bytes, a count of 4 bytes, and the [BatchRecord]s.
-final class BatchWriter {
+final class BatchWriter implements Batch {
     private static final int COUNT_AT = 8;
     private static final int HEADER_BYTES = COUNT_AT + 4;
     private static final int FIRST_BYTES = 64 * 1024;
@@ -17,17 +19,26 @@ final class BatchWriter {
     private ByteBuffer bytes = ByteBuffer.allocate(FIRST_BYTES).position(HEADER_BYTES);
     private int count;
 
-    void put(byte[] key, byte[] value) {
+    @Override
+    public void put(byte[] key, byte[] value) {
         record(BatchRecord.PUT, key, value);
     }
 
-    void delete(byte[] key) {
+    @Override
+    public void putRow(Bytes key, Versioned row) {
+        begin(RowRecords.bytesMax(key, row));
+        RowRecords.write(bytes, key, row);
+    }
+
+    @Override
+    public void delete(byte[] key) {
         begin(BatchRecord.bytesMax(key.length, 0));
         bytes.put(BatchRecord.DELETE);
         string(key);
     }
 
-    void deleteRange(byte[] from, byte[] end) {
+    @Override
+    public void deleteRange(byte[] from, byte[] end) {
         record(BatchRecord.DELETE_RANGE, from, end);
     }
 
@@ -43,8 +54,8 @@ final class BatchWriter {
         bytes.put(string);
     }
 
-    /// Appends an existing record.
-    void copy(byte[] from, int at, int length) {
+    @Override
+    public void copy(byte[] from, int at, int length) {
         begin(length);
         bytes.put(from, at, length);
     }
@@ -60,7 +71,8 @@ final class BatchWriter {
 
     /// Returns a batch with everything since the last call. If the buffer is more than half full, it is padded
     /// instead of copied, because RocksDB accepts only whole arrays and a copy would take megabytes of the heap.
-    WriteBatch take() {
+    @Override
+    public WriteBatch take() {
         bytes.duplicate().order(ByteOrder.LITTLE_ENDIAN).putInt(COUNT_AT, count);
         boolean isFull = bytes.position() > bytes.capacity() / 2;
         if (isFull) BatchRecord.pad(bytes);

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.RowIndex;
 import org.bellwether.storage.RowStorage.Change;
 import org.jspecify.annotations.Nullable;
 
@@ -22,18 +23,13 @@ final class CommitBuffer {
 
     private static final byte[] NOTHING = {};
 
-    private final boolean replacesAll;
+    private boolean replacesAll;
     private final FlatRows rows = new FlatRows();
     private final SortedMap<ExpiryRow, Boolean> expiries = new TreeMap<>();
     private CommitMetadata metadata = CommitMetadata.NONE;
     private long expiriesBytes;
 
-    /// @param replacesAll whether all older rows are obsolete
-    CommitBuffer(boolean replacesAll) {
-        this.replacesAll = replacesAll;
-    }
-
-    void commit(List<Change> changes, CommitMetadata now) {
+    void add(List<Change> changes) {
         for (var change : changes) {
             var key = change.key();
             var value = change.value();
@@ -44,7 +40,14 @@ final class CommitBuffer {
             if (was != Versioned.NEVER) expires(was, key, false);
             if (is != Versioned.NEVER) expires(is, key, true);
         }
+    }
+
+    /// Ends a commit whose changes were added.
+    ///
+    /// @param replaces whether all rows in older buffers and in RocksDB are obsolete
+    void commit(CommitMetadata now, boolean replaces) {
         metadata = now;
+        replacesAll |= replaces;
     }
 
     /// [RowIndex#warm]
@@ -85,7 +88,7 @@ final class CommitBuffer {
     }
 
     /// Writes all changes to a batch, in key order.
-    void copy(BatchWriter to) {
+    void copy(Batch to) {
         // One tombstone covers all keys and expiry times.
         if (replacesAll) to.deleteRange(Rows.key(Bytes.EMPTY), Rows.endOfExpiries());
         to.put(Rows.metadataKey(), Rows.metadata(metadata));

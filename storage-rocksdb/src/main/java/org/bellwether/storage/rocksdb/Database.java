@@ -8,6 +8,7 @@ import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.RowIndex;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.StorageCongestedException;
 import org.bellwether.storage.StorageDamagedException;
@@ -33,6 +34,8 @@ final class Database {
     /// Number of buffers that together fill one memtable.
     private static final int BUFFERS_PER_MEMTABLE = 5;
 
+    /// A larger buffer goes to RocksDB as a [NativeBatch].
+    private static final long HEAP_BATCH_BYTES_MAX = 24 << 20;
     private static final byte[] NOTHING = {};
 
     final References references;
@@ -196,13 +199,9 @@ final class Database {
         freezeIfLarge();
         if (backlog.bytes() >= Backlog.BYTES_MAX)
             throw health.refusal("cannot commit entry " + next.appliedIndex());
-        if (replaces) {
-            freezeAll();
-            backlog.replace(changes, next);
-        } else {
-            backlog.commit(changes, next);
-            freezeIfLarge();
-        }
+        if (Backlog.needsNewBuffer(changes, replaces)) freezeAll();
+        backlog.commit(changes, next, replaces);
+        freezeIfLarge();
         durations.committed(changes);
         dates.committed(changes);
         reclaimer.committed(changes, replaces);
@@ -266,8 +265,11 @@ final class Database {
             db.setPerfLevel(PerfLevel.DISABLE);
             for (var next = backlog.oldest(); next != null
                     && !drain.isClosed(); next = backlog.oldest()) {
-                next.copy(rows);
-                try (var batch = rows.take()) {
+                var changes = next.bytes() > HEAP_BATCH_BYTES_MAX
+                        ? new NativeBatch(next.bytes())
+                        : rows;
+                next.copy(changes);
+                try (var batch = changes.take()) {
                     write(batch, next.metadata());
                 }
                 backlog.removeOldest();

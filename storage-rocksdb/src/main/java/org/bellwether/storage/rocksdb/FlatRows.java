@@ -1,6 +1,8 @@
 package org.bellwether.storage.rocksdb;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.RowIndex;
@@ -9,10 +11,21 @@ import org.jspecify.annotations.Nullable;
 
 /// The newest row of each key in a [CommitBuffer], including deleted ones, and their order.
 ///
+/// A long row is kept as the object that it is, and its record only holds the key. So the event
+/// loop copies little of a large commit, and the heap holds it once.
+///
 /// *Threads.* One thread at a time; any number of threads once no more rows are added.
 final class FlatRows {
     /// Longer rows get an array of their own, to leave little unused space.
     private static final int SHARING_BYTES_MAX = RowRecords.CHUNK_BYTES_MAX / 4;
+    /// Above this size, values of more than [#COPIED_BYTES_MAX] count as long, too.
+    private static final long LARGE_BYTES = 8 << 20;
+    private static final int COPIED_BYTES_MAX = 1024;
+    /// The objects of a long row, and its entry in the map.
+    private static final int KEPT_ROW_BYTES = 200;
+
+    /// The long rows, by the places of their records.
+    private final Map<Integer, Versioned> keptRows = new HashMap<>();
     private final RowRecords records = new RowRecords();
     private final RowIndex places = new RowIndex(records);
     private int shared = -1;
@@ -22,12 +35,23 @@ final class FlatRows {
     /// @param value null for a deleted row
     void put(Bytes key, @Nullable Versioned value) {
         int slot = places.find(key);
-        if (slot >= 0 && value != null && records.overwrite(places.place(slot), value)) return;
-        int bytesMax = RowRecords.bytesMax(key, value);
+        boolean isKept = value != null && isLong(value);
+        var recorded = isKept ? null : value;
+        if (slot >= 0) {
+            int before = places.place(slot);
+            var keptBefore = keptRows.isEmpty() ? null : keptRows.remove(before);
+            if (keptBefore != null) bytes -= heapBytes(keptBefore);
+            if (recorded != null && records.overwrite(before, recorded)) return;
+        }
+        int bytesMax = RowRecords.bytesMax(key, recorded);
         int number = bytesMax > SHARING_BYTES_MAX
                 ? records.addChunk(bytesMax)
                 : sharedWith(bytesMax);
-        int place = records.append(number, key, value);
+        int place = records.append(number, key, recorded);
+        if (value != null && isKept) {
+            keptRows.put(place, value);
+            bytes += heapBytes(value);
+        }
         bytes += records.length(place);
         if (slot < 0) {
             places.add(key, place);
@@ -35,6 +59,14 @@ final class FlatRows {
         } else {
             places.move(slot, place);
         }
+    }
+
+    private boolean isLong(Versioned row) {
+        return row.value().length() > (bytes < LARGE_BYTES ? SHARING_BYTES_MAX : COPIED_BYTES_MAX);
+    }
+
+    private static long heapBytes(Versioned kept) {
+        return KEPT_ROW_BYTES + (long) kept.value().length();
     }
 
     private int sharedWith(int bytesMax) {
@@ -61,7 +93,7 @@ final class FlatRows {
     @Nullable
     Versioned get(Bytes key) {
         int slot = places.find(key);
-        return slot < 0 ? null : records.value(places.place(slot));
+        return slot < 0 ? null : value(places.place(slot));
     }
 
     RowOrder order() {
@@ -82,10 +114,16 @@ final class FlatRows {
     /// Returns null if the row was deleted.
     @Nullable
     Versioned value(int place) {
-        return records.value(place);
+        var copied = records.value(place);
+        return copied != null || keptRows.isEmpty() ? copied : keptRows.get(place);
     }
 
-    void copy(int place, BatchWriter to) {
-        records.copy(place, to);
+    void copy(int place, Batch to) {
+        var row = keptRows.get(place);
+        if (row == null) {
+            records.copy(place, to);
+        } else {
+            to.putRow(records.key(place), row);
+        }
     }
 }

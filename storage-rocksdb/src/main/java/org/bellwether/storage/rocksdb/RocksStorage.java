@@ -184,6 +184,11 @@ public final class RocksStorage implements Storage {
     }
 
     @Override
+    public List<Change> prepare(List<Change> changes) {
+        return new Backlog.Buffered(changes);
+    }
+
+    @Override
     public void commit(List<Change> changes, CommitMetadata metadata) {
         write(changes, metadata, false);
     }

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.storage.RowIndex;
 import org.bellwether.storage.RowStorage.Change;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class RowCache {
     /// Estimated memory per long row, in addition to its key and value: their objects and the map entry.
     private static final long ROW_BYTES = 240;
+    /// A larger commit empties the cache. Its rows would take long to copy, and evict most others.
+    private static final int CHANGES_MAX = 100_000;
 
     private final long bytesMax;
     private FlatCache shortRows;
@@ -54,6 +57,8 @@ final class RowCache {
         } else {
             shortRows.remove(key);
             removeLong(key);
+            // It would evict all other long rows, and then itself.
+            if (bytesOf(key, row) > bytesMax - shortRows.bytes()) return;
             longRows.put(key, row);
             longBytes += bytesOf(key, row);
         }
@@ -71,6 +76,10 @@ final class RowCache {
 
     /// Updates the cache after a commit.
     void changed(List<Change> changes) {
+        if (changes.size() > CHANGES_MAX) {
+            clear();
+            return;
+        }
         for (var change : changes) {
             var value = change.value();
             if (value == null) {

@@ -77,7 +77,7 @@ final class RowRecords implements FlatRecords {
         return place(number, at);
     }
 
-    private static void write(ByteBuffer to, Bytes key, @Nullable Versioned value) {
+    static void write(ByteBuffer to, Bytes key, @Nullable Versioned value) {
         to.put(value == null ? BatchRecord.DELETE : BatchRecord.PUT);
         BatchRecord.putLength(Rows.keyBytes(key), to);
         Rows.key(key, to);
@@ -111,7 +111,7 @@ final class RowRecords implements FlatRecords {
         return isRemoval(place) ? null : Rows.value(bytes(place), valueAt(place), end(place));
     }
 
-    void copy(int place, BatchWriter to) {
+    void copy(int place, Batch to) {
         to.copy(bytes(place), at(place), length(place));
     }
 

@@ -36,6 +36,9 @@ final class Tuning implements AutoCloseable {
     /// A larger block holds several long keys. Neighbouring keys often begin alike, and only the first of
     /// [#KEYS_PER_RESTART] in a block is stored as a whole.
     private static final int BLOCK_BYTES = 8 << 10;
+    /// A row that does not fit begins a new block, even if this much of the old one stays free.
+    /// Otherwise each read of a short row would load the megabytes of a long neighbour.
+    private static final int BLOCK_FREE_PERCENT_MAX = 99;
     private static final int INDEX_BLOCK_BYTES = 16 << 10;
     private static final int KEYS_PER_RESTART = 16;
     /// Enough for 15 bits per row of 150 bytes.
@@ -65,7 +68,7 @@ final class Tuning implements AutoCloseable {
     /// needs only one of each, and the cache can keep those that are used.
     private BlockBasedTableConfig files() {
         return new BlockBasedTableConfig().setBlockCache(cache).setFilterPolicy(filter)
-                .setBlockSize(BLOCK_BYTES)
+                .setBlockSize(BLOCK_BYTES).setBlockSizeDeviation(BLOCK_FREE_PERCENT_MAX)
                 .setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true)
                 .setMetadataBlockSize(INDEX_BLOCK_BYTES)
                 .setIndexBlockRestartInterval(KEYS_PER_RESTART).setEnableIndexCompression(false)

@@ -18,7 +18,6 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
-import org.bellwether.storage.Slice;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.StorageCongestedException;
@@ -168,7 +167,7 @@ class TableDamageTest {
             tables.commit(row(ROWS, Versioned.NEVER));
             try (var view = tables.view()) {
                 assertThrows(StorageDamagedException.class,
-                        () -> Slice.read(view, key(ROWS / 2), 1));
+                        () -> view.scan(key(ROWS / 2), (_, _) -> false));
             }
         }
     }
