@@ -32,7 +32,7 @@ public final class LuaState {
     private long reportAtSteps = stepsLeft;
     private Runnable progressListener = () -> {
     };
-    private final MemoryBudget memory = new MemoryBudget(this::reachableBytes,
+    private final RunMemory memory = new RunMemory(this::reachableBytes,
             limits.memoryBytesMax());
     private int stackBytes;
     private @Nullable Deviation deviation;

@@ -8,8 +8,9 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.server.resp.commands.AllCommands;
+import org.bellwether.server.resp.connection.Cursors;
 import org.bellwether.server.resp.connection.ServedCommand;
-import org.bellwether.server.resp.pubsub.Channels;
+import org.bellwether.server.resp.connection.ServerState;
 import org.bellwether.server.resp.scripts.NodeScripts;
 import org.bellwether.server.resp.scripts.ScriptHost;
 import org.bellwether.server.resp.scripts.ScriptRunner;
@@ -22,8 +23,7 @@ public final class RespScripts implements ProgramRunner {
     private final KeyValueStore store;
     private final ClusterSecurity security;
     private final NodeScripts scripts = new NodeScripts();
-    /// One for each Redis port.
-    private final List<Channels> channels = new ArrayList<>();
+    private final List<ServerState> ports = new ArrayList<>();
     private @Nullable ScriptRunner runner;
 
     public RespScripts(KeyValueStore store, ClusterSecurity security) {
@@ -36,8 +36,8 @@ public final class RespScripts implements ProgramRunner {
         return AllCommands.table(scripts);
     }
 
-    void addPort(Channels ofPort) {
-        channels.add(ofPort);
+    void addPort(ServerState port) {
+        ports.add(port);
     }
 
     @Override
@@ -47,7 +47,8 @@ public final class RespScripts implements ProgramRunner {
 
     private ScriptRunner runner() {
         if (runner == null) {
-            runner = new ScriptRunner(new ScriptHost(store, security, newTable(), channels),
+            runner = new ScriptRunner(
+                    new ScriptHost(store, security, newTable(), ports, new Cursors()),
                     scripts);
         }
         return runner;

@@ -65,7 +65,7 @@ public final class RespServer implements AutoCloseable {
         this.state = new ServerState(node.store(), node.messages(), node.feed(), loop,
                 new ServerState.Setup(version,
                         config, bounds, node.scripts().newTable(), ClusterCommands::redirection));
-        node.scripts().addPort(state.channels());
+        node.scripts().addPort(state);
         state.clientPort().requireLoginIf(
                 () -> config.password() != null || state.security().requiresLogin());
         this.sentinelEvents = new SentinelEvents(state);

@@ -2,6 +2,7 @@ package org.bellwether.server.resp.commands;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.bellwether.api.Bytes;
@@ -14,17 +15,18 @@ import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
-import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.connections.ProcessUsage;
 import org.bellwether.server.resp.cluster.Replicas;
 import org.bellwether.server.resp.connection.RespConfig;
 import org.bellwether.server.resp.connection.RespConnection;
+import org.bellwether.server.resp.connection.ScriptContext;
 import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.ServerState;
 import org.bellwether.server.resp.connection.Session;
 import org.bellwether.server.resp.rights.Permission;
 import org.bellwether.server.resp.scripts.NodeScripts;
 import org.bellwether.server.resp.table.CommandRow.Group;
+import org.bellwether.server.security.Access;
 import org.bellwether.server.security.Right;
 import org.jspecify.annotations.Nullable;
 
@@ -35,21 +37,27 @@ final class InfoCommand {
             "persistence", "stats", "replication", "cpu", "cluster", "keyspace");
 
     private static final String UNITS = "KMGT";
+    /// Reading the state of the process, and formatting all sections.
+    private static final int SCRIPT_STEPS = 20_000;
 
     private final ServerState server;
     private final NodeScripts scripts;
     private final String mode;
     /// Whether the client may read all keys, and so may know how many there are and how they are used.
     private final boolean showsKeys;
+    /// For each database.
+    private final long[] keyCounts;
     private final StringBuilder text = new StringBuilder();
     /// Null if the system does not tell.
     private final @Nullable ProcessUsage process = ProcessUsage.read();
 
-    private InfoCommand(Session session, NodeScripts scripts) {
+    private InfoCommand(ServerState server, NodeScripts scripts, String mode, long[] keyCounts,
+            Access access) {
         this.scripts = scripts;
-        this.server = session.server();
-        this.mode = session.mode();
-        this.showsKeys = session.access().allows(Right.READ, Bytes.EMPTY);
+        this.server = server;
+        this.mode = mode;
+        this.keyCounts = keyCounts;
+        this.showsKeys = access.allows(Right.READ, Bytes.EMPTY);
     }
 
     static List<ServedCommand> rows(NodeScripts scripts) {
@@ -59,21 +67,61 @@ final class InfoCommand {
                         .tips("nondeterministic_output", "request_policy:all_shards",
                                 "response_policy:special")
                         .needs(Permission.LOGIN)
-                        .immediate((session, arguments, out) -> new InfoCommand(session, scripts)
-                                .write(arguments, out))
+                        .immediate((session, arguments, out) -> out
+                                .verbatim(forClient(session, sections(arguments), scripts)))
+                        .inScript((script, arguments, out) -> out
+                                .verbatim(forScript(script, sections(arguments), scripts)))
                         .since("1.0.0", "Returns the state and the counters of this node."));
     }
 
-    private void write(Arguments arguments, ReplyWriter out) {
+    /// Counts the keys by a local read.
+    private static String forClient(Session session, List<String> sections, NodeScripts scripts) {
+        var server = session.server();
+        var keyCounts = new long[sections.contains("keyspace") ? Limits.DATABASES : 0];
+        for (int i = 0; i < keyCounts.length; i++) {
+            int database = i;
+            var size = CommandPlan.inDatabase(database, new Read.Size());
+            server.store().read(size, Consistency.LOCAL, Duration.ZERO, outcome -> {
+                if (outcome instanceof Outcome.Applied(Result.Amount(var keys), var _))
+                    keyCounts[database] = keys;
+            });
+        }
+        return new InfoCommand(server, scripts, session.mode(), keyCounts, session.access())
+                .text(sections);
+    }
+
+    /// Describes the node that runs the script. One without a Redis port tells only what scripts use
+    /// to check for features.
+    private static String forScript(ScriptContext script, List<String> sections,
+            NodeScripts scripts) {
+        script.charge(SCRIPT_STEPS);
+        var keyCounts = new long[sections.contains("keyspace") ? Limits.DATABASES : 0];
+        Arrays.setAll(keyCounts, script::keyCount);
+        var mode = script.isOnClusterPort() ? "cluster" : "standalone";
+        return script.withLoop(() -> {
+            var port = script.port();
+            if (port != null)
+                return new InfoCommand(port, scripts, mode, keyCounts, script.access())
+                        .text(sections);
+            return sections.contains("server")
+                    ? "# Server\r\nredis_version:%s\r\nredis_mode:%s\r\n"
+                            .formatted(RespConfig.REDIS_VERSION, mode)
+                    : "";
+        });
+    }
+
+    private static List<String> sections(Arguments arguments) {
         var wanted = new ArrayList<String>();
         for (int i = 1; i < arguments.count(); i++)
             wanted.add(arguments.text(i).toLowerCase(Locale.ROOT));
         boolean all = wanted.isEmpty() || wanted.contains("all") || wanted.contains("default")
                 || wanted.contains("everything");
-        for (var section : SECTIONS) {
-            if (all || wanted.contains(section)) section(section);
-        }
-        out.verbatim(text.toString());
+        return all ? SECTIONS : SECTIONS.stream().filter(wanted::contains).toList();
+    }
+
+    private String text(List<String> sections) {
+        sections.forEach(this::section);
+        return text.toString();
     }
 
     private void section(String name) {
@@ -209,16 +257,12 @@ final class InfoCommand {
         line("used_cpu_user", decimal(process.userSeconds()));
     }
 
-    /// A local read. Keys with an expiry are not counted.
+    /// Keys with an expiry are not counted.
     private void keyspace() {
         if (!showsKeys) return;
-        for (int database = 0; database < Limits.DATABASES; database++) {
-            var name = "db" + database;
-            var size = CommandPlan.inDatabase(database, new Read.Size());
-            server.store().read(size, Consistency.LOCAL, Duration.ZERO, outcome -> {
-                if (outcome instanceof Outcome.Applied(Result.Amount(var keys), var _) && keys > 0)
-                    line(name, "keys=" + keys + ",expires=0,avg_ttl=0");
-            });
+        for (int database = 0; database < keyCounts.length; database++) {
+            if (keyCounts[database] > 0)
+                line("db" + database, "keys=" + keyCounts[database] + ",expires=0,avg_ttl=0");
         }
     }
 

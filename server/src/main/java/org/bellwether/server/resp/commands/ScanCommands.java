@@ -15,6 +15,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.glob.Glob;
+import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.server.resp.connection.CursorSearch;
@@ -24,6 +25,7 @@ import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.rights.Permission;
 import org.bellwether.server.resp.table.CommandRow.Group;
+import org.bellwether.server.security.Access;
 import org.bellwether.server.security.Right;
 import org.jspecify.annotations.Nullable;
 
@@ -42,19 +44,22 @@ final class ScanCommands {
                         .tips("request_policy:all_shards", "nondeterministic_output_order")
                         .cost("O(N) where N is the number of keys in the database.")
                         .needs(Permission.KEYS).exclusive(ScanCommands::keys)
+                        .inScript(ScriptScans::keys)
                         .since("1.0.0", "Returns all keys that match a pattern."),
                 KEY.command("randomkey", 1, READONLY)
                         .tips("request_policy:all_shards", "nondeterministic_output")
                         .needs(Permission.KEYS).exclusive(ScanCommands::randomkey)
+                        .inScript(ScriptScans::randomkey)
                         .since("1.0.0", "Returns a random key."),
                 KEY.command("scan", -2, READONLY)
                         .tips("nondeterministic_output", "request_policy:special")
                         .cost("O(1) for every call, O(N) for all of N keys.")
                         .needs(Permission.KEYS).exclusive(ScanCommands::scan)
+                        .inScript(ScriptScans::scan)
                         .since("2.8.0", "Returns the keys of the database in pages."));
     }
 
-    private static Glob compile(byte[] pattern) {
+    static Glob compile(byte[] pattern) {
         var glob = Glob.compile(pattern);
         if (glob == null) throw new CommandError(Glob.TOO_LONG.error());
         return glob;
@@ -65,9 +70,20 @@ final class ScanCommands {
         KeyListing.list(request, pattern.prefix(), pattern::matches);
     }
 
-    private static void scan(RespRequest request) {
-        var arguments = request.arguments();
-        var cursors = request.session().server().cursors();
+    /// The arguments of `SCAN`.
+    record ScanOptions(long cursor, long count, Glob pattern, @Nullable String type) {
+        List<Bytes> matching(Result.TypedPage page) {
+            var matching = new ArrayList<Bytes>();
+            for (int i = 0; i < page.keys().size(); i++) {
+                if (type != null && !type.equalsIgnoreCase(page.types().get(i))) continue;
+                var key = page.keys().get(i);
+                if (pattern.matches(key.array())) matching.add(key);
+            }
+            return matching;
+        }
+    }
+
+    static ScanOptions scanOptions(Arguments arguments) {
         long cursor = arguments.integer(1, 0, Long.MAX_VALUE, "ERR invalid cursor");
         long count = DEFAULT_COUNT;
         var pattern = ALL;
@@ -85,40 +101,42 @@ final class ScanCommands {
                 throw CommandError.syntax();
             }
         }
-        int pageSize = (int) Math.min(count, Limits.SCAN_KEYS_MAX);
-        var wanted = pattern;
-        var wantedType = type;
+        return new ScanOptions(cursor, count, pattern, type);
+    }
+
+    private static void scan(RespRequest request) {
+        var options = scanOptions(request.arguments());
+        var cursors = request.session().server().cursors();
+        long cursor = options.cursor;
+        var prefix = options.pattern.prefix();
+        int pageSize = (int) Math.min(options.count, Limits.SCAN_KEYS_MAX);
         request.setFormat((result, out) -> {
             var page = (Result.TypedPage) result;
             var keys = page.keys();
             out.array(2);
             out.bulkString(keys.size() < pageSize ? 0 : cursors.add(keys.getLast()));
-            ReplyFormats.writeKeys(matching(page, wanted, wantedType), out);
+            ReplyFormats.writeKeys(options.matching(page), out);
         });
         Consumer<@Nullable Bytes> readPage = after -> ReadablePage.read(request,
-                new Read.Scan(wanted.prefix(), after, pageSize), request);
-        var after = cursor == 0 ? null : ifReadable(request, cursors.key(cursor));
+                new Read.Scan(prefix, after, pageSize), request);
+        var after = cursor == 0
+                ? null
+                : ifReadable(request.session().access(), cursors.key(cursor));
         if (cursor == 0 || after != null) {
             readPage.accept(after);
         } else {
-            CursorSearch.start(request, wanted.prefix(), cursor, readPage);
+            CursorSearch.start(request, prefix, cursor, readPage);
         }
     }
 
     /// All users share the cursors and the last random key. Where a reply continues would tell about a key of another user.
-    private static @Nullable Bytes ifReadable(RespRequest request, @Nullable Bytes key) {
-        return key != null && request.session().access().allows(Right.READ, key) ? key : null;
+    static @Nullable Bytes ifReadable(Access access, @Nullable Bytes key) {
+        return key != null && access.allows(Right.READ, key) ? key : null;
     }
 
-    private static List<Bytes> matching(Result.TypedPage page, Glob pattern,
-            @Nullable String type) {
-        var matching = new ArrayList<Bytes>();
-        for (int i = 0; i < page.keys().size(); i++) {
-            if (type != null && !type.equalsIgnoreCase(page.types().get(i))) continue;
-            var key = page.keys().get(i);
-            if (pattern.matches(key.array())) matching.add(key);
-        }
-        return matching;
+    /// Returns by how many keys `RANDOMKEY` advances.
+    static int randomSteps() {
+        return 1 + ThreadLocalRandom.current().nextInt(RANDOM_STEP_MAX);
     }
 
     /// Advances a random number of keys from the last random key. Keys are ordered, so an exact uniform choice would have
@@ -133,7 +151,8 @@ final class ScanCommands {
             }
         });
         new RandomKey(request)
-                .readPage(ifReadable(request, request.session().server().lastRandomKey()));
+                .readPage(ifReadable(request.session().access(),
+                        request.session().server().cursors().lastRandomKey()));
     }
 
     /// A page can be older than this client's last write, so it can contain deleted keys. Each candidate is therefore
@@ -141,7 +160,7 @@ final class ScanCommands {
     /// gone as well, the reply is that of an empty database.
     private static final class RandomKey {
         private final RespRequest request;
-        private final int steps = 1 + ThreadLocalRandom.current().nextInt(RANDOM_STEP_MAX);
+        private final int steps = randomSteps();
 
         RandomKey(RespRequest request) {
             this.request = request;
@@ -163,9 +182,9 @@ final class ScanCommands {
         /// @param fromStart whether the page begins with the first key
         /// @param at       the revision of the page
         private void choose(List<Bytes> page, boolean fromStart, Revision at) {
-            var server = request.session().server();
+            var cursors = request.session().server().cursors();
             if (page.isEmpty()) {
-                server.setLastRandomKey(null);
+                cursors.setLastRandomKey(null);
                 if (fromStart) {
                     request.accept(new Outcome.Applied(new Result.Page(List.of()), at));
                 } else {
@@ -179,7 +198,7 @@ final class ScanCommands {
                 if (!(found instanceof Outcome.Applied(Result.Amount(var count), var countedAt))) {
                     request.accept(found);
                 } else if (count > 0) {
-                    server.setLastRandomKey(key);
+                    cursors.setLastRandomKey(key);
                     request.accept(new Outcome.Applied(new Result.Page(List.of(key)), countedAt));
                 } else {
                     choose(fromStart ? page : new ArrayList<>(), fromStart, at);

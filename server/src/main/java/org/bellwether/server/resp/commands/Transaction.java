@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.bellwether.api.Command;
+import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
@@ -30,7 +31,7 @@ import org.bellwether.server.resp.scripts.ScriptCommands;
 import org.jspecify.annotations.Nullable;
 
 /// Runs `EXEC`. The queued commands become one command of the store, whose result contains a result for each of them.
-/// Commands that do not need the store, such as `PUBLISH`, run when the reply is written, in their order.
+/// Commands that do not need the store, such as `PING`, run when the reply is written, in their order.
 ///
 /// If a command [needs that][#needsProgram], all commands that need the store become one program
 /// instead.
@@ -58,12 +59,13 @@ final class Transaction implements ReplyFormat {
     private final List<Step> steps = new ArrayList<>();
     /// Null unless a command needs it.
     private final @Nullable ClientProgram program;
+    /// Whether this node publishes messages when it writes the reply.
     private final boolean publishes;
     private long loadedScriptBytes;
 
     private Transaction(Session session, List<RespRequest> queued, NodeScripts scripts) {
         this.session = session;
-        this.program = queued.stream().anyMatch(Transaction::needsProgram)
+        this.program = needsProgram(queued, session.server().store())
                 ? new ClientProgram(session, scripts)
                 : null;
         // `SELECT` counts for the plans after it, but for the connection only when its reply is written.
@@ -74,15 +76,30 @@ final class Transaction implements ReplyFormat {
         } finally {
             session.select(database);
         }
-        this.publishes = queued.stream().anyMatch(request -> request.name().equals("publish"));
+        this.publishes = parts.stream().anyMatch(part -> part instanceof Part.Immediate immediate
+                && immediate.arguments.is(0, ClientProgram.PUBLISH));
     }
 
-    /// The log gets only the writes of a program. So a read works there even if the rules of some
-    /// nodes do not know its options.
-    private static boolean needsProgram(RespRequest queued) {
-        return queued.action() instanceof Action.RunsScript
-                || queued.action() instanceof Action.Reads(HandledCommand read)
-                        && read.firstVersion(queued.arguments().allBytes()) > RulesVersion.V4;
+    private static boolean needsProgram(List<RespRequest> queued, KeyValueStore store) {
+        if (queued.stream().anyMatch(each -> each.action() instanceof Action.RunsScript))
+            return true;
+        return store.executesOnLeader()
+                ? publishesInLog(queued)
+                : queued.stream().anyMatch(Transaction::isNewerRead);
+    }
+
+    /// The log carries the messages of a program, so they arrive in the same order as the writes. A
+    /// subscription begins only with the reply, and must get the messages after it.
+    private static boolean publishesInLog(List<RespRequest> queued) {
+        return queued.stream().anyMatch(each -> each.name().equals(ClientProgram.PUBLISH))
+                && queued.stream().noneMatch(each -> each.name().endsWith("subscribe"));
+    }
+
+    /// Under version 4, the log gets only the writes of a program. So a read works there even if the
+    /// rules of some nodes do not know its options.
+    private static boolean isNewerRead(RespRequest queued) {
+        return queued.action() instanceof Action.Reads(HandledCommand read)
+                && read.firstVersion(queued.arguments().allBytes()) > RulesVersion.V4;
     }
 
     static void execute(RespRequest request, NodeScripts scripts) {

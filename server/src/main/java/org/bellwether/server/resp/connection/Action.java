@@ -41,8 +41,16 @@ public sealed interface Action {
         /// Whether the request is a read, as far as this node knows the script at this moment.
         boolean onlyReads(Session session, Arguments arguments);
 
-        /// Whether that can change while a read waits: a function can be replaced by one that writes.
-        boolean isReplaceable();
+        /// Whether a read may be sent again as a write: a function can be replaced by one that
+        /// writes, and only the leader runs a script that is long or lists keys.
+        boolean mayBecomeWrite(Session session);
+    }
+
+    /// Writes the reply that a command has inside a script, where its own action cannot run.
+    @FunctionalInterface
+    interface ScriptAnswer {
+        /// @throws CommandError as the reply, if nothing is written yet
+        void write(ScriptContext script, Arguments arguments, ReplyWriter out);
     }
 
     /// An answer that needs no connection, so scripts can call its command.

@@ -22,9 +22,10 @@ public final class Cursors {
         }
     };
     private @Nullable Bytes latest;
+    private @Nullable Bytes lastRandomKey;
 
     /// Returns the cursor that stands for a key, never 0. It must not change between versions of the program.
-    static long of(byte[] key) {
+    public static long of(byte[] key) {
         long hash = 0xcbf29ce484222325L;
         for (byte each : key)
             hash = (hash ^ each & 0xff) * 0x100000001b3L;
@@ -52,5 +53,15 @@ public final class Cursors {
     @Nullable
     Bytes latest() {
         return latest;
+    }
+
+    /// Where `RANDOMKEY` goes on; null for the first key.
+    @Nullable
+    public Bytes lastRandomKey() {
+        return lastRandomKey;
+    }
+
+    public void setLastRandomKey(@Nullable Bytes key) {
+        lastRandomKey = key;
     }
 }

@@ -3,6 +3,7 @@ package org.bellwether.server.resp.connection;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.bellwether.server.connections.ClientMemory;
+import org.bellwether.server.resp.pubsub.PushConnection;
 import org.jspecify.annotations.Nullable;
 
 /// The unanswered requests of one connection: first the started ones, in the order of their replies, then the waiting
@@ -13,6 +14,7 @@ final class PendingRequests {
 
     private final RespBounds bounds;
     private final ClientMemory memory;
+    private final ScriptWindow scripts = new ScriptWindow();
     private final Deque<RespRequest> waiting = new ArrayDeque<>();
     private final Deque<RespRequest> started = new ArrayDeque<>();
     private long bytes;
@@ -81,6 +83,7 @@ final class PendingRequests {
     boolean mayStart(RespRequest next) {
         var first = started.peekFirst();
         if (first == null) return true;
+        if (!scripts.hasRoomFor(next)) return false;
         return !first.blocks() && !next.blocks() && switch (first.action()) {
             case Action.Reads _ -> mayJoinReads(next);
             case Action.Writes _ -> mayJoinWrites(next);
@@ -92,7 +95,7 @@ final class PendingRequests {
 
     /// A read that may turn into a write runs only beside others of that kind, which can all follow it in their order.
     private boolean mayJoinReads(RespRequest next) {
-        if (hasRepeatedRead || next.isReplaceable() != started.getFirst().isReplaceable())
+        if (hasRepeatedRead || next.mayBecomeWrite() != started.getFirst().mayBecomeWrite())
             return false;
         return next.onlyReads() && startedKeys < bounds.readsMax() && hasRoomForReply();
     }
@@ -108,6 +111,10 @@ final class PendingRequests {
                 || expected < bounds.unsentBytesMax() && !memory.isScarce();
     }
 
+    ScriptWindow scripts() {
+        return scripts;
+    }
+
     boolean isIdle() {
         return started.isEmpty();
     }
@@ -115,6 +122,7 @@ final class PendingRequests {
     void onStarted(RespRequest request) {
         if (request.isRead() && !request.blocks()) readsStarted++;
         started.addLast(request);
+        scripts.onStarted(request);
         startedBytes += request.bytes();
         startedKeys += request.keyCount();
     }
@@ -145,6 +153,7 @@ final class PendingRequests {
 
     RespRequest removeFirst() {
         var first = started.removeFirst();
+        scripts.onEnded(first);
         hasRepeatedRead &= !started.isEmpty();
         startedBytes -= first.bytes();
         startedKeys -= first.keyCount();

@@ -1,5 +1,6 @@
 package org.bellwether.server.resp.connection;
 
+import org.bellwether.server.security.Access;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -25,11 +26,16 @@ public final class ReadablePage implements Consumer<Outcome> {
         this.request = request;
         this.scan = scan;
         this.done = done;
+        this.prefixes = prefixesOf(request.session().access(), scan).iterator();
+    }
+
+    /// Returns the prefixes of the keys that a scan has yet to pass and the user may read, in order.
+    public static List<Bytes> prefixesOf(Access access, Read.Scan scan) {
         var after = scan.after();
-        this.prefixes = request.session().access().readablePrefixes(scan.prefix()).stream()
+        return access.readablePrefixes(scan.prefix()).stream()
                 .filter(each -> after == null || each.compareTo(after) > 0
                         || after.startsWith(each))
-                .iterator();
+                .toList();
     }
 
     /// @param done told the outcome, whose result is a [Result.TypedPage]

@@ -464,6 +464,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         pending.onWaitEnded(request);
     }
 
+    public ScriptWindow scriptWindow() {
+        return pending.scripts();
+    }
+
     void onReadRepeated() {
         pending.onReadRepeated();
     }

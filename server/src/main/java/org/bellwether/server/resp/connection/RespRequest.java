@@ -204,7 +204,7 @@ public final class RespRequest implements ReadCaller {
         }
     }
 
-    /// Sends a request again that has run as a read, and has turned out to be a write; see [Action.ScriptStarter#isReplaceable].
+    /// Sends a request again that has run as a read, and has turned out to be a write; see [Action.ScriptStarter#mayBecomeWrite].
     public void repeatAsWrite(Command command, ReplyFormat format) {
         connection.onReadRepeated();
         write(command, format);
@@ -441,8 +441,9 @@ public final class RespRequest implements ReadCaller {
     }
 
     /// Whether the request may turn out to be a write after it has started as a read.
-    boolean isReplaceable() {
-        return action instanceof Action.RunsScript(var starter) && starter.isReplaceable();
+    boolean mayBecomeWrite() {
+        return action instanceof Action.RunsScript(var starter)
+                && starter.mayBecomeWrite(session());
     }
 
     /// Whether the request runs together with writes.

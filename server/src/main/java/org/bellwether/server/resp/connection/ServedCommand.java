@@ -16,9 +16,15 @@ import org.jspecify.annotations.Nullable;
 /// A command as a connection runs it.
 ///
 /// @param action null for a container that does nothing by itself
+/// @param inScript null if a script runs the action, or cannot call the command
 public record ServedCommand(CommandSpec spec, CommandNames<ServedCommand> subcommands,
         @Nullable Action action, CommandRights rights,
-        Set<Trait> traits) implements CommandTable.Entry<ServedCommand> {
+        Set<Trait> traits,
+        Action.@Nullable ScriptAnswer inScript) implements CommandTable.Entry<ServedCommand> {
+    public ServedCommand(CommandSpec spec, CommandNames<ServedCommand> subcommands,
+            @Nullable Action action, CommandRights rights, Set<Trait> traits) {
+        this(spec, subcommands, action, rights, traits, null);
+    }
 
     /// How a command behaves in the states of a connection.
     public enum Trait {

@@ -10,7 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
@@ -67,7 +66,6 @@ public final class ServerState {
     private Predicate<Channel> hasDeclinedTls = _ -> false;
     private List<RespConnection> active = new ArrayList<>();
     private Duration idleTimeout = Duration.ZERO;
-    private @Nullable Bytes lastRandomKey;
     private @Nullable NodeId lastLeader;
     private long lastId;
     private long turnNanos = System.nanoTime();
@@ -422,16 +420,6 @@ public final class ServerState {
 
     public void addMasterName(String name) {
         if (masterNames.size() < Limits.RESP_MASTER_NAMES_MAX) masterNames.add(name);
-    }
-
-    /// The key that `RANDOMKEY` returned last; the next call continues there.
-    @Nullable
-    public Bytes lastRandomKey() {
-        return lastRandomKey;
-    }
-
-    public void setLastRandomKey(@Nullable Bytes key) {
-        lastRandomKey = key;
     }
 
     public Duration idleTimeout() {

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.redis.toolkit.Arguments;
@@ -25,6 +27,8 @@ public final class ClientProgram {
     private static final String NO_SCRIPT = " (a transaction runs as a script if it has an option"
             + " such as WITHSCORE; send that command by itself)";
 
+    public static final String PUBLISH = "publish";
+
     private final Session session;
     private final KeyValueStore store;
     private final NodeScripts scripts;
@@ -36,14 +40,16 @@ public final class ClientProgram {
     private List<ProgramOutput.CallReply> replies = List.of();
     private int repliesWritten;
     private boolean hasScript;
+    private final boolean executesOnLeader;
 
     public ClientProgram(Session session, NodeScripts scripts) {
         this.session = session;
         this.store = session.server().store();
         this.scripts = scripts;
+        this.executesOnLeader = store.executesOnLeader();
     }
 
-    /// Adds a request if it needs the store.
+    /// Adds a request if it needs the store. `PUBLISH` does if the log can carry its message.
     ///
     /// @return whether the program runs the request
     public boolean add(RespRequest request) {
@@ -52,7 +58,8 @@ public final class ClientProgram {
         if (action instanceof Action.RunsScript(EvalCommand command)) {
             calls.add(scriptCall(command, arguments));
             hasScript = true;
-        } else if (action instanceof Action.Reads || action instanceof Action.Writes) {
+        } else if (action instanceof Action.Reads || action instanceof Action.Writes
+                || executesOnLeader && request.name().equals(PUBLISH)) {
             calls.add(new ProgramCode.Call(session.database(), arguments, Bytes.EMPTY, null));
         } else {
             if (request.name().equals(ScriptCommands.LOAD)) rememberText(arguments.bytes(2));
@@ -84,7 +91,7 @@ public final class ClientProgram {
     public Bytes encode(List<WatchedKey> watches) {
         var options = new ProgramCode.Options(session.connection().isResp3(),
                 session.allowsFlush(), session.isOnClusterPort(),
-                session.tracking().isTrackingReads());
+                session.tracking().isTrackingReads(), executesOnLeader);
         var user = session.server().security().nameOf(session.login());
         return new ProgramCode(options, user, watches, calls).encode();
     }
@@ -93,26 +100,42 @@ public final class ClientProgram {
     ///
     /// @return true if each command has a reply; otherwise this has written one reply for all of them
     public boolean accept(Result result, ReplyWriter out) {
-        switch (decode(((Result.Output) result).bytes())) {
+        return accept(decode(result), out);
+    }
+
+    private boolean accept(ProgramOutput output, ReplyWriter out) {
+        switch (output) {
+            case ProgramOutput.Timed(var time, var inner) -> {
+                if (hasScript && calls.size() == 1)
+                    session.connection().scriptWindow().onRan(calls.getFirst().arguments(), time);
+                return accept(inner, out);
+            }
+            case ProgramOutput.Finished(var all, var _, var _) when all.size() != calls.size() ->
+                out.error(UNREADABLE);
             case ProgramOutput.Finished(var all, var readKeys, var readAt) -> {
                 replies = all;
                 if (!readKeys.isEmpty()) track(readKeys, readAt);
                 return true;
             }
             case ProgramOutput.WatchFailed() -> out.nullArray();
-            case ProgramOutput.Stopped(var error) ->
-                out.error(hasScript ? error : error + NO_SCRIPT);
+            case ProgramOutput.Stopped(var error) -> {
+                scripts.logStopped(error);
+                out.error(hasScript || executesOnLeader ? error : error + NO_SCRIPT);
+            }
         }
         return false;
     }
 
-    private ProgramOutput decode(Bytes bytes) {
+    /// Whether the program has met a limit, or an error that Redis does not have.
+    static boolean wasStopped(Outcome outcome) {
+        return outcome instanceof Outcome.Applied(Result.Output(var bytes), var _)
+                ? ProgramOutput.isStopped(bytes)
+                : outcome instanceof Outcome.Refused(Refusal.OverLimit _);
+    }
+
+    private static ProgramOutput decode(Result result) {
         try {
-            var output = ProgramOutput.decode(bytes);
-            return output instanceof ProgramOutput.Finished finished
-                    && finished.replies().size() != calls.size()
-                            ? new ProgramOutput.Stopped(UNREADABLE)
-                            : output;
+            return ProgramOutput.decode(((Result.Output) result).bytes());
         } catch (IllegalArgumentException garbled) {
             return new ProgramOutput.Stopped(UNREADABLE);
         }
@@ -136,7 +159,11 @@ public final class ClientProgram {
             scripts.keep(store, Script.of(call.arguments().bytes(1)));
         for (var each : reply.messages())
             session.publish(each.channel(), each.message());
-        out.encoded(reply.reply().array());
+        // The leader has counted its own subscribers.
+        if (call.arguments().is(0, PUBLISH) && reply.reply().array()[0] == ':')
+            out.integer(session.server().channels().receiverCount(call.arguments().bytes(1)));
+        else
+            out.encoded(reply.reply().array());
     }
 
     private static boolean isEval(Arguments arguments) {

@@ -1,14 +1,18 @@
 package org.bellwether.server.resp.scripts;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.bellwether.api.Command;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormat;
+import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.Session;
@@ -29,14 +33,19 @@ record EvalCommand(NodeScripts scripts, Source source,
 
     @Override
     public boolean onlyReads(Session session, Arguments arguments) {
+        var store = session.server().store();
+        // Only a write can carry so much.
+        if (arguments.totalBytes() > store.limits().valueBytesMax() && store.executesOnLeader())
+            return false;
         if (isReadOnly) return true;
-        var flags = flags(session.server().store(), arguments);
+        var flags = flags(store, arguments);
         return flags != null && flags.contains(ScriptFlag.NO_WRITES);
     }
 
     @Override
-    public boolean isReplaceable() {
-        return source == Source.FUNCTION && !isReadOnly;
+    public boolean mayBecomeWrite(Session session) {
+        return source == Source.FUNCTION && !isReadOnly
+                || session.server().store().executesOnLeader();
     }
 
     private @Nullable Set<ScriptFlag> flags(KeyValueStore store, Arguments arguments) {
@@ -66,15 +75,13 @@ record EvalCommand(NodeScripts scripts, Source source,
         var program = new ClientProgram(request.session(), scripts);
         program.add(request);
         var code = program.encode(List.of());
-        ReplyFormat format = (result, out) -> {
-            if (program.accept(result, out)) program.writeNextReply(out);
-        };
+        var format = new ScriptReply(request, program);
         if (!request.onlyReads()) {
             request.write(new Command.Program(code), format);
-        } else if (isReplaceable()) {
+        } else if (mayBecomeWrite(request.session())) {
             request.setFormat(format);
             request.read(new Read.Program(code), (Outcome read) -> {
-                if (read instanceof Outcome.Applied && mustRepeatAsWrite(request))
+                if (mustRepeatAsWrite(request, read))
                     request.repeatAsWrite(new Command.Program(code), format);
                 else
                     request.accept(read);
@@ -84,10 +91,34 @@ record EvalCommand(NodeScripts scripts, Source source,
         }
     }
 
+    private record ScriptReply(RespRequest request, ClientProgram program) implements ReplyFormat {
+        @Override
+        public void applied(Result result, ReplyWriter out) {
+            if (program.accept(result, out)) program.writeNextReply(out);
+        }
+
+        /// A script that the store has stopped reports no time.
+        @Override
+        public String error(Outcome outcome) {
+            if (outcome instanceof Outcome.Refused(Refusal.OverLimit over)
+                    && over.unit().equals("ms")) {
+                request.session().connection().scriptWindow().onRan(request.arguments(),
+                        Duration.ofMillis(over.limit()));
+            }
+            return ReplyFormat.super.error(outcome);
+        }
+    }
+
     /// Called when a read has run. It has waited until this node was up to date, so the function may be newer than the one whose
     /// flags made it a read. Later calls of the connection follow it, because they must see its writes.
-    private boolean mustRepeatAsWrite(RespRequest request) {
-        return request.followsRepeatedRead() || !onlyReads(request.session(), request.arguments());
+    ///
+    /// A read has the small limits of the event loop, and cannot list keys. The leader runs it again
+    /// with the limits of a write, and it stays unable to write there.
+    private boolean mustRepeatAsWrite(RespRequest request, Outcome read) {
+        if (ClientProgram.wasStopped(read) && request.session().server().store().executesOnLeader())
+            return true;
+        return read instanceof Outcome.Applied && (request.followsRepeatedRead()
+                || !onlyReads(request.session(), request.arguments()));
     }
 
     /// @throws CommandError if the arguments are invalid

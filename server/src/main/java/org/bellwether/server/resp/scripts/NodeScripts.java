@@ -1,10 +1,11 @@
 package org.bellwether.server.resp.scripts;
 
-import java.util.function.Function;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.ScriptRecord;
+import org.bellwether.server.connections.RateLimitedLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,6 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeScripts {
     private static final Logger log = LoggerFactory.getLogger(NodeScripts.class);
 
+    private final RateLimitedLogger stopLog = new RateLimitedLogger(log);
     private final ShaCache<Script> local = new ShaCache<>();
     private final ScriptChanges changes = new ScriptChanges(this);
     private LoadedScripts loaded = new LoadedScripts();
@@ -81,6 +83,11 @@ public final class NodeScripts {
     void dropLocal() {
         local.clear();
         compiled.clear();
+    }
+
+    /// Some libraries repeat a script for ever, and show its error nowhere.
+    void logStopped(String error) {
+        stopLog.warn("stopped a script: {}", error.replaceAll("[^ -~]", "?"));
     }
 
     ScriptChanges changes() {

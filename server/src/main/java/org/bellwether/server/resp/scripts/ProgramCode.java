@@ -20,16 +20,18 @@ record ProgramCode(Options options, String user, List<WatchedKey> watches, List<
     /// The settings of the client and its port.
     ///
     /// @param tracksReads whether the output must name the keys that scripts have read
+    /// @param isTimed     whether it must tell the time of the run; only under version 5 of the rules
     record Options(boolean isResp3, boolean allowsFlush, boolean isOnClusterPort,
-            boolean tracksReads) {
+            boolean tracksReads, boolean isTimed) {
         private int bits() {
             return (isResp3 ? 1 : 0) | (allowsFlush ? 2 : 0) | (isOnClusterPort ? 4 : 0)
-                    | (tracksReads ? 8 : 0);
+                    | (tracksReads ? 8 : 0) | (isTimed ? 16 : 0);
         }
 
         private static Options of(int bits) {
-            if (bits >= 16) throw new IllegalArgumentException("unknown options " + bits);
-            return new Options((bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0, (bits & 8) != 0);
+            if (bits >= 32) throw new IllegalArgumentException("unknown options " + bits);
+            return new Options((bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0, (bits & 8) != 0,
+                    (bits & 16) != 0);
         }
     }
 

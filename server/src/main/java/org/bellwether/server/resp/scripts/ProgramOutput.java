@@ -1,5 +1,6 @@
 package org.bellwether.server.resp.scripts;
 
+import java.time.Duration;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
@@ -9,6 +10,10 @@ import org.bellwether.fields.FieldWriter;
 /// The result of a [ProgramCode], for the node that the client has asked. `docs/formats.md` has the encoding.
 sealed interface ProgramOutput {
     int FORMAT = 1;
+    int FINISHED = 1;
+    int WATCH_FAILED = 2;
+    int STOPPED = 3;
+    int TIMED = 4;
 
     /// All commands have run.
     ///
@@ -24,6 +29,9 @@ sealed interface ProgramOutput {
     /// The program has changed nothing.
     record Stopped(String error) implements ProgramOutput {}
 
+    /// Another output, with the time that its program has run.
+    record Timed(Duration time, ProgramOutput output) implements ProgramOutput {}
+
     /// @param reply       in the client's protocol
     /// @param hasCompiled whether the command has a script without syntax errors
     /// @param messages    for the asked node to publish
@@ -33,16 +41,15 @@ sealed interface ProgramOutput {
 
     default Bytes encode() {
         // A reply may be so long that the heap has no room for a buffer that grows.
-        var out = new FieldWriter(Math.toIntExact(FieldWriter.measure(this::write)));
-        write(out);
+        var out = new FieldWriter(1 + Math.toIntExact(FieldWriter.measure(this::write)));
+        write(out.u8(FORMAT));
         return Bytes.wrap(out.toBytes());
     }
 
     private void write(FieldWriter out) {
-        out.u8(FORMAT);
         switch (this) {
             case Finished(var replies, var readKeys, var readAt) -> {
-                out.u8(1).i32(replies.size());
+                out.u8(FINISHED).i32(replies.size());
                 for (var each : replies) {
                     out.bytes(each.reply).bool(each.hasCompiled).i32(each.messages.size());
                     for (var message : each.messages)
@@ -53,8 +60,9 @@ sealed interface ProgramOutput {
                     out.bytes(key);
                 out.i64(readAt.number());
             }
-            case WatchFailed() -> out.u8(2);
-            case Stopped(var error) -> out.u8(3).text(error);
+            case WatchFailed() -> out.u8(WATCH_FAILED);
+            case Stopped(var error) -> out.u8(STOPPED).text(error);
+            case Timed(var time, var output) -> output.write(out.u8(TIMED).i64(time.toNanos()));
         }
     }
 
@@ -63,15 +71,34 @@ sealed interface ProgramOutput {
         var in = new FieldReader(bytes.array());
         int format = in.u8();
         if (format != FORMAT) throw new IllegalArgumentException("an output of version " + format);
-        ProgramOutput output = switch (in.u8()) {
-            case 1 -> new Finished(in.list(10, "replies", () -> readReply(in)),
-                    in.list(4, "keys", in::bytes), in.revision());
-            case 2 -> new WatchFailed();
-            case 3 -> new Stopped(in.text());
-            default -> throw new IllegalArgumentException("an unknown kind of output");
-        };
+        int kind = in.u8();
+        var output = kind == TIMED
+                ? new Timed(Duration.ofNanos(in.natural()), read(in.u8(), in))
+                : read(kind, in);
         in.end("the output");
         return output;
+    }
+
+    /// Whether a valid output is [Stopped], with or without its time. It copies no replies.
+    static boolean isStopped(Bytes bytes) {
+        var in = new FieldReader(bytes.array());
+        in.u8();
+        int kind = in.u8();
+        if (kind == TIMED) {
+            in.i64();
+            kind = in.u8();
+        }
+        return kind == STOPPED;
+    }
+
+    private static ProgramOutput read(int kind, FieldReader in) {
+        return switch (kind) {
+            case FINISHED -> new Finished(in.list(10, "replies", () -> readReply(in)),
+                    in.list(4, "keys", in::bytes), in.revision());
+            case WATCH_FAILED -> new WatchFailed();
+            case STOPPED -> new Stopped(in.text());
+            default -> throw new IllegalArgumentException("an unknown kind of output");
+        };
     }
 
     private static CallReply readReply(FieldReader in) {

@@ -1,16 +1,17 @@
 package org.bellwether.server.resp.scripts;
 
-import java.util.function.Supplier;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Draft;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
 import org.bellwether.redis.command.CommandFlag;
@@ -20,8 +21,10 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.Action;
-import org.bellwether.server.resp.connection.CommandContext;
+import org.bellwether.server.resp.connection.Cursors;
+import org.bellwether.server.resp.connection.ScriptContext;
 import org.bellwether.server.resp.connection.ServedCommand;
+import org.bellwether.server.resp.connection.ServerState;
 import org.bellwether.server.resp.connection.WatchedKey;
 import org.bellwether.server.resp.rights.Denial;
 import org.bellwether.server.security.Access;
@@ -32,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The run may be on another thread than the event loop, so it uses the node only through
 /// [#withLoop].
-final class ProgramRun implements CommandContext {
+final class ProgramRun implements ScriptContext {
     private static final String NO_WRITES = "ERR Write commands are not allowed from read-only"
             + " scripts.";
     private static final String NOT_ALLOWED = "ERR This Redis command is not allowed from script";
@@ -74,12 +77,13 @@ final class ProgramRun implements CommandContext {
         this.readKeys = options.tracksReads() ? new LinkedHashSet<>() : null;
     }
 
-    Access access() {
+    @Override
+    public Access access() {
         return access;
     }
 
-    /// See [Draft#withLoop].
-    <T extends @Nullable Object> T withLoop(Supplier<T> task) {
+    @Override
+    public <T extends @Nullable Object> T withLoop(Supplier<T> task) {
         return draft.withLoop(task);
     }
 
@@ -109,7 +113,8 @@ final class ProgramRun implements CommandContext {
     }
 
     /// @throws ScriptStoppedException if the program has used up its steps
-    void charge(long steps) {
+    @Override
+    public void charge(long steps) {
         draft.addSteps(steps);
         if (stepsLeft() < 0) throw ScriptStoppedException.steps(stepsMax());
     }
@@ -123,7 +128,12 @@ final class ProgramRun implements CommandContext {
 
     void addOutput(long bytes) {
         outputBytes += bytes + FIELD_BYTES;
-        if (outputBytes > bytesMax()) throw ScriptStoppedException.output(bytesMax());
+        requireRoom(outputBytes);
+    }
+
+    @Override
+    public void requireRoom(long replyBytes) {
+        if (replyBytes > bytesMax()) throw ScriptStoppedException.output(bytesMax());
     }
 
     // Commands.
@@ -139,11 +149,18 @@ final class ProgramRun implements CommandContext {
     /// @throws CommandError           as the reply
     /// @throws ScriptStoppedException if the command exceeds a limit
     void performQueued(ServedCommand command, Arguments arguments, ReplyWriter out) {
-        var planner = Action.plannerOf(command.actionFor(arguments));
-        if (planner == null) throw new IllegalArgumentException(command.name() + " has no plan");
+        var action = command.actionFor(arguments);
+        isReadOnly = false;
         isResp3 = out.isResp3();
         CommandPlan plan;
         try {
+            if (action instanceof Action.Immediate(Action.SimpleAnswer answer)) {
+                answer.writeIn(this, arguments, out);
+                return;
+            }
+            var planner = Action.plannerOf(action);
+            if (planner == null)
+                throw new IllegalArgumentException(command.name() + " has no plan");
             plan = planner.planInDatabase(this, arguments);
         } catch (CommandError refused) {
             stopAtLimit(refused.limit(), command);
@@ -200,12 +217,13 @@ final class ProgramRun implements CommandContext {
             answer.writeIn(this, arguments, out);
             return true;
         }
-        var planner = Action.plannerOf(action);
-        if (planner == null) {
-            boolean listsKeys = command.is(CommandFlag.READONLY) && command.spec().keys().isEmpty();
-            throw CommandError
-                    .unsupported(NOT_ALLOWED + (listsKeys ? ": scripts cannot list keys" : ""));
+        var inScript = command.inScript();
+        if (inScript != null) {
+            inScript.write(this, arguments, out);
+            return true;
         }
+        var planner = Action.plannerOf(action);
+        if (planner == null) throw CommandError.unsupported(NOT_ALLOWED);
         if (isReadOnly && command.is(CommandFlag.WRITE)) throw new CommandError(NO_WRITES);
         isResp3 = out.isResp3();
         var plan = planner.planInDatabase(this, arguments);
@@ -321,6 +339,37 @@ final class ProgramRun implements CommandContext {
     }
 
     @Override
+    public Result.TypedPage scan(Read.Scan scan) {
+        // No key is as long as such a prefix.
+        if (scan.prefix().length() > limits().keyBytesMax())
+            return new Result.TypedPage(List.of(), List.of());
+        var page = draft.scan(new Read.ScanDatabase(database, scan));
+        if (page == null) {
+            throw CommandError.unsupported(NOT_ALLOWED
+                    + ": scripts cannot list keys before version 5 of the cluster's rules");
+        }
+        return page;
+    }
+
+    @Override
+    public long keyCount(int ofDatabase) {
+        var outcome = draft.perform(CommandPlan.inDatabase(ofDatabase, new Read.Size()));
+        return outcome instanceof Outcome.Applied(Result.Amount(var keys), var _) ? keys : 0;
+    }
+
+    @Override
+    public Cursors cursors() {
+        return host.cursors();
+    }
+
+    @Override
+    public @Nullable ServerState port() {
+        for (var port : host.ports())
+            if (port.config().cluster() == isOnClusterPort()) return port;
+        return host.ports().isEmpty() ? null : host.ports().getFirst();
+    }
+
+    @Override
     public int publish(Bytes channel, Bytes message) {
         if (isReadOnly) throw new CommandError(NO_WRITES);
         charge(MESSAGE_STEPS);
@@ -340,9 +389,9 @@ final class ProgramRun implements CommandContext {
     private Audience audienceOf(Bytes channel) {
         int receivers = 0;
         int patterns = 0;
-        for (var port : host.channels()) {
-            receivers += port.receiverCount(channel);
-            patterns += port.patternCount();
+        for (var port : host.ports()) {
+            receivers += port.channels().receiverCount(channel);
+            patterns += port.channels().patternCount();
         }
         return new Audience(receivers, patterns);
     }

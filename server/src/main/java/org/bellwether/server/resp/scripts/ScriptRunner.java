@@ -1,18 +1,18 @@
 package org.bellwether.server.resp.scripts;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.function.UnaryOperator;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Draft;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.server.connections.RateLimitedLogger;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /// Runs the programs that [ClientProgram] makes. Several runs may overlap on different threads.
 public final class ScriptRunner implements ProgramRunner {
@@ -23,8 +23,6 @@ public final class ScriptRunner implements ProgramRunner {
 
     private final ScriptHost host;
     private final NodeScripts scripts;
-    private final RateLimitedLogger log = new RateLimitedLogger(
-            LoggerFactory.getLogger(ScriptRunner.class));
 
     public ScriptRunner(ScriptHost host, NodeScripts scripts) {
         this.host = host;
@@ -34,17 +32,18 @@ public final class ScriptRunner implements ProgramRunner {
     @Override
     public Bytes run(Bytes code, Draft draft) {
         var program = ProgramCode.decode(code);
+        long startNanos = program.options().isTimed() ? System.nanoTime() : 0;
+        UnaryOperator<ProgramOutput> withTime = output -> program.options().isTimed()
+                ? new ProgramOutput.Timed(Duration.ofNanos(System.nanoTime() - startNanos), output)
+                : output;
         var run = new ProgramRun(host, program, draft);
         try {
-            var output = runAll(program, run).encode();
-            if (output.length() > draft.bytesMax())
-                throw ScriptStoppedException.output(draft.bytesMax());
+            var output = withTime.apply(runAll(program, run)).encode();
+            run.requireRoom(output.length());
             return output;
         } catch (ScriptStoppedException stopped) {
             draft.discard();
-            // Some libraries repeat a script for ever, and show its error nowhere.
-            log.warn("stopped a script: {}", stopped.reply().replaceAll("[^ -~]", "?"));
-            return new ProgramOutput.Stopped(stopped.reply()).encode();
+            return withTime.apply(new ProgramOutput.Stopped(stopped.reply())).encode();
         }
     }
 

@@ -21,6 +21,7 @@ public final class CommandRow extends SpecBuilder<CommandRow> {
     private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
     private final List<ServedCommand> subcommands = new ArrayList<>();
     private @Nullable Action action;
+    private Action.@Nullable ScriptAnswer inScript;
     private @Nullable Permission permission;
 
     private CommandRow(String group, String name, int arity, CommandFlag... flags) {
@@ -61,6 +62,12 @@ public final class CommandRow extends SpecBuilder<CommandRow> {
         return immediate(answer);
     }
 
+    /// Lets scripts call a command whose action needs a connection.
+    public CommandRow inScript(Action.ScriptAnswer answer) {
+        inScript = answer;
+        return this;
+    }
+
     public CommandRow runsScript(Action.ScriptStarter starter) {
         permission = Permission.KEYS;
         action = new Action.RunsScript(starter);
@@ -93,6 +100,6 @@ public final class CommandRow extends SpecBuilder<CommandRow> {
             throw new IllegalStateException("the command " + spec.name() + " states no permission");
         return new ServedCommand(spec, HelpCommand.after(subcommands, spec), action,
                 new CommandRights(spec, permission == null ? Permission.LOGIN : permission),
-                traits);
+                traits, inScript);
     }
 }

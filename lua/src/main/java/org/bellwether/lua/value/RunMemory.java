@@ -4,7 +4,7 @@ import java.util.function.LongSupplier;
 
 /// Limits the memory that one run holds. Each allocation raises an estimate. When the estimate
 /// reaches the limit, a [MemoryCount] replaces it with what the run can still reach.
-final class MemoryBudget {
+final class RunMemory {
     /// A run near its limit may allocate this part of the limit between two counts. Otherwise each
     /// allocation would cause one.
     private static final int SLACK_DIVISOR = 8;
@@ -15,7 +15,7 @@ final class MemoryBudget {
     private long countAbove;
     private long keptBytes;
 
-    MemoryBudget(LongSupplier reachableBytes, long bytesMax) {
+    RunMemory(LongSupplier reachableBytes, long bytesMax) {
         this.reachableBytes = reachableBytes;
         reset(bytesMax);
     }
