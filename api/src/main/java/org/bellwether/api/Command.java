@@ -482,7 +482,28 @@ public sealed interface Command extends StoreRequest
             return parts > limits.batchCommandsMax()
                     ? new Refusal.OverLimit(Subject.TRANSACTION, parts, limits.batchCommandsMax(),
                             "commands and keys")
-                    : limits.checkBytes(Subject.TRANSACTION.what, bytes());
+                    : checkSize(limits);
+        }
+
+        private @Nullable Refusal checkSize(Limits limits) {
+            var refusal = limits.checkBytes(Subject.TRANSACTION.what, bytes());
+            long arguments = 0;
+            for (var step : steps)
+                arguments += argumentsOf(step);
+            return refusal != null || arguments <= limits.argumentsMax()
+                    ? refusal
+                    : new Refusal.OverLimit(Subject.TRANSACTION, arguments, limits.argumentsMax(),
+                            "arguments");
+        }
+
+        private static int argumentsOf(Step step) {
+            return switch (step) {
+                case AnyCall any -> any.storeCall().arguments().size();
+                case Read.AnyQuery query -> query.storeCall().arguments().size();
+                case InDatabase it -> argumentsOf(it.command());
+                case Read.InDatabase it -> argumentsOf(it.read());
+                case Plain _, Read.Plain _ -> 0;
+            };
         }
 
         @Override

@@ -154,8 +154,8 @@ public interface KeyValueStore {
     Limits limits();
 
     /// Returns the limits that writes are checked against at this moment. They rise with version 5
-    /// of the cluster's rules, and then follow the memory of the smallest voter; see
-    /// [Limits#forWritesOf].
+    /// of the cluster's rules, and then follow the memory of the smallest member; see
+    /// [Limits#forHeapOf].
     default Limits writeLimits() {
         return limits();
     }
@@ -164,5 +164,11 @@ public interface KeyValueStore {
     /// then executes each write once, and its programs can run long, list keys and publish.
     default boolean executesOnLeader() {
         return writeLimits().batchCommandsMax() > limits().batchCommandsMax();
+    }
+
+    /// Returns for how many nanoseconds since its start the timeouts of
+    /// [patient callers][PatientCaller] have stood still on this node.
+    default long writeDelayNanos() {
+        return 0;
     }
 }

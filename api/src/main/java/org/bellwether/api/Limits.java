@@ -129,7 +129,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int RESP_STRANGER_UNSENT_BYTES_MAX = 16_384;
     /// Time for a Redis client to authenticate.
     public static final Duration RESP_STRANGER_TIME_MAX = Duration.ofSeconds(60);
-    /// Keys of one [Read.GetMany] or [Read.Count].
+    /// Keys of one [Read.GetMany] or [Read.Count], or [#batchCommandsMax] if that is more.
     public static final int READ_KEYS_MAX = 16_384;
     /// Size of the values that reads look up in one turn of the event loop. When it is reached, the other reads wait for the
     /// next turn, except those that [join][ReadCaller#joins] the last one.
@@ -160,9 +160,11 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int STRING_BYTES_MAX = 32 * 1024 * 1024;
     /// One write may bring, change and return this much on any node, …
     public static final int WRITE_BYTES_MIN = 40 * 1024 * 1024;
-    /// … and up to this much if all voters have the memory.
+    /// … and up to this much if all members have the memory.
     public static final int WRITE_BYTES_MAX = 128 * 1024 * 1024;
-    /// Commands, keys or arguments of one write.
+    /// One write may have this many commands or keys on any node, …
+    public static final int WRITE_PARTS_MIN = 128 * 1024;
+    /// … and up to this many if all members have the memory.
     public static final int WRITE_PARTS_MAX = 1024 * 1024;
     /// For how long a program may run, unless the node's settings say otherwise.
     public static final Duration PROGRAM_TIME = Duration.ofSeconds(5);
@@ -239,6 +241,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     /// How long the leader delays the news of a commit, so that the next batch can carry it.
     public static final Duration COMMIT_NEWS_WAIT = Duration.ofMillis(1);
     private static final int NAME_CHARS_MAX = 64;
+    private static final int HEAP_PER_PART = 2_000;
     /// Memory of a waiting write beside its bytes, rounded up.
     private static final int QUEUED_COMMAND_BYTES = 512;
     private static final int KIB = 1024;
@@ -285,7 +288,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     }
 
     /// Returns how many bytes one write may bring, change and return, if this is the smallest heap
-    /// of a voter.
+    /// of a member.
     public static int writeBytesFor(long heapBytes) {
         return Math.clamp(heapBytes / 16, WRITE_BYTES_MIN, WRITE_BYTES_MAX);
     }
@@ -295,13 +298,31 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     ///
     /// @param writeBytes see [#writeBytesFor]; it becomes [#batchBytesMax]
     public Limits forWritesOf(int writeBytes) {
-        int entryBytes = writeBytes + 64 * WRITE_PARTS_MAX;
+        return forWritesOf(writeBytes, WRITE_PARTS_MAX);
+    }
+
+    /// Like [#forWritesOf], if this is the smallest heap of a member. A small heap also lowers the
+    /// number of parts, because each takes some hundred bytes on its way.
+    public Limits forHeapOf(long heapBytes) {
+        return forWritesOf(writeBytesFor(heapBytes),
+                Math.clamp(heapBytes / HEAP_PER_PART, WRITE_PARTS_MIN, WRITE_PARTS_MAX));
+    }
+
+    private Limits forWritesOf(int writeBytes, int parts) {
+        int entryBytes = writeBytes + 64 * parts;
         int frameBytes = entryBytes + appendBytesMax + 64 * KIB;
         return new Limits(keyBytesMax, Math.min(STRING_BYTES_MAX, writeBytes - keyBytesMax),
-                WRITE_PARTS_MAX, writeBytes, timeoutMillisMax, inboxCommandsMax, inboxBytesMax,
+                parts, writeBytes, timeoutMillisMax, inboxCommandsMax, inboxBytesMax,
                 pendingReadsMax, forwardsMax, forwardHopsMax, entryBytes, 2 * entryBytes,
                 windowBytesMax, appendBytesMax, appendsInFlightMax, frameBytes, 2 * frameBytes,
                 httpPipelineMax, httpConnectionsMax, httpHeaderBytesMax, membersMax);
+    }
+
+    /// Returns the limit for the arguments of all [calls][StoreCall] in one write: two for each
+    /// part, such as a field and its value, and some options. It is never below what a command of
+    /// [#DEFAULT] can hold.
+    public int argumentsMax() {
+        return Math.max(DEFAULT.batchBytesMax / Integer.BYTES, 2 * batchCommandsMax + KIB);
     }
 
     /// Returns the limit for one argument of a Redis command. A request with a longer argument is skipped while it arrives, and
@@ -398,8 +419,9 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     @Nullable
     Refusal checkKeysOfRead(List<Bytes> keys) {
         if (keys.isEmpty()) return new Refusal.Malformed("the read names no keys");
-        if (keys.size() > READ_KEYS_MAX)
-            return new Refusal.OverLimit("read", keys.size(), READ_KEYS_MAX, "keys");
+        int keysMax = Math.max(READ_KEYS_MAX, batchCommandsMax);
+        if (keys.size() > keysMax)
+            return new Refusal.OverLimit("read", keys.size(), keysMax, "keys");
         return checkEach(keys);
     }
 

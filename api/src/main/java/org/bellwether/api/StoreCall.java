@@ -46,6 +46,10 @@ public record StoreCall(RedisSignature signature, List<Bytes> arguments, boolean
 
     @Nullable
     Refusal check(Limits limits) {
+        if (arguments.size() > limits.argumentsMax()) {
+            return new Refusal.OverLimit("command", arguments.size(), limits.argumentsMax(),
+                    "arguments");
+        }
         var refusal = limits.checkEach(keys());
         return refusal != null || signature.takesPayload()
                 ? refusal

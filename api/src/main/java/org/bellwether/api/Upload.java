@@ -58,7 +58,11 @@ public sealed interface Upload extends Command {
         public @Nullable Refusal check(Limits limits) {
             var refusal = Limits.checkDatabase(database);
             if (refusal == null) refusal = put.check(limits);
-            if (refusal == null && length <= limits.valueBytesMax())
+            // The limits of version 5 let any value be whole, but a single put is still uploaded.
+            int wholeBytesMax = limits.valueBytesMax() < Limits.STRING_BYTES_MAX
+                    ? limits.valueBytesMax()
+                    : 0;
+            if (refusal == null && length <= wholeBytesMax)
                 refusal = new Refusal.Malformed("a value of " + length + " bytes has no pieces");
             return refusal != null ? refusal : Limits.checkString(length);
         }

@@ -1,5 +1,7 @@
 package org.bellwether.node;
 
+import java.util.function.BooleanSupplier;
+import org.bellwether.node.membership.MemberHeaps;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -55,10 +57,12 @@ public final class Node {
     private final Storage storage;
     private final Loop loop;
     private final Limits limits;
-    private final Limits executedLimits;
+    private final MemberHeaps heaps;
     private final NodeId self;
     private final NodeContext context = new Context();
     private final PeerSender sender;
+    private final MessageAssembler assembler;
+    private final WriteDelays delays;
     private final EventLog events;
     private final ClusterTime time;
     private final LogWriter logWriter;
@@ -79,6 +83,7 @@ public final class Node {
     private @Nullable RaftDriver driver;
     private @Nullable Startup startup;
     private long ticks;
+    private BooleanSupplier areClientsBehind = () -> false;
     private ProgramRunner programRunner = (_, _) -> {
         throw new UnsupportedOperationException("this node runs no programs");
     };
@@ -91,7 +96,7 @@ public final class Node {
         this.parts = parts;
         this.settings = parts.settings();
         this.limits = settings.limits();
-        this.executedLimits = limits.forWritesOf(Limits.WRITE_BYTES_MIN);
+        this.heaps = new MemberHeaps(settings, context);
         this.self = settings.self();
         this.loop = new GuardedLoop(parts.platform().loop(), this::halt);
         var deadlines = new Deadlines(loop, limits);
@@ -101,7 +106,10 @@ public final class Node {
         var transport = parts.transport();
         var replaceable = parts.replaceable();
 
-        this.sender = new PeerSender(transport, loop, limits, context);
+        this.sender = new PeerSender(transport, platform, limits, context);
+        this.assembler = new MessageAssembler(loop, context,
+                limits.forHeapOf(settings.heapBytes()).frameBytesMax(),
+                () -> areClientsBehind.getAsBoolean());
         this.events = new EventLog(Limits.EVENTS_MAX, platform.wallMillis());
         this.logWriter = new LogWriter(parts.log(), platform.disk(), loop, this::halt);
         this.logApplier = new LogApplier(storage, loop, limits, logWriter, this::apply);
@@ -127,13 +135,18 @@ public final class Node {
         this.waits = new Waits(
                 new WaitParts(self, waitHost, loop, local.machine(), settings.cluster(),
                         limits, platform::firstRequestId));
+        this.delays = new WriteDelays(settings, loop, context, heaps, nanos -> {
+            writes.postpone(nanos);
+            longWrites.postpone(nanos);
+            waits.postpone(nanos);
+        });
         this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
-                () -> waits.hasClaims() || sender.hasWaitingReplies());
+                () -> waits.hasClaims() || sender.hasWaitingMessages());
         this.broadcast = new Broadcast(self, limits, context);
         var views = new NodeViews(settings, loop, local, cluster, reads, time, events,
                 () -> driver == null ? null : driver.core(), this::whyNotReady);
         this.store = new NodeStore(context, deadlines, local, longWrites, shutdown, reads, waits,
-                broadcast, maintenance, views);
+                broadcast, maintenance, views, delays);
     }
 
     /// Returns the node's interface for clients.
@@ -169,7 +182,7 @@ public final class Node {
         time.tablesReplaced(0);
         logWriter.start(space, driver);
         parts.transport().start(new PeerReceiver(self, context, driver, cluster, writes,
-                maintenance, terms, time, broadcast, waits, sender));
+                maintenance, terms, time, broadcast, waits, sender, assembler, heaps, delays));
         cluster.follow(core.membership());
         loop.schedule(config.tick(), this::tick);
         started.run();
@@ -281,6 +294,31 @@ public final class Node {
         programRunner = runner;
     }
 
+    /// Makes writes wait while this node's clients must first read large replies. Called before
+    /// [#start].
+    ///
+    /// @param areBehind called on the loop; must stop being true within seconds, whatever clients do
+    public void waitForClientsIf(BooleanSupplier areBehind) {
+        areClientsBehind = areBehind;
+    }
+
+    private boolean executesOnLeader() {
+        return parts.state().machine().version() >= RulesVersion.V5;
+    }
+
+    /// Whether the leader must execute no write, because there is no memory for another large reply.
+    private boolean awaitsReplies() {
+        return executesOnLeader() && (sender.isCongested() || areClientsBehind.getAsBoolean());
+    }
+
+    /// Whether this node's writes wait for large messages or replies at this moment.
+    private boolean awaitsTransfer() {
+        var leader = raft().leader();
+        if (raft().leads()) return awaitsReplies();
+        return leader != null
+                && (sender.sendsPiecesTo(leader) || assembler.awaitsPiecesFrom(leader));
+    }
+
     private Outcome.Overloaded notReady() {
         var why = whyNotReady();
         return new Outcome.Overloaded(Busy.NOT_READY, why == null ? "the node is closing" : why);
@@ -318,7 +356,7 @@ public final class Node {
 
         @Override
         public Limits writeLimits() {
-            return parts.state().machine().version() < RulesVersion.V5 ? limits : executedLimits;
+            return executesOnLeader() ? heaps.writeLimits() : limits;
         }
 
         @Override
@@ -373,6 +411,7 @@ public final class Node {
 
         @Override
         public void send(NodeId to, PeerMessage message) {
+            if (message instanceof PeerMessage.ForwardReply reply) assembler.replied(to, reply);
             sender.send(to, message);
         }
 
@@ -411,6 +450,8 @@ public final class Node {
         driver().onTick();
         terms.onTick(raft());
         waits.onTick();
+        assembler.acceptOffers();
+        if (delays.onTick(awaitsTransfer())) context.scheduleTurn();
         if (++ticks % settings.cluster().ticks(settings.cluster().heartbeat()) == 0) heartbeat();
     }
 
@@ -427,6 +468,11 @@ public final class Node {
             halt(new RemovedException(self));
             return;
         }
+        if (executesOnLeader()) {
+            heaps.onHeartbeat(raft());
+            delays.onHeartbeat(raft(), 0);
+        }
+        assembler.onHeartbeat(now);
         writes.onHeartbeat(raft(), now);
         longWrites.onHeartbeat(now);
         reads.expire(now);

@@ -56,10 +56,11 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final Broadcast broadcast;
     private final StateMaintenance maintenance;
     private final NodeViews views;
+    private final WriteDelays delays;
 
     NodeStore(NodeContext context, Deadlines deadlines, LocalState state, LongWrites longWrites,
             GracefulShutdown shutdown, Reads reads, Waits waits, Broadcast broadcast,
-            StateMaintenance maintenance, NodeViews views) {
+            StateMaintenance maintenance, NodeViews views, WriteDelays delays) {
         this.context = context;
         this.limits = deadlines.limits();
         this.deadlines = deadlines;
@@ -72,6 +73,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
         this.broadcast = broadcast;
         this.maintenance = maintenance;
         this.views = views;
+        this.delays = delays;
     }
 
     private boolean isRunning() {
@@ -100,7 +102,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public void read(Read read, Consistency consistency, Duration timeout,
             Consumer<? super Outcome> reply) {
-        read(read, limits.check(read), consistency, timeout, reply);
+        read(read, writeLimits().check(read), consistency, timeout, reply);
     }
 
     @Override
@@ -114,7 +116,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
             ReadCaller reply) {
         boolean isValid = getMany.read() instanceof Read.GetMany && getMany.database() >= 0
                 && getMany.database() < Limits.DATABASES;
-        read(getMany, isValid ? limits.checkEach(getMany.keys()) : limits.check(getMany),
+        read(getMany, isValid ? limits.checkEach(getMany.keys()) : writeLimits().check(getMany),
                 consistency, timeout, reply);
     }
 
@@ -247,5 +249,10 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public Limits writeLimits() {
         return context.writeLimits();
+    }
+
+    @Override
+    public long writeDelayNanos() {
+        return delays.totalNanos();
     }
 }

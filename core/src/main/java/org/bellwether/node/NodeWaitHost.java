@@ -1,5 +1,6 @@
 package org.bellwether.node;
 
+import org.bellwether.api.PatientCaller;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -78,7 +79,8 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
 
     @Override
     public void write(Command command, Duration timeout, Consumer<Outcome> reply) {
-        writes.add(command, Ack.QUORUM, deadlines.nanosAfter(timeout), reply);
+        writes.add(command, Ack.QUORUM, deadlines.nanosAfter(timeout),
+                PatientCaller.of(deadlines.patienceNanos(timeout), reply));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.bellwether.node;
 
+import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.NodeId;
@@ -17,7 +18,8 @@ import org.bellwether.transport.Transport;
 /// Passes messages from other nodes, and changes of their links, to the parts of a node.
 record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, ClusterMonitor cluster,
         Writes writes, StateMaintenance maintenance, TermChanges terms, ClusterTime time,
-        Broadcast broadcast, Waits waits, PeerSender sender) implements Transport.Receiver {
+        Broadcast broadcast, Waits waits, PeerSender sender, MessageAssembler assembler,
+        MemberHeaps heaps, WriteDelays delays) implements Transport.Receiver {
     @Override
     public void received(NodeId from, PeerMessage message) {
         context.guard(() -> {
@@ -37,6 +39,14 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                 case PeerMessage.Published published -> broadcast.received(published);
                 case PeerMessage.OfWaits about -> waits.received(from, about);
                 case PeerMessage.OfSnapshot part -> maintenance.received(from, part);
+                case PeerMessage.PieceOffer offer -> assembler.received(from, offer);
+                case PeerMessage.PieceRequest request -> sender.received(from, request);
+                case PeerMessage.Piece piece -> {
+                    var whole = assembler.received(from, piece);
+                    if (whole != null) received(from, whole);
+                }
+                case PeerMessage.Heaps known -> heaps.received(driver.core(), from, known);
+                case PeerMessage.LeaderBusy news -> delays.received(driver.core(), from, news);
             }
         });
     }
@@ -44,6 +54,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
     @Override
     public void connected(NodeId peer) {
         context.guard(() -> {
+            assembler.linkClosed(peer);
             driver.handle(new Event.Connected(peer));
             maintenance.connected(peer);
         });
@@ -54,6 +65,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
         context.guard(() -> {
             writes.linkClosed(peer);
             waits.linkClosed(peer);
+            assembler.linkClosed(peer);
             terms.disconnected(peer);
             driver.handle(new Event.Disconnected(peer));
         });

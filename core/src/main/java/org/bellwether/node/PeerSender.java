@@ -1,8 +1,6 @@
 package org.bellwether.node;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,76 +8,127 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.ReplySplitter.Part;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.context.Platform;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 
-/// Sends the messages of the node's parts to other nodes, and applies back-pressure to those with outcomes.
+/// Sends the messages of the node's parts to other nodes, and applies back-pressure to those with
+/// writes and outcomes.
 ///
-/// One entry of small commands can have replies of many megabytes. The transport closes a link whose buffer overflows, and all
-/// writes on that link then end as *unknown*. So replies wait here, in their order, while the link is busy.
+/// One write or its reply can exceed a frame, and one entry of small commands can have replies of
+/// many megabytes. The transport closes a link whose buffer overflows, and all writes on that link
+/// then end as *unknown*. So these messages pass through a [PeerQueue]. All others leave at once.
 final class PeerSender {
     private static final Duration RETRY = Duration.ofMillis(1);
-    /// Replies wait while this fraction of a link's buffer is in use. One more frame, the appends and the published messages fit
-    /// into the rest.
-    private static final int BUSY_SHARE = 16;
+    /// The fields of a forward, and again those of each of its commands.
+    private static final int FORWARD_FIELDS_BYTES = 64;
 
     private final Transport transport;
+    private final Platform platform;
     private final Loop loop;
+    private final Limits limits;
     private final NodeContext context;
-    private final ReplySplitter splitter;
-    private final long busyBytes;
-    /// For all nodes together.
-    private final long waitingBytesMax;
-    private final Map<NodeId, Deque<Part>> waiting = new LinkedHashMap<>();
-    private long waitingBytes;
+    private final Map<NodeId, PeerQueue> queues = new LinkedHashMap<>();
+    private long lastId;
     private boolean isRetryScheduled;
 
-    PeerSender(Transport transport, Loop loop, Limits limits, NodeContext context) {
+    PeerSender(Transport transport, Platform platform, Limits limits, NodeContext context) {
         this.transport = transport;
-        this.loop = loop;
+        this.platform = platform;
+        this.loop = platform.loop();
+        this.limits = limits;
         this.context = context;
-        this.splitter = new ReplySplitter(limits);
-        this.busyBytes = limits.peerBufferBytesMax() / BUSY_SHARE;
-        this.waitingBytesMax = limits.peerBufferBytesMax();
     }
 
     void send(NodeId to, PeerMessage message) {
-        long roomBytes = waitingBytesMax - waitingBytes;
         switch (message) {
-            case PeerMessage.ForwardReply reply -> add(to, splitter.split(reply, roomBytes));
-            case PeerMessage.WaitReplies replies -> add(to, splitter.split(replies, roomBytes));
+            case PeerMessage.Forward forward -> add(to, List.of(partOf(forward)));
+            case PeerMessage.ForwardReply reply -> add(to, splitter().split(reply, roomBytes()));
+            case PeerMessage.WaitReplies replies -> add(to, splitter().split(replies, roomBytes()));
             default -> transport.send(to, message);
         }
         context.scheduleTurn();
     }
 
-    boolean hasWaitingReplies() {
-        return !waiting.isEmpty();
+    private static Part partOf(PeerMessage.Forward forward) {
+        long bytes = FORWARD_FIELDS_BYTES;
+        for (byte[] command : forward.commands())
+            bytes += FORWARD_FIELDS_BYTES + command.length;
+        return new Part(forward, bytes);
     }
 
-    /// Drops the replies for this peer, which learns of the loss from the closed link.
+    /// Under version 4 of the rules, these limits keep each outcome within one frame.
+    private ReplySplitter splitter() {
+        return new ReplySplitter(context.writeLimits().frameBytesMax(), limits.entryBytesMax());
+    }
+
+    /// Whether the rules in effect know [pieces][PeerMessage.OfPieces].
+    private boolean mayUsePieces() {
+        return context.writeLimits().frameBytesMax() > limits.frameBytesMax();
+    }
+
+    /// Returns how many more bytes of replies may wait, for all nodes together.
+    private long roomBytes() {
+        long room = limits.peerBufferBytesMax();
+        if (mayUsePieces()) room += context.writeLimits().batchBytesMax();
+        for (var queue : queues.values())
+            room -= queue.replyBytes();
+        return room;
+    }
+
+    boolean hasWaitingMessages() {
+        return !queues.isEmpty();
+    }
+
+    /// Whether so many replies are on their way that the leader should execute no further write. A
+    /// peer that has stopped taking its replies does not count.
+    boolean isCongested() {
+        if (queues.isEmpty() || !mayUsePieces()) return false;
+        long bytes = 0;
+        for (var queue : queues.values()) {
+            if (queue.isMoving(loop.nanoTime())) bytes += queue.replyBytes();
+        }
+        return bytes >= context.writeLimits().batchBytesMax() / 2;
+    }
+
+    /// Whether a message in pieces is on its way to this peer, and holds back later ones.
+    boolean sendsPiecesTo(NodeId peer) {
+        var queue = queues.get(peer);
+        return queue != null && queue.sendsPieces();
+    }
+
+    void received(NodeId from, PeerMessage.PieceRequest request) {
+        var queue = queues.get(from);
+        if (queue == null) return;
+        queue.received(request, loop.nanoTime());
+        sendWaiting();
+        context.scheduleTurn();
+    }
+
+    /// Drops the messages for this peer, which learns of the loss from the closed link.
     void linkClosed(NodeId peer) {
-        var dropped = waiting.remove(peer);
-        if (dropped != null) dropped.forEach(part -> waitingBytes -= part.bytes());
+        queues.remove(peer);
     }
 
     private void add(NodeId to, List<Part> parts) {
-        waiting.computeIfAbsent(to, _ -> new ArrayDeque<>()).addAll(parts);
-        parts.forEach(part -> waitingBytes += part.bytes());
+        if (!transport.isLinked(to)) return;
+        var queue = queues.computeIfAbsent(to,
+                _ -> new PeerQueue(to, transport, limits, this::nextId, loop.nanoTime()));
+        for (var part : parts)
+            queue.add(part, mayUsePieces());
         sendWaiting();
     }
 
+    private long nextId() {
+        if (lastId == 0) lastId = platform.firstRequestId();
+        return ++lastId;
+    }
+
     private void sendWaiting() {
-        waiting.forEach((to, parts) -> {
-            while (!parts.isEmpty() && transport.bytesWaiting(to) < busyBytes) {
-                var part = parts.removeFirst();
-                waitingBytes -= part.bytes();
-                transport.send(to, part.message());
-            }
-        });
-        waiting.values().removeIf(Deque::isEmpty);
-        if (waiting.isEmpty() || isRetryScheduled) return;
+        long now = loop.nanoTime();
+        queues.values().removeIf(queue -> queue.sendAll(now));
+        if (queues.isEmpty() || isRetryScheduled) return;
         isRetryScheduled = true;
         loop.schedule(RETRY, () -> context.guard(() -> {
             isRetryScheduled = false;

@@ -7,7 +7,6 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.transport.PeerCodec;
@@ -15,10 +14,12 @@ import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.Answer;
 import org.bellwether.transport.WaitReply;
 
-/// Divides the outcomes for another node among messages that each fit into a frame.
+/// Divides the outcomes for another node among messages, so that a large one is alone in its message.
 ///
-/// The rules limit only the strings of a reply, so one with millions of nulls or numbers can exceed a frame. Its write has been
-/// applied by then. So such a reply is replaced with an error that says so, and the other replies of its transaction stay.
+/// Under version 4 of the rules, each message must fit into a frame. These rules limit only the
+/// strings of a reply, so one with millions of nulls or numbers can exceed a frame. Its write has
+/// been applied by then. So such a reply is replaced with an error that says so, and the other
+/// replies of its transaction stay. Later rules limit the whole reply, and send it in pieces.
 final class ReplySplitter {
     /// The fields around an outcome in its message, or a reply without an outcome.
     private static final int REPLY_BYTES = 32;
@@ -33,9 +34,11 @@ final class ReplySplitter {
     /// @param bytes at least the size of the message's frame
     record Part(PeerMessage message, long bytes) {}
 
-    ReplySplitter(Limits limits) {
-        this.outcomeBytesMax = limits.frameBytesMax() - HEAD_BYTES - REPLY_BYTES;
-        this.messageBytesMax = limits.entryBytesMax();
+    /// @param frameBytesMax   limit for a message with one outcome
+    /// @param messageBytesMax limit for a message with several
+    ReplySplitter(int frameBytesMax, int messageBytesMax) {
+        this.outcomeBytesMax = frameBytesMax - HEAD_BYTES - REPLY_BYTES;
+        this.messageBytesMax = messageBytesMax;
     }
 
     /// @param roomBytes once the outcomes have used this up, the long ones become [Outcome.Unknown]
@@ -76,7 +79,7 @@ final class ReplySplitter {
                 long before = bytes;
                 var fitted = fit.apply(reply);
                 bytes += REPLY_BYTES;
-                if (!part.isEmpty() && bytes - start > messageBytesMax) {
+                if (!part.isEmpty() && HEAD_BYTES + bytes - start > messageBytesMax) {
                     parts.add(new Part(message.apply(part), HEAD_BYTES + before - start));
                     part = new ArrayList<>();
                     start = before;

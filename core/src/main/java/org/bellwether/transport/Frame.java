@@ -38,13 +38,25 @@ public final class Frame {
 
     /// Returns a copy of the whole frame in one array.
     public byte[] toBytes() {
-        byte[] whole = new byte[bytes];
-        System.arraycopy(head, 0, whole, 0, headBytes);
-        int at = headBytes;
+        return copy(0, bytes);
+    }
+
+    /// Returns a copy of the bytes from one offset of the frame to before another.
+    public byte[] copy(int from, int to) {
+        byte[] copy = new byte[to - from];
+        copyOverlap(head, headBytes, -from, copy);
+        int at = headBytes - from;
         for (byte[] payload : payloads) {
-            System.arraycopy(payload, 0, whole, at, payload.length);
+            copyOverlap(payload, payload.length, at, copy);
             at += payload.length;
         }
-        return whole;
+        return copy;
+    }
+
+    /// @param at where the part begins, counted from the start of the copy
+    private static void copyOverlap(byte[] part, int length, int at, byte[] copy) {
+        int start = Math.max(0, at);
+        int end = Math.min(copy.length, at + length);
+        if (start < end) System.arraycopy(part, start - at, copy, start, end - start);
     }
 }

@@ -1,5 +1,8 @@
 package org.bellwether.transport;
 
+import java.util.Map;
+import java.util.TreeMap;
+import org.bellwether.api.NodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -46,11 +49,17 @@ public final class PeerCodec {
     static final int CORRUPTION_REPORT = 43;
     static final int WAIT_REQUESTS = 44;
     static final int WAIT_REPLIES = 45;
+    static final int PIECE_OFFER = 50;
+    static final int PIECE_REQUEST = 51;
+    static final int PIECE = 52;
+    static final int HEAPS = 53;
+    static final int LEADER_BUSY = 54;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
     private static final int SUPPORTS_HEALTH = 1 << 16;
     private static final int NODE_HEALTH_BYTES = 16 + 8 + 1;
+    private static final int HEAP_BYTES = 16 + 8;
 
     private static final int ACK_LEADER = 1;
     private static final int ACK_QUORUM = 2;
@@ -76,6 +85,11 @@ public final class PeerCodec {
     }
 
     public static Frame encode(PeerMessage message) {
+        return encode(message, 0);
+    }
+
+    /// @param bytesExpected of the frame. It saves copies of large replies
+    public static Frame encode(PeerMessage message, int bytesExpected) {
         return switch (message) {
             case PeerMessage.Consensus(var inner) -> {
                 var out = begin(64 + MessageFields.bytesExpected(inner));
@@ -89,7 +103,8 @@ public final class PeerCodec {
                 yield finish(out, commands);
             }
             case PeerMessage.ForwardReply(long id, var answers) -> {
-                var out = begin(64 + ANSWER_BYTES_EXPECTED * answers.size());
+                var out = begin(
+                        Math.max(bytesExpected, 64 + ANSWER_BYTES_EXPECTED * answers.size()));
                 out.u8(FORWARD_REPLY).i64(id).i32(answers.size());
                 for (var answer : answers) {
                     out.i32(answer.index());
@@ -135,13 +150,36 @@ public final class PeerCodec {
             case PeerMessage.WaitRequests requests ->
                 finish(WaitFields.write(begin(128).u8(WAIT_REQUESTS), requests), List.of());
             case PeerMessage.WaitReplies replies ->
-                finish(WaitFields.write(begin(128).u8(WAIT_REPLIES), replies), List.of());
+                finish(WaitFields.write(begin(Math.max(bytesExpected, 128)).u8(WAIT_REPLIES),
+                        replies), List.of());
+            case PeerMessage.OfPieces about -> encodeOfPieces(about);
+            case PeerMessage.Heaps(var heaps) -> {
+                var out = begin(32 + HEAP_BYTES * heaps.size()).u8(HEAPS).i32(heaps.size());
+                heaps.forEach((node, bytes) -> out.node(node).i64(bytes));
+                yield finish(out, List.of());
+            }
+            case PeerMessage.LeaderBusy(int millis) ->
+                finish(begin(32).u8(LEADER_BUSY).i32(millis), List.of());
             case PeerMessage.Report(int versionMax, var newest) -> {
                 var out = begin(64).u8(REPORT).i32(versionMax | SUPPORTS_HEALTH)
                         .bool(newest != null);
                 if (newest != null)
                     writeTotals(MessageFields.write(out, newest.at()), newest.checksum());
                 yield finish(out, List.of());
+            }
+        };
+    }
+
+    private static Frame encodeOfPieces(PeerMessage.OfPieces message) {
+        return switch (message) {
+            case PeerMessage.PieceOffer(long id, int bytes) ->
+                finish(begin(32).u8(PIECE_OFFER).i64(id).i32(bytes), List.of());
+            case PeerMessage.PieceRequest(long id, int untilBytes) ->
+                finish(begin(32).u8(PIECE_REQUEST).i64(id).i32(untilBytes), List.of());
+            case PeerMessage.Piece(long id, int offset, var content) -> {
+                var out = begin(64).u8(PIECE).i64(id).i32(offset);
+                writePayloads(out, List.of(content));
+                yield finish(out, List.of(content));
             }
         };
     }
@@ -226,8 +264,14 @@ public final class PeerCodec {
             case PUBLISHED -> readPublished(in, payloads);
             case SNAPSHOT_REQUEST -> new PeerMessage.SnapshotRequest(in.i64(), in.i32());
             case SNAPSHOT_BEGIN -> new PeerMessage.SnapshotBegin(in.i64(), SnapshotHead.read(in));
-            case SNAPSHOT_SLICE -> readSlice(in, payloads);
+            case SNAPSHOT_SLICE -> new PeerMessage.SnapshotSlice(in.i64(), in.i32(), in.bool(),
+                    readPayload(in, payloads));
             case SNAPSHOT_GONE -> new PeerMessage.SnapshotGone(in.i64());
+            case PIECE_OFFER -> new PeerMessage.PieceOffer(in.i64(), in.i32());
+            case PIECE_REQUEST -> new PeerMessage.PieceRequest(in.i64(), in.i32());
+            case PIECE -> new PeerMessage.Piece(in.i64(), in.i32(), readPayload(in, payloads));
+            case HEAPS -> readHeaps(in);
+            case LEADER_BUSY -> new PeerMessage.LeaderBusy(in.i32());
             default ->
                 new PeerMessage.Consensus(MessageFields.read(type, in, payloads));
         };
@@ -238,6 +282,13 @@ public final class PeerCodec {
         if (version < 1) throw new IllegalArgumentException("a report without a version");
         return new PeerMessage.Report(version,
                 in.bool() ? readMarkerChecksum(in) : null);
+    }
+
+    private static PeerMessage readHeaps(FieldReader in) {
+        var heaps = new TreeMap<NodeId, Long>();
+        for (var heap : in.list(HEAP_BYTES, "heaps", () -> Map.entry(in.node(), in.natural())))
+            heaps.put(heap.getKey(), heap.getValue());
+        return new PeerMessage.Heaps(heaps);
     }
 
     private static PeerMessage readHealth(FieldReader in) {
@@ -319,13 +370,10 @@ public final class PeerCodec {
                 new TableChecksum(in.natural(), in.i64()));
     }
 
-    private static PeerMessage readSlice(FieldReader in, Payloads payloads) {
-        long transfer = in.i64();
-        int part = in.i32();
-        boolean last = in.bool();
-        var rows = readPayloads(in, payloads);
-        if (rows.size() != 1) throw new IllegalArgumentException("a slice has one payload");
-        return new PeerMessage.SnapshotSlice(transfer, part, last, rows.getFirst());
+    private static byte[] readPayload(FieldReader in, Payloads payloads) {
+        var all = readPayloads(in, payloads);
+        if (all.size() != 1) throw new IllegalArgumentException("a slice has one payload");
+        return all.getFirst();
     }
 
     private static PeerMessage readPublished(FieldReader in, Payloads payloads) {

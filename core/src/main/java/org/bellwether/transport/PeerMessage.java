@@ -1,5 +1,6 @@
 package org.bellwether.transport;
 
+import java.util.Map;
 import java.util.List;
 import java.util.Set;
 import org.bellwether.api.Ack;
@@ -111,6 +112,34 @@ public sealed interface PeerMessage {
 
     /// @param session of the requests
     record WaitReplies(long session, List<WaitReply> replies) implements OfWaits {}
+
+    /// Messages that carry a [Forward], [ForwardReply] or [WaitReplies] of any size: its encoded
+    /// frame, in pieces. The receiver controls the speed. They are sent only under version 5 of the
+    /// rules.
+    sealed interface OfPieces extends PeerMessage {}
+
+    /// Announces a message. It replaces an incomplete earlier one of the sender.
+    ///
+    /// @param id    identifies the message; the sender never uses it again
+    /// @param bytes size of its frame
+    record PieceOffer(long id, int bytes) implements OfPieces {}
+
+    /// Lets the sender go on. The receiver repeats it at each heartbeat.
+    ///
+    /// @param untilBytes how much of the frame may be sent in all; 0 while the receiver has no
+    ///                   memory for it
+    record PieceRequest(long id, int untilBytes) implements OfPieces {}
+
+    /// The next bytes of an offered frame.
+    record Piece(long id, int offset, byte[] content) implements OfPieces {}
+
+    /// The sizes of heaps in bytes. A node tells the leader its own, and the leader replies with
+    /// all that it knows. Sent only under version 5 of the rules.
+    record Heaps(Map<NodeId, Long> bytes) implements PeerMessage {}
+
+    /// The leader has spent this time on earlier writes since its last such message. Sent only under
+    /// version 5 of the rules.
+    record LeaderBusy(int millis) implements PeerMessage {}
 
     /// Messages for the transfer of a snapshot.
     sealed interface OfSnapshot extends PeerMessage {}

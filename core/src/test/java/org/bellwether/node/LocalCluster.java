@@ -78,8 +78,9 @@ public final class LocalCluster implements AutoCloseable {
     private final List<RunningNode> running = new ArrayList<>();
     /// Version of the state machine for nodes that are started later.
     public int machineVersion;
-    /// The heap that the tables of later nodes assume.
+    /// The heap that later nodes assume.
     long heapBytes = Long.MAX_VALUE;
+
     /// Called for each node before it starts.
     volatile Consumer<RunningNode> beforeStart = _ -> {
     };
@@ -121,7 +122,7 @@ public final class LocalCluster implements AutoCloseable {
             this.node = new Node(
                     new NodeParts(
                             new NodeSettings(identity, joinRecord, config, maintenance,
-                                    Limits.DEFAULT),
+                                    Limits.DEFAULT, heapBytes),
                             new Platform(loop, diskThread, background, random::nextInt,
                                     LocalCluster.this::wallMillis, LocalCluster.this::newId),
                             new SegmentedLog(disk, LOG_CONFIG, identity),

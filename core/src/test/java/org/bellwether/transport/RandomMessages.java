@@ -1,5 +1,6 @@
 package org.bellwether.transport;
 
+import java.util.Map;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +89,11 @@ final class RandomMessages {
                 Entry.of(position(), Entry.Kind.MEMBERSHIP, payload()), metadata())));
         all.add(new PeerMessage.SnapshotSlice(random.nextLong(), random.nextInt(1_000),
                 random.nextBoolean(), payload()));
+        all.add(new PeerMessage.PieceOffer(random.nextLong(), random.nextInt(1 << 28)));
+        all.add(new PeerMessage.PieceRequest(random.nextLong(), random.nextInt(1 << 28)));
+        all.add(new PeerMessage.Piece(random.nextLong(), random.nextInt(1 << 28), payload()));
+        all.add(new PeerMessage.Heaps(Map.of(node(), natural())));
+        all.add(new PeerMessage.LeaderBusy(random.nextInt(60_000)));
         all.add(new PeerMessage.SnapshotGone(random.nextLong()));
         return all;
     }

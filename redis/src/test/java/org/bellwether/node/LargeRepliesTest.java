@@ -44,7 +44,8 @@ class LargeRepliesTest {
     private static final int MIB = 1 << 20;
     private static final Command.Plain COUNT = call("HINCRBY", "counts", "a", "1");
 
-    private final ReplySplitter splitter = new ReplySplitter(Limits.DEFAULT);
+    private final ReplySplitter splitter = new ReplySplitter(Limits.DEFAULT.frameBytesMax(),
+            Limits.DEFAULT.entryBytesMax());
     private LocalCluster cluster;
     private RunningNode replica;
 

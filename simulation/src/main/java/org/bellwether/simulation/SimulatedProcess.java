@@ -1,5 +1,6 @@
 package org.bellwether.simulation;
 
+import org.bellwether.api.Limits;
 import java.util.function.Consumer;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterEvent.Kind;
@@ -76,7 +77,7 @@ final class SimulatedProcess {
         storage = new SlowStorage(observed, world, chance.split(), loop);
         node = new Node(new NodeParts(
                 new NodeSettings(start.identity, start.joinRecord, environment.config(),
-                        environment.maintenance(), environment.limits()),
+                        environment.maintenance(), environment.limits(), Limits.HEAP_BYTES_MIN),
                 new Platform(loop, diskThread, background, dice::below, host.clock::wallMillis,
                         environment.ids()),
                 log,

@@ -1,5 +1,6 @@
 package org.bellwether.transport;
 
+import java.util.Map;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -72,7 +73,9 @@ public final class PeerFrameTarget implements FuzzTarget {
                 new PeerMessage.SnapshotRequest(1, 2),
                 new PeerMessage.SnapshotBegin(1, SnapshotHeadTarget.heads().getLast()),
                 new PeerMessage.SnapshotSlice(1, 2, true, PAYLOAD),
-                new PeerMessage.SnapshotGone(1));
+                new PeerMessage.SnapshotGone(1), new PeerMessage.PieceOffer(1, 9),
+                new PeerMessage.PieceRequest(1, 9), new PeerMessage.Piece(1, 6, PAYLOAD),
+                new PeerMessage.Heaps(Map.of(MEMBER.id(), 9L)), new PeerMessage.LeaderBusy(9));
     }
 
     private static Stream<Outcome> outcomes() {

@@ -15,4 +15,9 @@ public record Deadlines(Loop loop, Limits limits) {
                 : timeout.isNegative() ? 0 : Math.min(timeout.toMillis(), millisMax);
         return loop.nanoTime() + millis * 1_000_000;
     }
+
+    /// Returns by how many nanoseconds a timeout can grow before it reaches its limit.
+    public long patienceNanos(Duration timeout) {
+        return Duration.ofMillis(limits.timeoutMillisMax()).minus(timeout).toNanos();
+    }
 }

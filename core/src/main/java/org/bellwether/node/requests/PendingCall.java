@@ -1,5 +1,6 @@
 package org.bellwether.node.requests;
 
+import org.bellwether.api.PatientCaller;
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ReadCaller;
@@ -7,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A caller that waits for an outcome. Only the first answer counts.
 public class PendingCall {
-    /// Moves only while a read waits for the memory of its caller.
+    /// Moves while a read waits for the memory of its caller, and by [#postpone].
     public long deadlineNanos;
+    private long postponedNanos;
     private @Nullable Consumer<? super Outcome> reply;
 
     public PendingCall(long deadlineNanos, Consumer<? super Outcome> reply) {
@@ -38,6 +40,20 @@ public class PendingCall {
 
     public final boolean isOverdue(long nowNanos) {
         return nowNanos - deadlineNanos >= 0;
+    }
+
+    /// Returns by how many nanoseconds [#postpone] can still move the deadline.
+    public final long patienceNanos() {
+        return reply == null ? 0 : Math.max(0, PatientCaller.patienceOf(reply) - postponedNanos);
+    }
+
+    /// Moves the deadlines of those calls that have a [PatientCaller].
+    public static void postpone(Iterable<? extends PendingCall> calls, long nanos) {
+        for (PendingCall call : calls) {
+            long more = Math.min(nanos, call.patienceNanos());
+            call.deadlineNanos += more;
+            call.postponedNanos += more;
+        }
     }
 
     /// Returns the caller if it gives details about its read.

@@ -20,6 +20,8 @@ final class PendingPop extends PendingWait {
     boolean isEntering;
     /// Whether the leader may be performing the call. Only then can its outcome be unknown.
     boolean hasClaim;
+    /// The tick at which the claim was made.
+    long claimTick;
     /// The tick at which the outcome of the claim is unknown.
     long claimEndTick;
     /// Whether the call was tried on a state with all writes that were acknowledged before it began.

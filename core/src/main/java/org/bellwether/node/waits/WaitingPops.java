@@ -1,5 +1,6 @@
 package org.bellwether.node.waits;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -78,6 +79,7 @@ final class WaitingPops {
 
     private void claim(PendingPop pop) {
         pop.hasClaim = true;
+        pop.claimTick = ticks;
         pop.claimEndTick = ticks + parts.config().ticks(Limits.WAIT_LEADER_TIMEOUT)
                 + parts.timeoutTicks();
         claimed.add(pop);
@@ -146,6 +148,17 @@ final class WaitingPops {
         if (claimed.isEmpty()) return;
         for (var pop : claimed.stream().filter(which).toList())
             pop.answer(new Outcome.Unknown(why));
+    }
+
+    /// Leaves out the claims at a former leader, which is not the busy one.
+    void postpone(long nanos) {
+        long more = Math.ceilDiv(nanos, parts.config().tick().toNanos());
+        long ticksMax = parts.config().ticks(Duration.ofMillis(parts.limits().timeoutMillisMax()));
+        for (var pop : claimed) {
+            if (session == null || !sessionOf(pop).leader.equals(session.leader)) continue;
+            pop.claimEndTick = Math.min(pop.claimEndTick + more,
+                    pop.claimTick + ticksMax + parts.timeoutTicks());
+        }
     }
 
     void onTick() {

@@ -111,6 +111,11 @@ public final class Waits {
         pops.linkClosed(peer);
     }
 
+    /// Gives the leader more time for the calls that it may be performing.
+    public void postpone(long nanos) {
+        pops.postpone(nanos);
+    }
+
     public void onTick() {
         if (isClosed) return;
         pops.follow(followTerm());

@@ -214,6 +214,11 @@ final class ForwardedWrites {
         }, "the leader was replaced before it answered");
     }
 
+    void postpone(long nanos) {
+        for (var forward : sent.values())
+            PendingCall.postpone(forward.writes, nanos);
+    }
+
     void expire(long nowNanos) {
         var late = new Outcome.Unknown("the leader did not answer in time");
         for (var entry : List.copyOf(sent.entrySet())) {

@@ -18,6 +18,8 @@ final class Inbox {
     /// Writes that a former leader refused. They come before all others.
     private List<PendingWrite> refused = new ArrayList<>();
     private long bytes;
+    /// The part of `bytes` in writes that exceed an entry.
+    private long largeBytes;
     private int membershipChanges;
 
     Inbox(Limits limits) {
@@ -38,13 +40,24 @@ final class Inbox {
 
     void add(PendingWrite write) {
         int size = size();
-        if (size >= limits.inboxCommandsMax()
-                || bytes + write.command.length > limits.inboxBytesMax()) {
+        if (size >= limits.inboxCommandsMax() || !fits(write)) {
             write.answer(new Outcome.Overloaded(Busy.FULL,
                     size + " writes of " + bytes + " bytes are waiting"));
             return;
         }
         enqueue(write);
+    }
+
+    /// Large writes have a limit of their own, so that one of them leaves room for the usual ones.
+    /// It holds one of this node's clients and one of another node at least.
+    private boolean fits(PendingWrite write) {
+        return largeBytesOf(write) == 0
+                ? bytes - largeBytes + write.command.length <= limits.inboxBytesMax()
+                : largeBytes < Math.max(limits.inboxBytesMax(), 2 * Limits.WRITE_BYTES_MIN);
+    }
+
+    private long largeBytesOf(PendingWrite write) {
+        return write.command.length > limits.entryBytesMax() ? write.command.length : 0;
     }
 
     private void enqueue(PendingWrite write) {
@@ -54,6 +67,7 @@ final class Inbox {
 
     private void count(PendingWrite write) {
         if (write.change != null) membershipChanges++;
+        largeBytes += largeBytesOf(write);
         bytes += write.command.length;
     }
 
@@ -86,6 +100,7 @@ final class Inbox {
             refused = new ArrayList<>();
         }
         bytes = 0;
+        largeBytes = 0;
         membershipChanges = 0;
         return all;
     }
@@ -116,6 +131,7 @@ final class Inbox {
         for (var write : first) {
             if (write.change != null) membershipChanges--;
             bytes -= write.command.length;
+            largeBytes -= largeBytesOf(write);
         }
         first.clear();
     }
@@ -158,6 +174,11 @@ final class Inbox {
 
     void answerAll(Outcome outcome) {
         PendingCall.answerAll(takeAll(), outcome);
+    }
+
+    void postpone(long nanos) {
+        PendingCall.postpone(refused, nanos);
+        PendingCall.postpone(writes, nanos);
     }
 
     boolean hasOverdue(long nowNanos) {

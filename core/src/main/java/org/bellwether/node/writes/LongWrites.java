@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.api.PatientCaller;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -141,6 +142,12 @@ public final class LongWrites {
         }
     }
 
+    /// See [PendingCall#postpone].
+    public void postpone(long nanos) {
+        PendingCall.postpone(running, nanos);
+        PendingCall.postpone(waiting, nanos);
+    }
+
     public void onHeartbeat(long nowNanos) {
         if (waiting.isEmpty()) return;
         var overdue = new ArrayList<LongWrite>(0);
@@ -191,7 +198,8 @@ public final class LongWrites {
             if (isAnswered() || unanswered > 0 || hasFailed) return;
             if (timeLeft().isPositive()) {
                 unanswered++;
-                store.get().write(finish, ack, timeLeft(), this::finished);
+                store.get().write(finish, ack, timeLeft(),
+                        PatientCaller.of(patienceNanos(), this::finished));
             } else {
                 answer(whyLate);
             }

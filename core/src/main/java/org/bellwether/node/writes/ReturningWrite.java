@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.api.PatientCaller;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// A write that returns the key's value, such as `GETDEL`. The state machine refuses it if that value is long, because every
 /// node would have to assemble it on its loop. This node then reads the value, and writes on the condition that the key is
 /// unchanged; otherwise it reads again.
-final class ReturningWrite implements Consumer<Outcome> {
+final class ReturningWrite implements PatientCaller {
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.FULL,
             "the long value could not be read and changed in time");
 
@@ -57,6 +58,11 @@ final class ReturningWrite implements Consumer<Outcome> {
         if (command instanceof Command.Single single) return single.givesBack();
         return command instanceof Command.Expire expire && expire.givesBack()
                 || command instanceof Command.InDatabase it && returnsValue(it.command());
+    }
+
+    @Override
+    public long patienceNanos() {
+        return PatientCaller.patienceOf(request.reply);
     }
 
     @Override

@@ -375,6 +375,12 @@ public final class Writes {
         scheduleTurnIfWaiting();
     }
 
+    /// See [PendingCall#postpone].
+    public void postpone(long nanos) {
+        inbox.postpone(nanos);
+        forwarded.postpone(nanos);
+    }
+
     public void onHeartbeat(Raft core, long nowNanos) {
         if (inbox.hasOverdue(nowNanos)) inbox.expire(nowNanos, whyNotAccepted(core));
         appended.expire(nowNanos);

@@ -1,0 +1,30 @@
+package org.bellwether.api;
+
+import java.util.function.Consumer;
+
+/// A caller of [KeyValueStore#write] whose timeout stands still while the leader is busy with earlier
+/// writes. It suits clients that have chosen no timeout of their own.
+public interface PatientCaller extends Consumer<Outcome> {
+    /// Returns by how many nanoseconds the timeout may grow in all.
+    long patienceNanos();
+
+    /// Returns the patience of any caller; 0 if it is no patient one.
+    static long patienceOf(Consumer<? super Outcome> caller) {
+        return caller instanceof PatientCaller patient ? patient.patienceNanos() : 0;
+    }
+
+    /// Returns a caller that passes its outcome on.
+    static PatientCaller of(long patienceNanos, Consumer<? super Outcome> reply) {
+        return new PatientCaller() {
+            @Override
+            public long patienceNanos() {
+                return patienceNanos;
+            }
+
+            @Override
+            public void accept(Outcome outcome) {
+                reply.accept(outcome);
+            }
+        };
+    }
+}

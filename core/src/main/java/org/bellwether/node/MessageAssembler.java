@@ -1,0 +1,144 @@
+package org.bellwether.node;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.bellwether.api.NodeId;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.loop.Loop;
+import org.bellwether.transport.BadFrameException;
+import org.bellwether.transport.PeerCodec;
+import org.bellwether.transport.PeerMessage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Requests and joins the pieces of the large messages that peers offer ([PeerQueue]).
+///
+/// Offers are accepted in their order, when there is memory. The incomplete messages of all peers,
+/// and the writes from such messages that are not answered yet, are together at most as large as one
+/// write may be. A single message may be larger.
+final class MessageAssembler {
+    private static final Logger log = LoggerFactory.getLogger(MessageAssembler.class);
+    /// Bytes that are requested ahead of those that have arrived.
+    private static final int WINDOW_BYTES = 4 * 1024 * 1024;
+
+    private final Loop loop;
+    private final NodeContext context;
+    private final int messageBytesMax;
+    private final BooleanSupplier areClientsBehind;
+    /// In the order of the offers.
+    private final Map<NodeId, Incoming> incoming = new LinkedHashMap<>();
+    /// The sizes of the assembled forwards that have no reply yet.
+    private final Map<ForwardId, Integer> unanswered = new HashMap<>();
+
+    private record ForwardId(NodeId origin, long id) {}
+
+    private static final class Incoming {
+        final PeerMessage.PieceOffer offer;
+        /// Null until the offer is accepted.
+        @Nullable
+        ByteBuffer frame;
+        long heardNanos;
+
+        Incoming(PeerMessage.PieceOffer offer) {
+            this.offer = offer;
+        }
+    }
+
+    /// @param messageBytesMax  a larger offer is ignored
+    /// @param areClientsBehind whether this node's clients must first read earlier large replies
+    MessageAssembler(Loop loop, NodeContext context, int messageBytesMax,
+            BooleanSupplier areClientsBehind) {
+        this.loop = loop;
+        this.context = context;
+        this.messageBytesMax = messageBytesMax;
+        this.areClientsBehind = areClientsBehind;
+    }
+
+    /// Whether this peer has offered a message that is not complete yet.
+    boolean awaitsPiecesFrom(NodeId peer) {
+        return incoming.containsKey(peer);
+    }
+
+    void received(NodeId from, PeerMessage.PieceOffer offer) {
+        incoming.remove(from);
+        if (offer.bytes() <= 0 || offer.bytes() > messageBytesMax) return;
+        incoming.put(from, new Incoming(offer));
+        acceptOffers();
+    }
+
+    /// Returns the message that this piece completes; null if there is none.
+    @Nullable
+    PeerMessage received(NodeId from, PeerMessage.Piece piece) {
+        var message = incoming.get(from);
+        if (message == null || message.offer.id() != piece.id()) return null;
+        var frame = message.frame;
+        if (frame == null || piece.offset() != frame.position()
+                || piece.content().length > frame.remaining()) {
+            incoming.remove(from);
+            return null;
+        }
+        message.heardNanos = loop.nanoTime();
+        if (frame.put(piece.content()).hasRemaining()) {
+            request(from, message);
+            return null;
+        }
+        incoming.remove(from);
+        return decode(from, frame.flip());
+    }
+
+    private @Nullable PeerMessage decode(NodeId from, ByteBuffer frame) {
+        try {
+            var message = PeerCodec.decode(frame);
+            if (message instanceof PeerMessage.Forward forward && !forward.commands().isEmpty())
+                unanswered.put(new ForwardId(from, forward.id()), frame.limit());
+            return message;
+        } catch (BadFrameException damaged) {
+            log.warn("a message in pieces from node {} is dropped: {}", from, damaged.getMessage());
+            return null;
+        }
+    }
+
+    /// Called for each reply that this node sends. A large write is alone in its forward.
+    void replied(NodeId to, PeerMessage.ForwardReply reply) {
+        if (!unanswered.isEmpty()) unanswered.remove(new ForwardId(to, reply.id()));
+    }
+
+    /// Drops the incomplete message of a peer whose link has closed, or was replaced.
+    void linkClosed(NodeId peer) {
+        incoming.remove(peer);
+    }
+
+    /// Accepts the offers for which there is memory by now.
+    void acceptOffers() {
+        if (incoming.isEmpty() || areClientsBehind.getAsBoolean()) return;
+        long heldBytes = 0;
+        for (int bytes : unanswered.values())
+            heldBytes += bytes;
+        for (var entry : incoming.entrySet()) {
+            var message = entry.getValue();
+            boolean isAlone = heldBytes == 0;
+            heldBytes += message.offer.bytes();
+            if (message.frame != null) continue;
+            if (!isAlone && heldBytes > context.writeLimits().batchBytesMax()) return;
+            message.frame = ByteBuffer.allocate(message.offer.bytes());
+            message.heardNanos = loop.nanoTime();
+            request(entry.getKey(), message);
+        }
+    }
+
+    /// Repeats the requests, which are lost when the link in their direction closes.
+    void onHeartbeat(long nowNanos) {
+        incoming.values().removeIf(message -> message.frame != null
+                && nowNanos - message.heardNanos > PeerQueue.SILENCE_MAX.toNanos());
+        incoming.forEach(this::request);
+    }
+
+    private void request(NodeId from, Incoming message) {
+        int untilBytes = message.frame == null ? 0 : message.frame.position() + WINDOW_BYTES;
+        context.send(from, new PeerMessage.PieceRequest(message.offer.id(), untilBytes));
+    }
+}

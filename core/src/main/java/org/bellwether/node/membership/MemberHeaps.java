@@ -1,0 +1,84 @@
+package org.bellwether.node.membership;
+
+import java.util.Map;
+import java.util.TreeMap;
+import org.bellwether.api.Limits;
+import org.bellwether.api.NodeId;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.raft.Raft;
+import org.bellwether.transport.PeerMessage;
+
+/// Knows the heaps of all members, and the limits of a write that follow from the smallest one. Read
+/// replicas count too, because they apply the same writes. A member whose heap is unknown counts as
+/// the smallest possible.
+///
+/// Each node reports its heap to the leader, which replies with all that it knows. So the next leader
+/// knows them too, even those of members that are down. Used only under version 5 of the rules.
+public final class MemberHeaps {
+    /// Heartbeats between two reports of a node whose heap the leader knows.
+    private static final int REPORT_HEARTBEATS = 10;
+
+    private final NodeId self;
+    private final long ownBytes;
+    private final Limits limits;
+    private final NodeContext context;
+    private final Map<NodeId, Long> heaps = new TreeMap<>();
+    private long smallestBytes;
+    private Limits writeLimits;
+    private int heartbeatsUntilReport;
+
+    public MemberHeaps(NodeSettings settings, NodeContext context) {
+        this.self = settings.self();
+        this.ownBytes = settings.heapBytes();
+        this.limits = settings.limits();
+        this.context = context;
+        this.writeLimits = limits.forHeapOf(0);
+        heaps.put(self, ownBytes);
+    }
+
+    /// Returns the same object until the limits change.
+    public Limits writeLimits() {
+        return writeLimits;
+    }
+
+    /// Whether this member has shown that it reads the messages of version 5.
+    public boolean isKnown(NodeId member) {
+        return heaps.containsKey(member);
+    }
+
+    public void received(Raft core, NodeId from, PeerMessage.Heaps message) {
+        if (core.leads()) {
+            var reported = message.bytes().get(from);
+            if (reported == null) return;
+            heaps.put(from, reported);
+            update(core);
+            context.send(from, new PeerMessage.Heaps(new TreeMap<>(heaps)));
+        } else if (from.equals(core.leader())) {
+            heaps.putAll(message.bytes());
+            heaps.put(self, ownBytes);
+            update(core);
+            if (heaps.size() == core.membership().members().size())
+                heartbeatsUntilReport = REPORT_HEARTBEATS;
+        }
+    }
+
+    public void onHeartbeat(Raft core) {
+        update(core);
+        var leader = core.leader();
+        if (leader == null || core.leads()) return;
+        heartbeatsUntilReport = Math.max(0, heartbeatsUntilReport - 1);
+        if (heartbeatsUntilReport == 0)
+            context.send(leader, new PeerMessage.Heaps(Map.of(self, ownBytes)));
+    }
+
+    private void update(Raft core) {
+        var membership = core.membership();
+        heaps.keySet().removeIf(node -> !node.equals(self) && membership.find(node) == null);
+        long smallest = ownBytes;
+        for (var member : membership.members())
+            smallest = Math.min(smallest, heaps.getOrDefault(member.id(), 0L));
+        if (smallest != smallestBytes) writeLimits = limits.forHeapOf(smallest);
+        smallestBytes = smallest;
+    }
+}
