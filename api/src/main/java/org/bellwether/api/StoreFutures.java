@@ -14,6 +14,7 @@ public final class StoreFutures implements KeyValueClient {
     private final KeyValueStore store;
     private final Executor loop;
     private final Executor callbacks;
+    private final Consumer<? super Outcome> onWritten;
 
     /// Creates a client whose futures complete on the event loop. A callback that blocks there stops the node's work,
     /// and waits for ever if it waits for another request.
@@ -31,6 +32,16 @@ public final class StoreFutures implements KeyValueClient {
     /// @param callbacks completes the futures, and so runs their callbacks. If it rejects a task, a new thread does that.
     ///                  With several threads, a callback may overtake that of an earlier request
     public StoreFutures(KeyValueStore store, Executor loop, Executor callbacks) {
+        this(store, loop, callbacks, _ -> {
+        });
+    }
+
+    /// Like [#StoreFutures(KeyValueStore, Executor, Executor)], with an observer for statistics.
+    ///
+    /// @param onWritten gets the outcome of each write, on the event loop
+    public StoreFutures(KeyValueStore store, Executor loop, Executor callbacks,
+            Consumer<? super Outcome> onWritten) {
+        this.onWritten = Objects.requireNonNull(onWritten, "onWritten");
         this.store = Objects.requireNonNull(store, "store");
         this.loop = Objects.requireNonNull(loop, "loop");
         this.callbacks = Objects.requireNonNull(callbacks, "callbacks");
@@ -48,7 +59,7 @@ public final class StoreFutures implements KeyValueClient {
         Objects.requireNonNull(command, "command");
         Objects.requireNonNull(ack, "ack");
         Objects.requireNonNull(timeout, "timeout");
-        return call(reply -> store.write(command, ack, timeout, reply));
+        return call(reply -> store.write(command, ack, timeout, reply.andThen(onWritten)));
     }
 
     @Override

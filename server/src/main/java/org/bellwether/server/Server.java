@@ -21,6 +21,8 @@ import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.Member;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.StoreFutures;
 import org.bellwether.machine.Machine;
@@ -38,6 +40,7 @@ import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.connections.ClientDescriptors;
 import org.bellwether.server.connections.ClientPort;
+import org.bellwether.server.connections.RefusedWrites;
 import org.bellwether.server.connections.SharedMemory;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.FolderCluster;
@@ -86,6 +89,7 @@ public final class Server implements AutoCloseable {
     private final HttpServer http;
     private final List<RespServer> resp;
     private final Metrics metrics;
+    private final RefusedWrites refusedOfJava = new RefusedWrites("Java callers");
     private final CompletableFuture<Void> started = new CompletableFuture<>();
 
     private List<String> loggedWarnings = List.of();
@@ -131,6 +135,7 @@ public final class Server implements AutoCloseable {
         var descriptors = ClientDescriptors.ofProcess();
         var memory = new SharedMemory(config.memory().clientBytes());
         ports().values().forEach(port -> port.share(descriptors, memory));
+        node.waitForClientsIf(memory::areClientsBehind);
         this.metrics = new Metrics(node, loop, BuildVersion.number(), ports(),
                 new Metrics.Storage(config.dir(), config.dir().resolve(Tables.FOLDER),
                         () -> folder.storage() instanceof RocksStorage tables
@@ -142,6 +147,7 @@ public final class Server implements AutoCloseable {
                 .warnings(System.nanoTime());
         http.reportWarnings(returned);
         metrics.countReturnedNodes(() -> returned.get().size());
+        metrics.countRefusedWritesOfJava(refusedOfJava);
         http.allowBrowsers(config.endpoints().browsers());
         http.reportMemory(config.memory().shares());
     }
@@ -344,7 +350,10 @@ public final class Server implements AutoCloseable {
     ///
     /// @param callbacks completes the futures
     public StoreFutures client(Executor callbacks) {
-        return new StoreFutures(store, loop, callbacks);
+        return new StoreFutures(store, loop, callbacks, outcome -> {
+            if (outcome instanceof Outcome.Refused(Refusal.OverLimit over))
+                refusedOfJava.add(over.toString());
+        });
     }
 
     /// Adds a follower, which is called on the event loop: [ChangeFeed]. Called off the loop; returns

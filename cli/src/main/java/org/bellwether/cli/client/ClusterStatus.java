@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 /// @param memory       of the asked node; null if the answer lacks it
 /// @param rules        of the state machine; null if the answer lacks them
 /// @param security     `off`, `optional` or `required`; empty if the answer lacks it
+/// @param writeLimit   null if the answer lacks it
 public record ClusterStatus(String cluster, long term, String leader, long votersTarget,
         boolean leaseReads, List<Row> members, List<String> warnings, @Nullable Memory memory,
-        @Nullable Rules rules, String security) {
+        @Nullable Rules rules, String security, @Nullable WriteLimit writeLimit) {
 
     /// @param up whether the asked node or the leader has heard the node lately
     /// @param resp empty if the node has no port for Redis clients
@@ -99,6 +100,21 @@ public record ClusterStatus(String cluster, long term, String leader, long voter
         }
     }
 
+    /// How large one write may be.
+    public record WriteLimit(long bytes, long keys) {
+        static @Nullable WriteLimit of(@Nullable Object given) {
+            return given instanceof Map<?, ?> fields
+                    ? new WriteLimit(NodeJson.number(fields, "bytes"),
+                            NodeJson.number(fields, "keys"))
+                    : null;
+        }
+
+        @Override
+        public String toString() {
+            return (bytes >> 20) + " MiB and " + keys + " keys";
+        }
+    }
+
     public static ClusterStatus of(Answer answer) {
         var fields = NodeJson.object(answer);
         return new ClusterStatus(NodeJson.text(fields, "cluster_id"),
@@ -106,7 +122,8 @@ public record ClusterStatus(String cluster, long term, String leader, long voter
                 NodeJson.text(fields, "leader"), NodeJson.number(fields, "voters_target"),
                 Boolean.TRUE.equals(fields.get("lease_reads")), members(fields),
                 NodeJson.texts(fields, "warnings"), Memory.of(fields.get("memory")),
-                Rules.of(fields.get("rules")), NodeJson.text(fields, "security"));
+                Rules.of(fields.get("rules")), NodeJson.text(fields, "security"),
+                WriteLimit.of(fields.get("write_limit")));
     }
 
     /// Returns the nodes that an answer lists. The answer to `POST /v1/cluster/join` has only their first fields.

@@ -57,6 +57,8 @@ public final class StatusCommand implements Runnable {
         }
         if (status.memory() != null)
             System.out.println("memory of " + answer.node() + ": " + status.memory());
+        if (status.writeLimit() != null)
+            System.out.println("limit of one write: " + status.writeLimit());
         if (status.rules() != null && !status.rules().advice().isEmpty())
             System.out.println(status.rules().advice());
         if (status.hasAuthority()) {

@@ -1,5 +1,6 @@
 package org.bellwether.server.connections;
 
+import org.bellwether.api.Limits;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the memory that all clients of one port use together: requests that are not answered yet,
@@ -139,8 +140,12 @@ public final class ClientMemory {
     /// While the limit is exceeded, closes the connection that uses most memory, as Redis does with
     /// `maxmemory-clients`. Connections that are [evicted last][Client#isEvictedLast] are closed
     /// only when the others use no memory.
+    ///
+    /// One large reply to a write may exceed the limit for some seconds, because its size was
+    /// unknown before the write was applied.
     public void evictIfOverLimit() {
-        if (fits(0)) return;
+        if (fits(0) || fits(-Math.min(longValues().recentReplyBytes(), Limits.WRITE_BYTES_MIN)))
+            return;
         recountedNanos = System.nanoTime();
         shared.recount();
         while (isOver()) {

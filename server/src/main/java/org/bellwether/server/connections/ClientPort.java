@@ -39,6 +39,7 @@ public final class ClientPort<C extends ClientConnection> {
     private final RateLimitedLogger refusals = new RateLimitedLogger(log);
     private @Nullable Channel listening;
     private final RequestStatistics requests = new RequestStatistics();
+    private final RefusedWrites refusedWrites;
     /// Connections since the start.
     private long accepted;
     private long refused;
@@ -50,6 +51,7 @@ public final class ClientPort<C extends ClientConnection> {
     /// @param memoryBytesMax limit for the memory of all connections together
     public ClientPort(String clients, int connectionsMax, long memoryBytesMax) {
         this.clients = clients;
+        this.refusedWrites = new RefusedWrites(clients);
         this.connectionsMax = connectionsMax;
         this.memory = new ClientMemory(memoryBytesMax, connections);
     }
@@ -164,6 +166,10 @@ public final class ClientPort<C extends ClientConnection> {
 
     public RequestStatistics requests() {
         return requests;
+    }
+
+    public RefusedWrites refusedWrites() {
+        return refusedWrites;
     }
 
     public ClientMemory memory() {

@@ -55,6 +55,8 @@ public final class LongValueQuota {
     public final class Reservation {
         long bytes;
         long grantedNanos;
+        /// Whether it holds the reply to a write.
+        boolean isForReply;
         private @Nullable Runnable reserved;
 
         private Reservation() {}
@@ -73,6 +75,22 @@ public final class LongValueQuota {
             reserved = onReserved;
             checkLater();
             return false;
+        }
+
+        /// Releases the memory that a complete request does not use.
+        public void shrinkTo(long usedBytes) {
+            long kept = Math.max(usedBytes, totalBytesMax() / SMALLEST_PART);
+            if (kept < bytes) memory.longValues().shrink(this, kept);
+        }
+
+        /// Takes memory for the reply to a write, even beyond the limit, because that reply exists
+        /// and must not be lost.
+        public void takeForReply(long replyBytes) {
+            if (closed) return;
+            open.remove(this);
+            open.add(this);
+            reserved = null;
+            memory.longValues().takeForReply(this, replyBytes);
         }
 
         private void checkLater() {

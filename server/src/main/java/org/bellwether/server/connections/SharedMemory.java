@@ -42,6 +42,12 @@ public final class SharedMemory {
         return longValues;
     }
 
+    /// Whether clients must read large replies before a write may return another one. That ends
+    /// after some seconds even if they read nothing.
+    public boolean areClientsBehind() {
+        return longValues.recentReplyBytes() >= bytesMax / 4;
+    }
+
     void recount() {
         ports.forEach(ClientMemory::recount);
     }

@@ -1,5 +1,6 @@
 package org.bellwether.server.connections;
 
+import org.bellwether.api.PatientCaller;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -45,6 +46,7 @@ public final class WriteQueue {
     private final KeyValueStore store;
     private final EventLoop loop;
     private final Duration timeoutMax;
+    private final boolean isPatient;
     private final Lane small;
     private final Lane large;
     private final Lane returning;
@@ -56,8 +58,10 @@ public final class WriteQueue {
     private final Deque<ClientWrites> paused = new ArrayDeque<>();
     private boolean checkScheduled;
 
-    /// @param memory of all clients of the port
-    public WriteQueue(KeyValueStore store, EventLoop loop, ClientMemory memory) {
+    /// @param memory    of all clients of the port
+    /// @param isPatient whether the clients choose no timeouts; see [PatientCaller]
+    public WriteQueue(KeyValueStore store, EventLoop loop, ClientMemory memory, boolean isPatient) {
+        this.isPatient = isPatient;
         this.memory = memory;
         this.incompleteBytesMax = memory.bytesMax() / INCOMPLETE_SHARE_DIVISOR;
         this.store = store;
@@ -81,7 +85,9 @@ public final class WriteQueue {
         long valuesBytes = valuesBytesMax(command);
         var lane = bytes > SMALL_BYTES_MAX ? large : valuesBytes > 0 ? returning : small;
         if (lane == large && store.limits().hasLongValue(command)) lane = inPieces;
+        var limited = timeout.compareTo(timeoutMax) < 0 ? timeout : timeoutMax;
         var write = new Write(lane, client, bytes, valuesBytes, reply);
+        if (isPatient) write.patienceNanos = timeoutMax.toNanos() - limited.toNanos();
         client.submitted(write);
         if (lane == inPieces) client.holdBehind(write);
         if (lane.waiting.isEmpty() && lane.mayStart(write)) {
@@ -89,9 +95,7 @@ public final class WriteQueue {
             return;
         }
         client.hold();
-        var limited = timeout.compareTo(timeoutMax) < 0 ? timeout : timeoutMax;
-        lane.waiting.addLast(
-                new Waiting(write, command, ack, System.nanoTime() + limited.toNanos()));
+        lane.waiting.addLast(new Waiting(write, command, ack, limited));
         scheduleCheck();
     }
 
@@ -170,10 +174,28 @@ public final class WriteQueue {
     }
 
     /// Does not keep the command, which may be large.
-    ///
-    /// @param valuesBytes size of the values in the result, at most
-    private record Write(Lane lane, ClientWrites client, long bytes, long valuesBytes,
-            Consumer<? super Outcome> reply) implements WriteCaller {
+    private static final class Write implements WriteCaller, PatientCaller {
+        final Lane lane;
+        final ClientWrites client;
+        final long bytes;
+        /// Size of the values in the result, at most.
+        final long valuesBytes;
+        final Consumer<? super Outcome> reply;
+        long patienceNanos;
+
+        Write(Lane lane, ClientWrites client, long bytes, long valuesBytes,
+                Consumer<? super Outcome> reply) {
+            this.lane = lane;
+            this.client = client;
+            this.bytes = bytes;
+            this.valuesBytes = valuesBytes;
+            this.reply = reply;
+        }
+
+        @Override
+        public long patienceNanos() {
+            return patienceNanos;
+        }
         @Override
         public boolean holdLaterWrites() {
             return client.holdBehind(this);
@@ -192,8 +214,26 @@ public final class WriteQueue {
         }
     }
 
-    private record Waiting(Write write, Command command, Ack ack, long deadlineNanos) {
+    private final class Waiting {
+        final Write write;
+        final Command command;
+        final Ack ack;
+        private long deadlineNanos;
+        /// The store's delay that the deadline includes.
+        private long delayNanos = store.writeDelayNanos();
+
+        Waiting(Write write, Command command, Ack ack, Duration timeout) {
+            this.write = write;
+            this.command = command;
+            this.ack = ack;
+            this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+        }
+
         Duration timeLeft() {
+            long more = Math.min(store.writeDelayNanos() - delayNanos, write.patienceNanos);
+            delayNanos += more;
+            deadlineNanos += more;
+            write.patienceNanos -= more;
             return Duration.ofNanos(deadlineNanos - System.nanoTime());
         }
 

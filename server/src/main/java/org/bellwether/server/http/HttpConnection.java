@@ -366,6 +366,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         runningRequests--;
         request.reply = request.dropped ? reply : reserveMemory(request, reply);
         request.record(request.reply, server.port().requests());
+        if (reply.excess != null && request.isWrite())
+            server.port().refusedWrites().add(reply.excess.toString());
         if (request.dropped) return;
         if (request.endsAtClose(request.reply)) closeAfter(request);
         var ctx = context();

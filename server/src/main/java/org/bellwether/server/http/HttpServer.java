@@ -126,7 +126,7 @@ public final class HttpServer implements AutoCloseable {
         this.security = security;
         port.requireLoginIf(security.cluster()::requiresLogin);
         this.wasRequired = security.cluster().requiresLogin();
-        this.writes = new WriteQueue(store, loop, port.memory());
+        this.writes = new WriteQueue(store, loop, port.memory(), false);
         this.browsers = new BrowserGuard(BrowserAccess.DEFAULT, () -> store.node().self());
         new KeyValueRoutes(store, new ListingRoute(store,
                 new PageForwarder(limits, loop, security))).addTo(routes);

@@ -31,6 +31,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.bellwether.node.Node;
 import org.bellwether.server.connections.ClientPort;
+import org.bellwether.server.connections.RefusedWrites;
 import org.bellwether.storage.rocksdb.RocksStatistics;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -105,6 +106,11 @@ public final class Metrics implements AutoCloseable {
     /// @param count of the nodes of a replaced cluster that have dialed this one lately; called on the loop
     public void countReturnedNodes(LongSupplier count) {
         node.countReturnedNodes(count);
+    }
+
+    /// Adds the refused writes of the program that embeds this node to those of the ports.
+    public void countRefusedWritesOfJava(RefusedWrites refused) {
+        node.countRefusedWrites("java", refused);
     }
 
     /// Called on the loop, before the node starts.

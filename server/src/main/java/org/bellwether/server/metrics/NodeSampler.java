@@ -3,6 +3,7 @@ package org.bellwether.server.metrics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
@@ -19,6 +20,7 @@ import org.bellwether.api.Result;
 import org.bellwether.node.Node;
 import org.bellwether.server.connections.ClientPort;
 import org.bellwether.server.connections.DurationHistogram;
+import org.bellwether.server.connections.RefusedWrites;
 import org.bellwether.server.connections.RequestStatistics.Ending;
 import org.bellwether.server.connections.RequestStatistics.Operation;
 
@@ -30,6 +32,8 @@ final class NodeSampler {
     private final String version;
     private final Map<String, ClientPort<?>> ports;
     private final LoopDelay loopDelay;
+    /// By the name of the protocol.
+    private final Map<String, RefusedWrites> refusedWrites = new LinkedHashMap<>();
     private LongSupplier longestTurnNanos = () -> 0;
     private LongSupplier returnedNodes = () -> 0;
     private final DurationHistogram logSyncs = new DurationHistogram();
@@ -41,11 +45,16 @@ final class NodeSampler {
         this.node = node;
         this.version = version;
         this.ports = ports;
+        ports.forEach((protocol, port) -> refusedWrites.put(protocol, port.refusedWrites()));
         this.loopDelay = new LoopDelay(loop);
     }
 
     void countReturnedNodes(LongSupplier count) {
         returnedNodes = count;
+    }
+
+    void countRefusedWrites(String protocol, RefusedWrites refused) {
+        refusedWrites.put(protocol, refused);
     }
 
     /// See [Metrics#start].
@@ -73,6 +82,10 @@ final class NodeSampler {
         if (node.store().node().leads()) sampleCluster(samples, node.store().cluster());
         sampleQueues(samples);
         ports.forEach((protocol, port) -> samplePort(samples, protocol, port));
+        refusedWrites.forEach((protocol, refused) -> samples.counter(
+                "bellwether_writes_over_limit_total",
+                "Writes of this node's clients that a limit has refused.", refused.count(),
+                "protocol", protocol));
         samples.histogram("bellwether_loop_delay_seconds",
                 "How late the event loop ran a timer: by the rest of a long turn, or by a pause.",
                 loopDelay.snapshot());

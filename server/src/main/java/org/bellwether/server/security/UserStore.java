@@ -177,4 +177,9 @@ public final class UserStore implements KeyValueStore {
     public Limits limits() {
         return store.limits();
     }
+
+    @Override
+    public Limits writeLimits() {
+        return store.writeLimits();
+    }
 }

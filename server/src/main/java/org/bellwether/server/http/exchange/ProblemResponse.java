@@ -35,8 +35,10 @@ public final class ProblemResponse {
     }
 
     public static Reply overLimit(HttpResponseStatus status, Refusal.OverLimit over) {
-        return reply(status, fields(status, over.what() + "_too_large", over.toString())
+        var reply = reply(status, fields(status, over.what() + "_too_large", over.toString())
                 .with("limit", over.limit()).with("unit", over.unit()));
+        reply.excess = over;
+        return reply;
     }
 
     public static Reply overLimit(HttpResponseStatus status, String code, String detail,

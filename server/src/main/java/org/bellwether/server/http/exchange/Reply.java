@@ -1,5 +1,6 @@
 package org.bellwether.server.http.exchange;
 
+import org.bellwether.api.Refusal;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
@@ -37,6 +38,8 @@ public final class Reply {
     public final byte[] body;
     public final @Nullable Stream stream;
     public final List<CharSequence> headers = new ArrayList<>(6);
+    /// The limit that has refused the request; null if none has.
+    public Refusal.@Nullable OverLimit excess;
 
     public Reply(HttpResponseStatus status, AsciiString contentType, byte[] body) {
         this.status = status;

@@ -113,7 +113,7 @@ public final class ClusterRoutes {
                 .with("members",
                         view.members().stream().map(peer -> member(view.leader(), peer)).toList())
                 .with("rules", rules(view.rules())).with("warnings", warnings(view))
-                .with("security", securityMode())
+                .with("security", securityMode()).with("write_limit", writeLimit())
                 .withPresent("memory", memory()).reply());
     }
 
@@ -126,6 +126,12 @@ public final class ClusterRoutes {
         if (settings != null && settings.authorities().size() > 1)
             warnings.add(SecurityRoutes.PREPARED);
         return warnings;
+    }
+
+    private JsonObject writeLimit() {
+        var limits = store.writeLimits();
+        return new JsonObject().with("bytes", limits.batchBytesMax())
+                .with("keys", limits.batchCommandsMax());
     }
 
     private String securityMode() {

@@ -22,6 +22,7 @@ import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.server.resp.connection.Action;
+import org.bellwether.server.resp.connection.Multi;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.Session;
 import org.bellwether.server.resp.connection.WatchedKey;
@@ -136,6 +137,9 @@ final class Transaction implements ReplyFormat {
                 case Action.RunsScript _ -> throw new IllegalStateException("no program");
             };
         } catch (CommandError refused) {
+            // Redis would perform the command, so the others must not run without it.
+            var limit = refused.limit();
+            if (limit != null) throw new CommandError(Multi.abortedBy(refused.reply()), limit);
             return new Part.Refused(refused.reply());
         }
     }
@@ -191,7 +195,7 @@ final class Transaction implements ReplyFormat {
 
     private void write(List<Outcome> outcomes, ReplyWriter out) {
         var next = outcomes.iterator();
-        int start = out.pendingBytes();
+        long immediateBytes = 0;
         out.array(parts.size());
         for (var part : parts) {
             switch (part) {
@@ -199,11 +203,13 @@ final class Transaction implements ReplyFormat {
                 case Part.InProgram _ -> Objects.requireNonNull(program).writeNextReply(out);
                 case Part.Immediate immediate -> {
                     // A short command can have a reply of 100 kB, and all replies are written in one turn.
-                    if (out.pendingBytes() - start > Limits.RESP_REPLY_BYTES_MAX) {
+                    int start = out.pendingBytes();
+                    if (immediateBytes > Limits.RESP_REPLY_BYTES_MAX) {
                         out.error(OUT_OF_MEMORY);
                     } else {
                         write(immediate, out);
                     }
+                    immediateBytes += out.pendingBytes() - start;
                 }
                 case Part.Refused(var error) -> out.error(error);
             }

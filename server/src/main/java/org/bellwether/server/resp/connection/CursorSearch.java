@@ -6,6 +6,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
+import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the key of a cursor that another node has created, so that a `SCAN` goes on after a failover. It reads one page of
@@ -60,8 +61,9 @@ public final class CursorSearch implements Consumer<Outcome> {
             found.accept(null);
         } else if (!request.isWanted()
                 || System.nanoTime() - startNanos > RespRequest.TIMEOUT.toNanos()) {
-            request.refuse("ERR invalid cursor: it is from another node, and its key was not found"
-                    + " in time; start again with 0");
+            request.refuse(new CommandError(
+                    "ERR invalid cursor: it is from another node, and its key was not found"
+                            + " in time; start again with 0"));
         } else {
             var next = fromStart ? keys.getLast() : null;
             fromStart = true;

@@ -6,23 +6,33 @@ import java.util.List;
 import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Watch;
-import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.server.connections.LongValueQuota.Reservation;
 import org.bellwether.server.security.CommandKind;
+import org.jspecify.annotations.Nullable;
 
 /// The commands that a connection has queued since `MULTI`, and the keys that it watches. Watching needs no state in the
 /// store: the revision of each key is remembered here, and compared when the transaction is applied.
 public final class Multi {
+    /// A transaction leaves this fraction of the memory for clients to the others.
+    private static final int SPARED_SHARE = 8;
+
+    private final ServerState server;
+    /// The usual limits, which watched keys have under all rules.
     private final Limits limits;
-    private final int commandsMax;
-    private final int bytesMax;
-    private final int watchedBytesMax;
     private final Map<DatabaseKey, Revision> watched = new LinkedHashMap<>();
     private List<RespRequest> queued = new ArrayList<>();
     private int bytes;
+    /// Number and size of the queued arguments, without the names of the commands.
+    private long arguments;
+    private long argumentBytes;
+    /// Null unless the transaction is large, or is about to be.
+    private @Nullable Reservation reservation;
     private long watchedBytes;
     private boolean open;
     private boolean failed;
@@ -31,20 +41,23 @@ public final class Multi {
 
     private record DatabaseKey(int database, Bytes key) {}
 
-    Multi(Limits limits) {
-        this.limits = limits;
-        commandsMax = limits.batchCommandsMax();
-        bytesMax = limits.respRequestBytesMax();
-        watchedBytesMax = limits.batchBytesMax();
+    Multi(ServerState server) {
+        this.server = server;
+        this.limits = server.store().limits();
     }
 
     /// The reply to an `EXEC` that is refused: it ends the transaction, too.
     static Action.Answer aborted(String error) {
         return (session, _, out) -> {
             session.multi().end();
-            out.error("EXECABORT Transaction discarded because of: "
-                    + (error.startsWith("ERR ") ? error.substring(4) : error));
+            out.error(abortedBy(error));
         };
+    }
+
+    /// Returns the error of an `EXEC` that has run nothing because of this error.
+    public static String abortedBy(String error) {
+        return "EXECABORT Transaction discarded because of: "
+                + (error.startsWith("ERR ") ? error.substring(4) : error);
     }
 
     public long heldBytes() {
@@ -79,18 +92,75 @@ public final class Multi {
     void queue(RespRequest request, ReplyWriter out) {
         try {
             requireQueueable(request);
-            if (request.bytes() > limits.respArgumentBytesMax()) requireShort(request.arguments());
-            if (queued.size() >= commandsMax || bytes + request.bytes() > bytesMax) {
-                throw new CommandError("ERR a transaction is over the limit of " + commandsMax
-                        + " commands, or of " + bytesMax + " bytes");
-            }
+            arguments += request.arguments().count() - 1;
+            argumentBytes += request.arguments().totalBytes() - request.arguments().raw(0).length;
+            if (server.takesLargeWrites())
+                requireRoomInLarge(request);
+            else
+                requireRoom(request);
         } catch (CommandError refused) {
+            // A transaction counts as one refused write.
+            if (failed) request.onOverLimit(null);
             failed = true;
             throw refused;
         }
         queued.add(request);
         bytes += request.bytes();
         out.simpleString("QUEUED");
+    }
+
+    private void requireRoom(RespRequest request) {
+        if (request.bytes() > limits.respArgumentBytesMax()) requireShort(request);
+        if (queued.size() >= limits.batchCommandsMax()
+                || bytes + request.bytes() > limits.respRequestBytesMax()) {
+            refuse(request, "a transaction is over the limit of " + limits.batchCommandsMax()
+                    + " commands, or of " + limits.respRequestBytesMax() + " bytes");
+        }
+    }
+
+    private void requireRoomInLarge(RespRequest request) {
+        var raised = server.store().writeLimits();
+        long memoryBytes = server.memory().bytesMax();
+        requireAtMost(request, queued.size() + 1, raised.batchCommandsMax(), "commands");
+        requireAtMost(request, arguments, raised.argumentsMax(), "arguments");
+        requireAtMost(request, argumentBytes, raised.batchBytesMax(), "bytes");
+        requireAtMost(request, heldBytes() + request.bytes(),
+                memoryBytes - memoryBytes / SPARED_SHARE, "bytes of memory");
+    }
+
+    private static void requireAtMost(RespRequest request, long actual, long limit, String unit) {
+        if (actual > limit)
+            refuse(request,
+                    new Refusal.OverLimit(Subject.TRANSACTION, actual, limit, unit).toString());
+    }
+
+    private static void refuse(RespRequest request, String excess) {
+        request.onOverLimit(excess);
+        throw new CommandError("ERR " + excess);
+    }
+
+    /// Whether a transaction is open that may exceed the usual limits.
+    boolean mayGrowLarge() {
+        return open && server.takesLargeWrites();
+    }
+
+    boolean isLarge() {
+        return heldBytes() > limits.respRequestBytesMax();
+    }
+
+    /// Asks for the memory of the largest transaction, so that this one can be completed.
+    ///
+    /// @return whether the memory is reserved
+    boolean reserve(RespConnection connection) {
+        if (reservation == null) reservation = connection.longValues().newReservation();
+        return reservation.reserve(server.store().writeLimits().batchBytesMax(),
+                connection::activate);
+    }
+
+    /// Keeps the reserved memory until `EXEC` is answered.
+    void passReservationTo(RespRequest exec) {
+        if (reservation != null) exec.setReservation(reservation, heldBytes());
+        reservation = null;
     }
 
     private static void requireQueueable(RespRequest request) {
@@ -106,11 +176,12 @@ public final class Multi {
             throw new CommandError("ERR Command not allowed inside a transaction");
     }
 
-    /// The parser lets the long value of a `SET` pass, which a transaction cannot contain.
-    private void requireShort(Arguments arguments) {
-        for (var argument : arguments.allBytes()) {
+    /// The parser lets the long value of a `SET` pass, which a transaction cannot contain under
+    /// version 4 of the rules.
+    private void requireShort(RespRequest request) {
+        for (var argument : request.arguments().allBytes()) {
             if (argument.length() > limits.respArgumentBytesMax())
-                throw new CommandError("ERR " + limits.checkValue(argument.length()));
+                refuse(request, String.valueOf(limits.checkValue(argument.length())));
         }
     }
 
@@ -133,6 +204,10 @@ public final class Multi {
         failed = false;
         queued = new ArrayList<>();
         bytes = 0;
+        arguments = 0;
+        argumentBytes = 0;
+        if (reservation != null) reservation.release();
+        reservation = null;
         unwatch();
     }
 
@@ -155,6 +230,8 @@ public final class Multi {
 
     /// @throws CommandError if the store could not compare as many keys in one transaction
     public void requireRoomToWatch(List<Bytes> more) {
+        int commandsMax = limits.batchCommandsMax();
+        int watchedBytesMax = limits.batchBytesMax();
         if (watched.size() + more.size() > commandsMax)
             throw new CommandError("ERR more than " + commandsMax + " keys would be watched");
         long total = watchedBytes;

@@ -1,25 +1,79 @@
 package org.bellwether.server.resp.connection;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.Set;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.redis.command.CommandFlag;
-import org.bellwether.redis.toolkit.OutcomeErrors;
+import org.bellwether.redis.command.CommandTable;
+import org.bellwether.server.resp.protocol.LargeRequests;
 import org.bellwether.server.resp.protocol.Parsed;
 import org.bellwether.server.resp.protocol.RequestParser;
 import org.bellwether.server.security.CommandKind;
+import org.jspecify.annotations.Nullable;
 
-/// The error replies for requests that the parser has skipped, because they exceed a limit.
+/// Decides which commands may be [large][LargeRequests], and names the limit that a request exceeds
+/// which the parser has skipped.
 final class OversizedRequests {
+    /// They have no keys, but take data. The other such commands work on the event loop with their
+    /// names, patterns and settings.
+    private static final Set<String> LARGE_WITHOUT_KEYS = Set.of("echo", "ping", "script|load",
+            "function|load", "function|restore");
+    /// The name of a command, which the limit of a write does not count.
+    private static final int NAME_BYTES = 64;
+
     private OversizedRequests() {}
 
-    /// Returns an error that names the limit.
-    static String error(ServedCommand command, Parsed.TooLarge request, Limits limits) {
-        return OutcomeErrors.of(new Outcome.Refused(excess(command, request, limits)));
+    /// @param writeLimits see [org.bellwether.api.KeyValueStore#writeLimits]
+    static LargeRequests largeRequests(CommandTable<ServedCommand> table, Limits writeLimits) {
+        return new LargeRequests(writeLimits.argumentsMax() + 1,
+                writeLimits.batchBytesMax() + NAME_BYTES, names -> mayBeLarge(table.find(names)));
     }
 
-    private static Refusal excess(ServedCommand command, Parsed.TooLarge request, Limits limits) {
+    /// `SET` and its variants have an exception for their one long value instead.
+    private static boolean mayBeLarge(@Nullable ServedCommand command) {
+        if (command == null) return false;
+        byte[] name = command.name().getBytes(ISO_8859_1);
+        if (RequestParser.canBeLongValue(name, 2) || RequestParser.canBeLongValue(name, 3))
+            return false;
+        return command.action() instanceof Action.Reads || command.action() instanceof Action.Writes
+                || command.action() instanceof Action.RunsScript
+                || LARGE_WITHOUT_KEYS.contains(command.name());
+    }
+
+    /// Returns the limit that the request exceeds.
+    static Refusal.OverLimit excess(ServedCommand command, Parsed.TooLarge request,
+            ServerState server) {
+        return server.takesLargeWrites() && mayBeLarge(command)
+                ? excessOfLarge(command, request, server.store().writeLimits())
+                : excessOfUsual(command, request, server.store().limits());
+    }
+
+    private static Refusal.OverLimit excessOfLarge(ServedCommand command, Parsed.TooLarge request,
+            Limits limits) {
+        int length = request.longArgumentBytes();
+        if (request.count() - 1 > limits.argumentsMax()) {
+            return new Refusal.OverLimit("command", request.count() - 1, limits.argumentsMax(),
+                    "arguments");
+        }
+        if (request.longArgument() < 0 || !hasOnlyKeysAndValues(command)) {
+            return new Refusal.OverLimit("command", request.bytes() - request.names().raw(0).length,
+                    limits.batchBytesMax(), "bytes");
+        }
+        return command.spec().isFixedKey(request.longArgument(), request.count())
+                ? new Refusal.OverLimit(Subject.KEY, length, limits.keyBytesMax(), "bytes")
+                : new Refusal.OverLimit(Subject.VALUE, length, limits.valueBytesMax(), "bytes");
+    }
+
+    private static boolean hasOnlyKeysAndValues(ServedCommand command) {
+        return !command.spec().keys().isEmpty() && !command.is(CommandFlag.MOVABLEKEYS)
+                && command.rights().kind() != CommandKind.RESTORE;
+    }
+
+    private static Refusal.OverLimit excessOfUsual(ServedCommand command, Parsed.TooLarge request,
+            Limits limits) {
         int length = request.longArgumentBytes();
         if (request.longArgument() >= 0) {
             boolean isPayload = command.rights().kind() == CommandKind.RESTORE

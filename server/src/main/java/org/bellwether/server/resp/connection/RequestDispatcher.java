@@ -131,13 +131,14 @@ final class RequestDispatcher {
 
     private void start(RespRequest request, Action.Task task) {
         if (session.isMute()) request.mute();
+        if (request.isExec()) session.multi().passReservationTo(request);
         pending.onStarted(request);
         if (session.tracking().isTrackingReads())
             request.track(request.isExec() ? session.multi().queued() : List.of(request));
         try {
             task.start(request);
         } catch (CommandError refused) {
-            request.refuse(refused.reply());
+            request.refuse(refused);
         }
     }
 

@@ -33,7 +33,7 @@ final class RequestReader {
     /// Received bytes that are not parsed yet. They stay here only behind a password that is being checked.
     private final Deque<ByteBuf> unparsed = new ArrayDeque<>(1);
 
-    /// For the long value of the request that has arrived in part.
+    /// For the request that has arrived in part, if it is large or has a long value.
     private @Nullable Reservation reservation;
 
     RequestReader(ServerState server, RespConnection connection) {
@@ -59,18 +59,22 @@ final class RequestReader {
         return bytes;
     }
 
-    boolean isReceivingLongValue() {
-        return parser.longValueBytes() > 0;
+    boolean isReceivingLargeRequest() {
+        return parser.bytesToReserve() > 0;
     }
 
-    /// Whether a long value must wait for memory, which this asks for.
+    /// Whether a long value, a large request or a large transaction must wait for memory, which
+    /// this asks for.
     ///
     /// @param isNext whether all earlier requests are answered. They may need such memory themselves
     boolean awaitsMemory(boolean isNext) {
-        if (!isReceivingLongValue()) return false;
+        var multi = connection.session().multi();
+        if (multi.mayGrowLarge() && (isReceivingLargeRequest() || multi.isLarge()))
+            return !isNext || !multi.reserve(connection);
+        if (!isReceivingLargeRequest()) return false;
         if (reservation == null && isNext) reservation = connection.longValues().newReservation();
         return reservation == null
-                || !reservation.reserve(parser.longValueBytes(), connection::activate);
+                || !reservation.reserve(parser.bytesToReserve(), connection::activate);
     }
 
     /// Whether received bytes wait until a password is checked.
@@ -82,6 +86,8 @@ final class RequestReader {
     ///
     /// @param received released by this object
     void read(ByteBuf received) {
+        var large = server.largeRequests();
+        if (large != null) parser.setLargeRequests(large);
         unparsed.addLast(received);
         readOn();
     }
@@ -122,7 +128,7 @@ final class RequestReader {
                     : parsed instanceof Parsed.TooLarge request && refuse(request, together);
         } while (continues && bytes.hasRemaining());
         if (reservation != null && !together.isEmpty()) {
-            together.getFirst().setReservation(reservation);
+            together.getFirst().setReservation(reservation, together.getFirst().bytes());
             reservation = null;
         }
         prefetch(together);
@@ -149,10 +155,11 @@ final class RequestReader {
     private boolean refuse(Parsed.TooLarge request, List<RespRequest> together) {
         var table = server.commands();
         var command = table.find(request.names());
-        together.add(RespRequest.tooLarge(connection, command, request.names(),
-                command == null
-                        ? table.unknownCommand(request.names())
-                        : OversizedRequests.error(command, request, server.store().limits())));
+        together.add(command == null
+                ? new RespRequest(connection, null, request.names(),
+                        table.unknownCommand(request.names()))
+                : RespRequest.tooLarge(connection, command, request.names(),
+                        OversizedRequests.excess(command, request, server)));
         return together.size() < TOGETHER_MAX;
     }
 

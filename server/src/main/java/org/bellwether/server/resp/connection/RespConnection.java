@@ -120,7 +120,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         server.turnLimit().begin(timeouts.lastReadNanos());
         if (pending.isEmpty()) foundNoLeader = false;
         reader.read(bytes);
-        writes.received(reader.isReceivingLongValue() ? 0 : reader.heldBytes());
+        writes.received(reader.isReceivingLargeRequest() ? 0 : reader.heldBytes());
         activate();
         if (!ending && isFull()) ctx.channel().config().setAutoRead(false);
         server.onRead();

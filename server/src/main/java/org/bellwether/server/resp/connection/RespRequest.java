@@ -18,6 +18,7 @@ import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
@@ -46,6 +47,8 @@ public final class RespRequest implements ReadCaller {
     /// Memory of a key in a long reply without its bytes.
     static final int KEY_BYTES = 48;
 
+    /// Later writes can wait until the client has read a larger reply to a write.
+    private static final int LARGE_REPLY_BYTES = 1024 * 1024;
     private static final String EXEC = "exec";
     private static final String WATCH = "watch";
 
@@ -77,6 +80,8 @@ public final class RespRequest implements ReadCaller {
     private long replyBytes;
     /// For a long value in the request or in its reply.
     private @Nullable Reservation reservation;
+    /// See [#excessOfWrite].
+    private @Nullable String excess;
 
     /// Writes a reply that is not the result of a single command of the store.
     @FunctionalInterface
@@ -111,13 +116,17 @@ public final class RespRequest implements ReadCaller {
     }
 
     /// Creates a request that exceeds a limit. An `EXEC` after a `WATCH` of this kind fails, because the keys are not watched.
-    static RespRequest tooLarge(RespConnection connection, @Nullable ServedCommand command,
-            Arguments names, String refusal) {
-        boolean isWatch = command != null && command.name().equals(WATCH);
-        return new RespRequest(connection, command, names, refusal, (session, _, out) -> {
+    static RespRequest tooLarge(RespConnection connection, ServedCommand command, Arguments names,
+            Refusal.OverLimit excess) {
+        boolean isWatch = command.name().equals(WATCH);
+        var refusal = OutcomeErrors.of(new Outcome.Refused(excess));
+        var request = new RespRequest(connection, command, names, refusal, (session, _, out) -> {
             if (isWatch) session.multi().beginWatch();
             out.error(refusal);
         });
+        if (command.is(CommandFlag.WRITE) || command.action() instanceof Action.RunsScript)
+            request.excess = excess.toString();
+        return request;
     }
 
     private RespRequest(RespConnection connection, @Nullable ServedCommand command,
@@ -182,7 +191,9 @@ public final class RespRequest implements ReadCaller {
     }
 
     public void write(Command command, ReplyFormat format) {
-        boolean isLong = session().limits().hasLongValue(command);
+        var limits = session().limits();
+        boolean isLong = limits.hasLongValue(command) || bytes > limits.batchBytesMax()
+                || isExec && reservation != null;
         write(command, isLong ? LONG_VALUE_TIMEOUT : TIMEOUT, format);
     }
 
@@ -318,8 +329,26 @@ public final class RespRequest implements ReadCaller {
         connection.activate();
     }
 
-    void refuse(String error) {
-        answer(out -> out.error(error));
+    void refuse(CommandError error) {
+        var limit = error.limit();
+        if (limit != null && (mayWrite() || hasEffectsInReply())) onOverLimit(limit.toString());
+        answer(out -> out.error(error.reply()));
+    }
+
+    /// Notes that a limit has refused this write, or has stopped this script.
+    ///
+    /// @param what null to take that back
+    public void onOverLimit(@Nullable String what) {
+        excess = what;
+    }
+
+    /// Returns the limit that has refused this write; null if none has, or this is a read.
+    @Nullable
+    String excessOfWrite() {
+        return (writes || hasEffectsInReply())
+                && outcome instanceof Outcome.Refused(Refusal.OverLimit over)
+                        ? over.toString()
+                        : excess;
     }
 
     /// Whether the client is still connected.
@@ -356,8 +385,11 @@ public final class RespRequest implements ReadCaller {
     @Override
     public @Nullable Outcome refusal(long valueBytes) {
         if (valueBytes > Limits.RESP_REPLY_BYTES_MAX) {
-            return new Outcome.Refused(new Refusal.OverLimit("reply", valueBytes,
-                    Limits.RESP_REPLY_BYTES_MAX, "bytes"));
+            int bytesMax = Math.max(Limits.RESP_REPLY_BYTES_MAX,
+                    session().server().store().writeLimits().batchBytesMax());
+            if (valueBytes > bytesMax)
+                return new Outcome.Refused(
+                        new Refusal.OverLimit("reply", valueBytes, bytesMax, "bytes"));
         }
         return connection.quota().hasRoom(valueBytes) ? null : outOfMemory();
     }
@@ -368,8 +400,13 @@ public final class RespRequest implements ReadCaller {
         return reservation.reserve(valueBytes, reserved);
     }
 
-    void setReservation(Reservation forValue) {
-        reservation = forValue;
+    /// Takes over the memory that was reserved while this request, or its transaction, arrived.
+    ///
+    /// @param usedBytes the rest is released
+    void setReservation(Reservation arrived, long usedBytes) {
+        if (reservation != null) reservation.release();
+        reservation = arrived;
+        arrived.shrinkTo(usedBytes);
     }
 
     /// Called when the request is answered or dropped.
@@ -390,6 +427,7 @@ public final class RespRequest implements ReadCaller {
         if (writes) {
             connection.quota().addReply(more);
             replyBytes += more;
+            if (replyBytes > LARGE_REPLY_BYTES) holdLargeReply();
         } else if (!reserve(more)) {
             // A read can fail at this point, because it has changed nothing.
             kept = outOfMemory();
@@ -399,6 +437,11 @@ public final class RespRequest implements ReadCaller {
         if (kept instanceof Outcome.Applied(var found, var _)) counters().countLookups(found);
         session().tracking().onRead(trackedKeys);
         connection.activate();
+    }
+
+    private void holdLargeReply() {
+        if (reservation == null) reservation = connection.longValues().newReservation();
+        reservation.takeForReply(replyBytes);
     }
 
     private ServerState.Counters counters() {

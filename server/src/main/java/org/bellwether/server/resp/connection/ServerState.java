@@ -24,6 +24,7 @@ import org.bellwether.server.connections.RateLimitedLogger;
 import org.bellwether.server.connections.RequestStatistics.Ending;
 import org.bellwether.server.connections.RequestStatistics.Operation;
 import org.bellwether.server.connections.WriteQueue;
+import org.bellwether.server.resp.protocol.LargeRequests;
 import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.pubsub.Channels;
 import org.bellwether.server.resp.pubsub.KeyspaceEvents;
@@ -48,6 +49,9 @@ public final class ServerState {
     private final EventLoop loop;
     private final Setup setup;
     private final RequestLimits limits;
+    /// The store's limits for writes from which [#largeRequests] was made.
+    private @Nullable Limits writeLimits;
+    private @Nullable LargeRequests largeRequests;
     private final Channels channels = new Channels();
     private final KeyspaceEvents keyspaceEvents;
     private final TrackedKeys trackedKeys;
@@ -144,7 +148,7 @@ public final class ServerState {
         this.turnLimit = new TurnLimit(loop);
         this.clientPort = new ClientPort<>("Redis clients", setup.bounds().connectionsMax(),
                 setup.bounds().heldBytesMax());
-        this.writes = new WriteQueue(store, loop, clientPort.memory());
+        this.writes = new WriteQueue(store, loop, clientPort.memory(), true);
     }
 
     /// Sets the users that can log in. Without this call, only the password of the port protects it.
@@ -216,6 +220,8 @@ public final class ServerState {
     /// @param errors number of errors in the reply
     void onAnswered(RespRequest request, Operation operation, long errors, long nowNanos) {
         counters.errors += errors;
+        var excess = errors == 0 ? null : request.excessOfWrite();
+        if (excess != null) clientPort.refusedWrites().add(excess);
         clientPort.requests().record(operation,
                 errors == 0 ? Ending.OK : request.failure(), nowNanos - request.arrivedNanos());
     }
@@ -301,6 +307,22 @@ public final class ServerState {
     /// @param authenticated whether the client has passed `AUTH`, or needs no password
     RequestLimits requestLimits(boolean authenticated) {
         return authenticated ? limits : RequestLimits.beforeAuth();
+    }
+
+    /// Whether the cluster's rules have raised the limits of a write.
+    boolean takesLargeWrites() {
+        return store.writeLimits().batchBytesMax() > store.limits().batchBytesMax();
+    }
+
+    /// Returns null unless the cluster [takes large writes][#takesLargeWrites].
+    @Nullable
+    @SuppressWarnings("ReferenceEquality") // Called for each read from a socket.
+    LargeRequests largeRequests() {
+        var current = store.writeLimits();
+        if (current != writeLimits && takesLargeWrites())
+            largeRequests = OversizedRequests.largeRequests(commands(), current);
+        writeLimits = current;
+        return largeRequests;
     }
 
     /// Accepts connections and limits their number and memory.

@@ -77,7 +77,7 @@ public final class Session implements CommandContext {
                 server.store().limits().channelBytesMax());
         this.tracking = new Tracking(connection, server.trackedKeys(),
                 server.store().limits().keyBytesMax());
-        this.multi = new Multi(server.store().limits());
+        this.multi = new Multi(server);
         this.login = firstLogin();
         this.access = login.access();
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A complete argument is copied once, into the array that is written to the log. The array for a partial argument grows
 /// with the received bytes. So a connection holds at most about twice the memory of what has arrived, whatever size the
-/// client has announced. Only a [long value][#longValueBytes] gets its whole array earlier.
+/// client has announced. Only an argument with [reserved memory][#bytesToReserve] gets its whole array earlier.
 ///
 /// A request that exceeds a limit is read to its end, without keeping its bytes, so that the connection can go on after the
 /// error.
@@ -43,6 +43,7 @@ public final class RequestParser {
     private static final byte[][] NO_ARGUMENTS = new byte[0][];
 
     private RequestLimits limits;
+    private @Nullable LargeRequests large;
     /// The result when no bytes are left: `Incomplete`, or the error after which parsing has stopped.
     private Parsed last = Parsed.Incomplete.INSTANCE;
 
@@ -60,6 +61,8 @@ public final class RequestParser {
     private int argumentsComplete;
     private long bytesAnnounced;
     private int longValueBytes;
+    /// Memory to reserve for a request that is parsed under the limits of [#large]; otherwise 0.
+    private int largeBytes;
     /// Whether the rest of the current request is skipped, because it exceeds a limit.
     private boolean skips;
     /// The position of the first argument that is too long, and its length; -1 if there is none.
@@ -82,6 +85,11 @@ public final class RequestParser {
     /// Applies to the next request. The limits change with `AUTH`.
     public void setLimits(RequestLimits limits) {
         this.limits = limits;
+    }
+
+    /// Lets some commands exceed the usual limits, once the client is authenticated.
+    public void setLargeRequests(LargeRequests limitsOfLarge) {
+        large = limitsOfLarge;
     }
 
     /// Returns the next request, or `Incomplete` if more bytes are needed. After a `ProtocolError` or `CrossProtocol` it
@@ -112,15 +120,18 @@ public final class RequestParser {
     /// Memory of a request that has arrived in part, in bytes, without array headers.
     public int heldBytes() {
         int held = argument.length + line.length + arguments.length * Long.BYTES;
-        for (int i = 0; i < Math.min(argumentsComplete, arguments.length); i++)
-            held += arguments[i].length;
+        if (arguments.length == 0) return held;
+        if (!skips) return held + (int) bytesAnnounced - Math.max(0, length);
+        for (byte[] name : arguments)
+            held += name.length;
         return held;
     }
 
-    /// Returns the length of the long value in a request that has arrived in part; 0 if it has none. The connection reserves
-    /// memory for it before it reads on.
-    public int longValueBytes() {
-        return argumentsAnnounced > 0 && !skips ? longValueBytes : 0;
+    /// Returns the memory that the connection must reserve before it reads more of a request: the
+    /// length of its long value, or how large a [large request][LargeRequests] can become. Returns 0
+    /// for other requests, and between requests.
+    public int bytesToReserve() {
+        return argumentsAnnounced > 0 && !skips ? Math.max(longValueBytes, largeBytes) : 0;
     }
 
     /// Whether this argument is the value of `SET` or of one of its variants.
@@ -145,6 +156,7 @@ public final class RequestParser {
         argumentsAnnounced = (int) count;
         bytesAnnounced = 0;
         longValueBytes = 0;
+        largeBytes = 0;
         return arguments(bytes, new byte[Math.min(argumentsAnnounced, INITIAL_ARGUMENTS)][], EMPTY);
     }
 
@@ -245,13 +257,27 @@ public final class RequestParser {
         length = (int) announced;
         bytesAnnounced += length;
         arrived = 0;
-        if (tooLong && longArgument < 0) {
+        boolean exceeds = tooLong || bytesAnnounced - longValueBytes > limits.requestBytesMax()
+                || argumentsComplete >= limits.argumentsMax();
+        if (exceeds && !skips && acceptsAsLarge(all)) return null;
+        if (tooLong && longArgument < 0 && (largeBytes == 0 || length > Limits.STRING_BYTES_MAX)) {
             longArgument = argumentsComplete;
             longArgumentBytes = length;
         }
-        skips |= tooLong || bytesAnnounced - longValueBytes > limits.requestBytesMax()
-                || argumentsComplete >= limits.argumentsMax();
+        skips |= exceeds;
         return null;
+    }
+
+    /// Whether a request that exceeds the usual limits is within those for large requests so far.
+    private boolean acceptsAsLarge(byte[][] all) {
+        if (large == null || limits.unauthenticated() || argumentsComplete == 0) return false;
+        if (largeBytes == 0) {
+            var names = Arguments.of(Arrays.copyOf(all, Math.min(argumentsComplete, NAMES)));
+            if (!large.areTakenBy().test(names)) return false;
+            boolean isLast = argumentsComplete + 1 == argumentsAnnounced;
+            largeBytes = isLast ? (int) bytesAnnounced : large.bytesMax();
+        }
+        return bytesAnnounced <= large.bytesMax() && argumentsAnnounced <= large.argumentsMax();
     }
 
     /// Drops the arguments that have arrived, except the command's name, and skips the others.
@@ -306,8 +332,8 @@ public final class RequestParser {
         if (arrived > part.length) {
             int capacity = Math.max(Math.max(arrived, 2 * before), INITIAL_BYTES);
             // Copying many megabytes would take too long.
-            if (length == longValueBytes && before >= limits.shortValueBytesMax())
-                capacity = length;
+            boolean isReserved = length == longValueBytes || largeBytes > 0;
+            if (isReserved && before >= limits.shortValueBytesMax()) capacity = length;
             larger = Arrays.copyOf(part, Math.min(length, capacity));
         }
         System.arraycopy(bytes, from, larger, before, more);
@@ -364,6 +390,7 @@ public final class RequestParser {
         last = error;
         at = end;
         argumentsComplete = 0;
+        arguments = NO_ARGUMENTS;
         line = EMPTY;
         return error;
     }
