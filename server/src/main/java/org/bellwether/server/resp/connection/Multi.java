@@ -94,7 +94,7 @@ public final class Multi {
             requireQueueable(request);
             arguments += request.arguments().count() - 1;
             argumentBytes += request.arguments().totalBytes() - request.arguments().raw(0).length;
-            if (server.takesLargeWrites())
+            if (server.store().executesOnLeader())
                 requireRoomInLarge(request);
             else
                 requireRoom(request);
@@ -141,7 +141,7 @@ public final class Multi {
 
     /// Whether a transaction is open that may exceed the usual limits.
     boolean mayGrowLarge() {
-        return open && server.takesLargeWrites();
+        return open && server.store().executesOnLeader();
     }
 
     boolean isLarge() {

@@ -46,7 +46,7 @@ final class OversizedRequests {
     /// Returns the limit that the request exceeds.
     static Refusal.OverLimit excess(ServedCommand command, Parsed.TooLarge request,
             ServerState server) {
-        return server.takesLargeWrites() && mayBeLarge(command)
+        return server.store().executesOnLeader() && mayBeLarge(command)
                 ? excessOfLarge(command, request, server.store().writeLimits())
                 : excessOfUsual(command, request, server.store().limits());
     }

@@ -309,17 +309,12 @@ public final class ServerState {
         return authenticated ? limits : RequestLimits.beforeAuth();
     }
 
-    /// Whether the cluster's rules have raised the limits of a write.
-    boolean takesLargeWrites() {
-        return store.writeLimits().batchBytesMax() > store.limits().batchBytesMax();
-    }
-
-    /// Returns null unless the cluster [takes large writes][#takesLargeWrites].
+    /// Returns null under version 4 of the cluster's rules.
     @Nullable
     @SuppressWarnings("ReferenceEquality") // Called for each read from a socket.
     LargeRequests largeRequests() {
         var current = store.writeLimits();
-        if (current != writeLimits && takesLargeWrites())
+        if (current != writeLimits && store.executesOnLeader())
             largeRequests = OversizedRequests.largeRequests(commands(), current);
         writeLimits = current;
         return largeRequests;
