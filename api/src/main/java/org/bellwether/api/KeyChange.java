@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 /// The effect of an applied command on one key.
 ///
 /// @param at    the store's revision after the command
-/// @param after the new value; null if the key is absent, or if the value exceeds [Limits#valueBytesMax]
+/// @param after the new value; null if the key is absent, if the value exceeds [Limits#valueBytesMax], or if the
+///              same entry of the log has reported values of [Limits#CHANGED_BYTES_MAX] before
 public record KeyChange(Kind kind, Bytes key, Revision at, @Nullable Versioned after) {
     /// How the key was changed. One command may cause several changes.
     public enum Kind {

@@ -16,6 +16,7 @@ import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.Keyspace;
+import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.scope.CommandScope.Setting;
 import org.bellwether.machine.scope.RefusalException;
@@ -24,6 +25,7 @@ import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.storage.StorageException;
+import org.jspecify.annotations.Nullable;
 
 /// Runs calls, timers, and the typed commands that work on trees, each in a [CommandScope] and
 /// within its limit of work.
@@ -36,6 +38,8 @@ final class CallRunner {
     private final long stepsMax;
     private final int replyBytesMax;
     private final TurnBudget budget;
+    private long blockBytesMax = Limits.CHANGED_BLOCK_BYTES_MAX;
+    private @Nullable Journal journal;
     private long steps;
     private long heldBytesMax = Long.MAX_VALUE;
 
@@ -51,6 +55,16 @@ final class CallRunner {
         this.stepsMax = stepsMax;
         this.replyBytesMax = replyBytesMax;
         this.budget = budget;
+    }
+
+    /// Creates a runner for the writes that the leader executes. Their time is limited, not their
+    /// steps.
+    static CallRunner forLeader(CallTable table, Limits limits, WriteLimits write, Journal journal,
+            TurnBudget budget) {
+        var runner = new CallRunner(table, limits, Long.MAX_VALUE / 2, write.bytesMax(), budget);
+        runner.blockBytesMax = write.rowBytesMax();
+        runner.journal = journal;
+        return runner;
     }
 
     Limits limits() {
@@ -71,8 +85,8 @@ final class CallRunner {
     Outcome read(Keyspace keyspace, int database, Read.AnyQuery query) {
         var call = query.storeCall();
         long nowMillis = Math.max(query.nowMillis(), keyspace.now().clockMillis());
-        var scope = new CommandScope(keyspace, new Setting(database, nowMillis, query.seed(),
-                workFor(call.arguments().size()), replyBytesMax, limits));
+        var scope = new CommandScope(keyspace, setting(database, nowMillis, query.seed(),
+                workFor(call.arguments().size())));
         return run(call.signature().redisName(), scope, taskOf(call), keyspace::revision);
     }
 
@@ -87,9 +101,9 @@ final class CallRunner {
             Function<CommandScope, Result> task) {
         var now = keyspace.now();
         long seed = keyspace.revision().number() << Integer.SIZE ^ now.elapsedMillis();
-        var scope = new CommandScope(keyspace, new Setting(database, now.clockMillis(), seed,
-                workFor(arguments), replyBytesMax, limits));
-        return run(name, scope, task, () -> {
+        var scope = new CommandScope(keyspace, setting(database, now.clockMillis(), seed,
+                workFor(arguments)));
+        return change(keyspace, name, scope, task, () -> {
             scope.commit(keyspace);
             return keyspace.revision();
         });
@@ -118,7 +132,7 @@ final class CallRunner {
         if (timer == null) return;
         var scope = scope(keyspace, key.database(),
                 new Work(Long.MAX_VALUE, Long.MAX_VALUE, budget));
-        run("timer", scope, it -> {
+        change(keyspace, "timer", scope, it -> {
             timer.task().run(it, key.key(), share);
             return Result.Done.DONE;
         }, () -> {
@@ -133,8 +147,12 @@ final class CallRunner {
 
     /// Returns a scope at the time of the last entry, without random numbers.
     CommandScope scope(Keyspace keyspace, int database, Work work) {
-        return new CommandScope(keyspace, new Setting(database, keyspace.now().clockMillis(), 0,
-                work, replyBytesMax, limits));
+        return new CommandScope(keyspace, setting(database, keyspace.now().clockMillis(), 0, work));
+    }
+
+    private Setting setting(int database, long nowMillis, long seed, Work work) {
+        return new Setting(database, nowMillis, seed, work, replyBytesMax, limits, blockBytesMax,
+                journal);
     }
 
     private Function<CommandScope, Result> taskOf(StoreCall call) {
@@ -152,6 +170,16 @@ final class CallRunner {
 
     private Work workFor(int arguments) {
         return new Work(stepsMax + (long) Limits.ARGUMENT_STEPS * arguments, heldBytesMax, budget);
+    }
+
+    /// Like [#run]. Only a task that has changed rows leaves mutations.
+    private Outcome change(ChangedKeyspace keyspace, String name, CommandScope scope,
+            Function<CommandScope, Result> task, Supplier<Revision> finish) {
+        long length = journal == null ? 0 : journal.length();
+        long writes = keyspace.rowWrites();
+        var outcome = run(name, scope, task, finish);
+        if (journal != null && keyspace.rowWrites() == writes) journal.truncate(length);
+        return outcome;
     }
 
     /// @param finish runs unless the task is refused, and returns the store's revision

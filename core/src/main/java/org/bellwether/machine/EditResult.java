@@ -2,20 +2,20 @@ package org.bellwether.machine;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.util.Arrays;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.Fault;
 import org.bellwether.api.Result;
+import org.bellwether.machine.mutation.Patch;
 import org.bellwether.machine.number.Integers;
 import org.bellwether.machine.number.LongDouble;
 import org.jspecify.annotations.Nullable;
 
 /// The result of applying an [Amendment] to a value.
 sealed interface EditResult {
-    record Made(Bytes value, Result result) implements EditResult {}
+    record Made(Patch patch, Result result) implements EditResult {}
 
     /// The new value is too long for one row.
     ///
@@ -62,7 +62,7 @@ sealed interface EditResult {
         long sum = old + number;
         // An overflow: both numbers have a different sign than the sum.
         if (((old ^ sum) & (number ^ sum)) < 0) return fault(Fault.OVERFLOW);
-        return new Made(Bytes.utf8(Long.toString(sum)), new Result.Amount(sum));
+        return new Made(Patch.whole(Bytes.utf8(Long.toString(sum))), new Result.Amount(sum));
     }
 
     private static EditResult addDecimal(@Nullable Bytes before, Bytes number) {
@@ -72,7 +72,7 @@ sealed interface EditResult {
         var sum = old.plus(added);
         if (sum == null) return fault(Fault.NOT_FINITE);
         var digits = Bytes.wrap(sum.toString().getBytes(ISO_8859_1));
-        return new Made(digits, new Result.Text(digits));
+        return new Made(Patch.whole(digits), new Result.Text(digits));
     }
 
     /// @param makesKey whether an empty `bytes` still creates the key
@@ -81,9 +81,7 @@ sealed interface EditResult {
         if (bytes.isEmpty() && !makesKey) return new Unchanged(new Result.Amount(old.length()));
         long length = Math.max(old.length(), (long) offset + bytes.length());
         if (length > limits.valueBytesMax()) return new InPieces(offset, bytes, length);
-        var made = Arrays.copyOf(old.array(), (int) length);
-        System.arraycopy(bytes.array(), 0, made, offset, bytes.length());
-        return new Made(Bytes.wrap(made), new Result.Amount(length));
+        return new Made(new Patch((int) length, offset, bytes), new Result.Amount(length));
     }
 
     private static EditResult fault(Fault fault) {

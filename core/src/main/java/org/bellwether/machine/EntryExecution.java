@@ -2,7 +2,6 @@ package org.bellwether.machine;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -13,23 +12,24 @@ import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.StoreCall;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.Upload;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.call.CallTable;
-import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
-import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.StagedBlocks;
 import org.bellwether.machine.keyspace.UploadedPieces;
+import org.bellwether.machine.mutation.Journal;
+import org.bellwether.machine.mutation.KeyMutator;
+import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.scope.StringValue;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.request.RulesVersion;
@@ -42,15 +42,32 @@ final class EntryExecution {
     private final int version;
     private final CallRunner calls;
     private final KeyReader reader;
-    private final ChangeNotifier notifier;
+    private final KeyMutator keys;
+    /// Whether the leader executes the commands, with the limits of version 5.
+    private final boolean isRecorded;
+    private boolean returnsLongStrings;
 
+    /// Executes commands as version 4 of the rules does.
     EntryExecution(ChangedKeyspace keyspace, CallTable table, Limits limits, TurnBudget budget) {
+        this(keyspace, new CallRunner(table, limits, budget), null, Limits.ANSWER_BYTES_MAX);
+    }
+
+    /// @param journal gets the mutations if the leader executes the commands; otherwise null
+    EntryExecution(ChangedKeyspace keyspace, CallRunner calls, @Nullable Journal journal,
+            long answerBytesMax) {
         this.keyspace = keyspace;
-        this.limits = limits;
+        this.limits = calls.limits();
         this.version = keyspace.rulesVersion();
-        this.calls = new CallRunner(table, limits, budget);
-        this.reader = new KeyReader(keyspace, calls);
-        this.notifier = keyspace.notifier();
+        this.calls = calls;
+        this.isRecorded = journal != null;
+        this.reader = new KeyReader(keyspace, calls, isRecorded, answerBytesMax);
+        this.keys = new KeyMutator(keyspace, journal);
+    }
+
+    /// Sets whether a command such as `GETDEL` returns a long string. Otherwise it is refused, and
+    /// its node reads the value when the client has memory for it.
+    void setReturnsLongStrings(boolean returns) {
+        returnsLongStrings = returns;
     }
 
     /// See [CallRunner#setHeldBytesMax].
@@ -78,7 +95,11 @@ final class EntryExecution {
 
     /// Deletes the rows that the leader has named, and runs the timers among them.
     void removeDue(List<Bytes> rowKeys) {
-        calls.runTimers(keyspace, keyspace.removeDue(rowKeys));
+        calls.runTimers(keyspace, keys.removeDue(rowKeys));
+    }
+
+    boolean publish(Bytes channel, Bytes message) {
+        return keys.apply(new Mutation.Publish(channel, message));
     }
 
     Outcome answer(Read.Plain read) {
@@ -91,7 +112,7 @@ final class EntryExecution {
         return switch (command) {
             case Command.Plain plain -> perform(0, plain);
             case Command.Transaction transaction -> perform(transaction);
-            case Upload.Piece piece -> UploadedPieces.add(keyspace, piece)
+            case Upload.Piece piece -> keys.apply(new Mutation.AddToUpload(piece))
                     ? reader.applied(Result.Done.DONE)
                     : new Outcome.Refused(Upload.INCOMPLETE);
             case Upload.Finish finish -> finish(finish);
@@ -109,7 +130,7 @@ final class EntryExecution {
             case Command.Rename rename -> rename(database, rename);
             case Command.Copy copy -> copy(database, copy);
             case Command.Clear _ -> {
-                keyspace.clear();
+                keys.apply(new Mutation.Clear());
                 yield reader.applied(Result.Done.DONE);
             }
             case Command.AnyCall any -> calls.write(keyspace, database, any.storeCall());
@@ -119,7 +140,7 @@ final class EntryExecution {
 
     /// A command that changes nothing takes no revision.
     private Outcome applied(Result result, boolean changed) {
-        if (changed) keyspace.advance();
+        if (changed) keys.advance();
         return reader.applied(result);
     }
 
@@ -162,26 +183,29 @@ final class EntryExecution {
                 ? refusal(put.condition(), put.givesBack(), current)
                 : new Outcome.Refused(Upload.INCOMPLETE);
         if (refusal != null) {
-            UploadedPieces.discard(keyspace, finish.id());
+            keys.apply(new Mutation.DropUpload(finish.id()));
             return refusal;
         }
-        var pieces = Objects.requireNonNull(UploadedPieces.take(keyspace, finish.id()));
-        keyspace.release(current);
-        boolean changed = keyspace.write(at.database(), at.key(), new RowValue(pieces, true),
-                deadline(put.expiry(), current));
-        if (changed) {
-            notifier.set(at, revision().next(), keyspace.stored(at.database(), at.key()),
-                    !(put.expiry() instanceof Expiry.Keep));
-        }
+        boolean changed = keys.apply(new Mutation.FinishUpload(at, finish.id(),
+                deadline(put.expiry(), current), !(put.expiry() instanceof Expiry.Keep)));
         return applied(put.result(keyspace.shown(current)), changed);
     }
 
     private Outcome performSingle(int database, Command.Single command) {
         var current = keyspace.stored(database, command.key());
-        var refusal = refusal(command.condition(), command.givesBack(), current);
+        boolean returnsLong = command.givesBack() && canAssemble(current);
+        var refusal = refusal(command.condition(), command.givesBack() && !returnsLong, current);
         if (refusal != null) return refusal;
-        boolean changed = change(database, command, current);
-        return applied(command.result(keyspace.shown(current)), changed);
+        var before = shown(current, returnsLong);
+        return applied(command.result(before), change(database, command, current));
+    }
+
+    private boolean canAssemble(@Nullable Versioned row) {
+        return returnsLongStrings && LongStrings.length(row) != LongStrings.NONE;
+    }
+
+    private @Nullable Versioned shown(@Nullable Versioned row, boolean assembles) {
+        return assembles && row != null ? reader.assembled(row) : keyspace.shown(row);
     }
 
     /// Checks all conditions against the state before the batch, and then makes all changes at one revision.
@@ -202,20 +226,13 @@ final class EntryExecution {
     }
 
     private boolean change(int database, Command.Single command, @Nullable Versioned current) {
-        var key = command.key();
-        keyspace.release(current);
-        boolean changed = switch (command) {
-            case Command.Put put -> keyspace.write(database, key, new RowValue(put.value(), false),
-                    deadline(put.expiry(), current));
-            case Command.Delete _ -> keyspace.unlink(database, key);
-        };
-        if (changed && notifier.isCollecting()) {
-            boolean keepsEnd = command instanceof Command.Put put
-                    && put.expiry() instanceof Expiry.Keep;
-            notifier.set(new Location(database, key), revision().next(),
-                    keyspace.stored(database, key), !keepsEnd);
-        }
-        return changed;
+        var key = new Location(database, command.key());
+        return keys.apply(switch (command) {
+            case Command.Put put -> new Mutation.Put(key, put.value(),
+                    deadline(put.expiry(), current), !(put.expiry() instanceof Expiry.Keep),
+                    isRecorded && put.value().length() > limits.valueBytesMax());
+            case Command.Delete _ -> new Mutation.Delete(key);
+        });
     }
 
     private Outcome edit(int database, Command.Edit edit) {
@@ -229,15 +246,19 @@ final class EntryExecution {
                 ? EditResult.ofLong(longBytes, edit.how())
                 : EditResult.of(current == null ? null : current.value(), edit.how(), limits)) {
             case EditResult.InPieces change -> editInPieces(database, edit, change);
-            case EditResult.Made(var value, var result) -> {
-                keyspace.write(database, key, new RowValue(value, false),
-                        deadline(Expiry.KEEP, current));
-                notifier.edited(new Location(database, key), edit.how(), revision().next(),
-                        keyspace.stored(database, key));
-                yield applied(result, true);
-            }
+            case EditResult.Made(var patch, var result) -> applied(result, keys.apply(
+                    new Mutation.Edit(new Location(database, key), kindOf(edit.how()), patch)));
             case EditResult.Unchanged(var result) -> reader.applied(result);
             case EditResult.Refused(var why) -> new Outcome.Refused(why);
+        };
+    }
+
+    private static Kind kindOf(Amendment how) {
+        return switch (how) {
+            case Amendment.Add _ -> Kind.ADDED_TO;
+            case Amendment.AddDecimal _ -> Kind.DECIMAL_ADDED_TO;
+            case Amendment.Append _ -> Kind.APPENDED_TO;
+            case Amendment.Overwrite _ -> Kind.OVERWRITTEN;
         };
     }
 
@@ -262,7 +283,9 @@ final class EntryExecution {
             return reader.applied(
                     expire.givesBack() ? new Result.Before(null) : new Result.Timed(false));
         }
-        if (expire.givesBack() && CollectionRow.isIn(current)) return reader.notReturned(current);
+        boolean returnsLong = expire.givesBack() && canAssemble(current);
+        if (expire.givesBack() && !returnsLong && CollectionRow.isIn(current))
+            return reader.notReturned(current);
         long end = deadline(expire.expiry(), current);
         boolean stays = current.expires() == Versioned.NEVER;
         var now = keyspace.now();
@@ -270,13 +293,9 @@ final class EntryExecution {
                 now.expiryOf(end))
                 && !(stays && end == Versioned.NEVER);
         boolean changed = done && end != current.expires()
-                && keyspace.write(database, key, RowValue.of(current), end);
-        if (changed) {
-            notifier.expiryChanged(new Location(database, key), revision().next(),
-                    keyspace.stored(database, key));
-        }
+                && keys.apply(new Mutation.Expire(new Location(database, key), end));
         return applied(expire.givesBack()
-                ? new Result.Before(keyspace.shown(current))
+                ? new Result.Before(shown(current, returnsLong))
                 : new Result.Timed(done), changed);
     }
 
@@ -296,14 +315,9 @@ final class EntryExecution {
     }
 
     private Outcome rename(int database, Command.Rename rename) {
-        var outcome = transfer(database, rename.from(), rename.to(), rename.replaces());
-        if (outcome instanceof Outcome.Applied && !rename.from().equals(rename.to())) {
-            keyspace.unlink(database, rename.from());
-            notifier.add(Kind.RENAMED_FROM, new Location(database, rename.from()), revision(),
-                    null);
-            notifyTarget(Kind.RENAMED_TO, database, rename.to());
-        }
-        return outcome;
+        var from = new Location(database, rename.from());
+        return transfer(from, rename.to(), rename.replaces(),
+                new Mutation.Rename(from, rename.to()));
     }
 
     private Outcome copy(int database, Command.Copy copy) {
@@ -312,10 +326,8 @@ final class EntryExecution {
         if (!isSameKey && (target == null || copy.replaces())
                 && CollectionRow.isIn(keyspace.stored(database, copy.from())))
             return copyCollection(database, copy, new Result.Written(target == null));
-        var outcome = transfer(database, copy.from(), copy.to(), copy.replaces());
-        if (outcome instanceof Outcome.Applied && !isSameKey)
-            notifyTarget(Kind.COPIED_TO, database, copy.to());
-        return outcome;
+        var from = new Location(database, copy.from());
+        return transfer(from, copy.to(), copy.replaces(), new Mutation.Copy(from, copy.to()));
     }
 
     /// The copy needs blocks of its own. Version 4 of the rules counts the same work as for the call
@@ -330,31 +342,30 @@ final class EntryExecution {
     }
 
     /// Gives a key the row of another one.
-    private Outcome transfer(int database, Bytes from, Bytes to, boolean replaces) {
-        var source = keyspace.stored(database, from);
-        if (source == null) return reader.failed(null);
-        var target = keyspace.stored(database, to);
+    private Outcome transfer(Location from, Bytes to, boolean replaces, Mutation.Direct mutation) {
+        if (keyspace.stored(from.database(), from.key()) == null) return reader.failed(null);
+        var target = keyspace.stored(from.database(), to);
         if (target != null && !replaces) return reader.failed(target);
-        boolean changes = !from.equals(to);
-        if (changes) {
-            keyspace.release(target);
-            keyspace.write(database, to, RowValue.of(source), source.expires());
-        }
-        return applied(new Result.Written(target == null), changes);
+        return applied(new Result.Written(target == null), keys.apply(mutation));
     }
 
-    private void notifyTarget(Kind kind, int database, Bytes key) {
-        notifier.add(kind, new Location(database, key), revision(), keyspace.stored(database, key));
-    }
-
-    private Outcome perform(Command.Transaction transaction) {
+    /// Returns the refusal of a transaction if one of its watched keys has changed; otherwise null.
+    @Nullable
+    Outcome changedWatch(Command.Transaction transaction) {
         for (var watch : transaction.watches())
             if (reader.check(0, watch) instanceof Outcome.Refused changed) return changed;
         for (var step : transaction.steps()) {
-            if (step instanceof Read.Plain read && isWatch(read)
-                    && answer(read) instanceof Outcome.Refused changed)
+            if (isWatch(step) && answer((Read.Plain) step) instanceof Outcome.Refused changed)
                 return changed;
         }
+        return null;
+    }
+
+    // Transactions of version 4, in which a limit refuses only the remaining steps.
+
+    private Outcome perform(Command.Transaction transaction) {
+        var changed = changedWatch(transaction);
+        if (changed != null) return changed;
         var outcomes = new ArrayList<Outcome>(transaction.steps().size());
         long bytes = 0;
         beginTransaction();
@@ -421,7 +432,7 @@ final class EntryExecution {
                 + (long) Limits.ARGUMENT_STEPS * call.arguments().size();
     }
 
-    private static boolean isWatch(Read.Plain read) {
+    static boolean isWatch(Step read) {
         return read instanceof Read.Unchanged
                 || read instanceof Read.InDatabase(var _, Read.Unchanged _);
     }

@@ -25,13 +25,15 @@ final class KeyReader {
     private final Keyspace keyspace;
     private final CallRunner calls;
     private final boolean assembles;
+    private final long answerBytesMax;
 
     KeyReader(Keyspace keyspace, CallRunner calls) {
-        this(keyspace, calls, false);
+        this(keyspace, calls, false, Limits.ANSWER_BYTES_MAX);
     }
 
     /// @param assembles whether it returns long strings, which takes too long for the event loop
-    KeyReader(Keyspace keyspace, CallRunner calls, boolean assembles) {
+    KeyReader(Keyspace keyspace, CallRunner calls, boolean assembles, long answerBytesMax) {
+        this.answerBytesMax = answerBytesMax;
         this.assembles = assembles;
         this.keyspace = keyspace;
         this.calls = calls;
@@ -80,7 +82,7 @@ final class KeyReader {
     }
 
     /// Returns a long string as clients see it.
-    private Versioned assembled(Versioned row) {
+    Versioned assembled(Versioned row) {
         return keyspace.now().shown(new Versioned(LongStrings.read(keyspace, row), row.created(),
                 row.modified(), -row.version(), row.expires()));
     }
@@ -127,9 +129,10 @@ final class KeyReader {
             boolean isLong = row != null && length != LongStrings.NONE;
             var value = CollectionRow.isIn(row) ? null : keyspace.shown(row);
             bytes += isLong ? length : value == null ? 0 : value.value().length();
-            // A read that assembles has passed the limit of its caller on the event loop.
-            if (bytes > Limits.ANSWER_BYTES_MAX && !assembles)
-                return new Outcome.Refused(tooLong(bytes));
+            if (bytes > answerBytesMax) {
+                return new Outcome.Refused(
+                        new Refusal.OverLimit(Subject.ANSWER, bytes, answerBytesMax, "bytes"));
+            }
             if (row != null && isLong && assembles) value = assembled(row);
             lacksValues |= isLong && !assembles;
             results.add(value == null ? Result.Absent.ABSENT : new Result.Found(value));

@@ -7,6 +7,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Messages;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
@@ -49,6 +50,8 @@ public final class Machine implements ChangeFeed {
     private final AppliedKeyspace applied;
     private final KeyReader reader;
     private long expiredKeys;
+    private Messages.Listener subscriber = (_, _) -> {
+    };
     private final List<ChangeFeed.Follower> followers = new ArrayList<>();
 
     public Machine(RowStorage storage, CallTable calls) {
@@ -118,10 +121,6 @@ public final class Machine implements ChangeFeed {
 
     /// Returns the refusal for a command that needs a newer version of the rules.
     public static Refusal needsNewerRules(int needed, int version) {
-        if (needed > RulesVersion.NEWEST) {
-            return new Refusal.Conflict("a write or a transaction cannot contain this option of a"
-                    + " Redis command yet; a read with it works by itself");
-        }
         return new Refusal.Conflict("this needs version " + needed + " of the cluster's rules, and "
                 + "version " + version + " is in effect: once every node runs the new program, "
                 + "`bell upgrade` changes that");
@@ -146,31 +145,74 @@ public final class Machine implements ChangeFeed {
             TurnBudget budget) {
         requireNext(index);
         var start = new RunningEntry.Start(rows, catalog(), calls, limits, !followers.isEmpty());
-        return () -> new RunningEntry(start, payload, versionMax, budget);
+        return () -> MutationPayload.isOne(payload)
+                ? new MutationEntry(start, payload, budget)
+                : new CommandEntry(start, payload, versionMax, budget);
     }
 
     /// Whether an entry must begin again, because the tables were replaced or it has noted no changes for a new follower.
     public boolean isOutdated(RunningEntry entry) {
-        return !entry.before.equals(storage.metadata())
-                || !followers.isEmpty() && !entry.keyspace.notifier().isCollecting();
+        return !entry.before().equals(storage.metadata())
+                || !followers.isEmpty() && !entry.notesChanges();
     }
 
     /// Puts the changes of a finished entry, which is not [outdated][#isOutdated], into the tables, and returns its outcomes.
     public List<Outcome> commit(RunningEntry entry) {
-        var changes = entry.changes();
-        boolean keepsRules = changes.metadata().version() == version();
-        changes.commitTo(storage);
-        if (keepsRules) applied.committed(entry.keyspace.catalog());
-        expiredKeys += entry.keyspace.expiredKeys();
-        entry.keyspace.notifier().sendTo(List.copyOf(followers));
-        return entry.outcomes;
+        commit(entry.finished());
+        return entry.outcomes();
+    }
+
+    /// Applies the next entry by putting its layer into the tables.
+    ///
+    /// @return false if the layer does not fit; then the entry must be applied from its payload
+    public boolean commitLayer(long index, FinishedEntry layer) {
+        requireNext(index);
+        boolean fits = layer.before().hasStateOf(storage.metadata())
+                && (followers.isEmpty() || layer.notifier().isCollecting());
+        if (fits) commit(layer);
+        return fits;
+    }
+
+    private void commit(FinishedEntry entry) {
+        boolean keepsRules = entry.rows().metadata().version() == version();
+        entry.rows().commitTo(storage);
+        if (keepsRules) applied.committed(entry.catalog());
+        expiredKeys += entry.expiredKeys();
+        entry.notifier().sendTo(List.copyOf(followers));
+        entry.notifier().sendMessagesTo(subscriber);
+    }
+
+    /// Sets the receiver of the messages in applied entries.
+    public void onMessage(Messages.Listener listener) {
+        subscriber = listener;
+    }
+
+    /// Starts the leader's next entry. The returned task can run on any thread.
+    ///
+    /// @param host reads these layers
+    public Supplier<OpenEntry> open(Layers layers, Stamp stamp, WriteLimits write, WriteHost host) {
+        var start = startOn(layers, host.rows());
+        long heldBytes = heldBytesLeft();
+        return () -> new OpenEntry(start, stamp, write, host, heldBytes);
+    }
+
+    /// Returns the layer of a [marker][Payload#isMarker].
+    public FinishedEntry layerOf(Layers layers, byte[] marker) {
+        var entry = new CommandEntry(startOn(layers, layers), marker, versionMax,
+                TurnBudget.unlimited());
+        entry.proceed(_ -> false);
+        return entry.finished();
+    }
+
+    private RunningEntry.Start startOn(Layers layers, RowReader rows) {
+        return new RunningEntry.Start(rows, layers.catalog(), calls, limits, !followers.isEmpty());
     }
 
     /// Begins to try out the next entries. That is valid until the tables change.
     ///
     /// @param stamp of these entries
     public DryRun dryRun(Stamp stamp) {
-        return dryRunAt(RunningEntry.clocksAt(storage, stamp, version()));
+        return dryRunAt(CommandEntry.clocksAt(storage, stamp, version()));
     }
 
     /// Begins to run programs that read the current state.
@@ -234,7 +276,9 @@ public final class Machine implements ChangeFeed {
             int replyBytesMax) {
         var runner = new CallRunner(calls, limits, stepsMax, replyBytesMax, TurnBudget.unlimited());
         runner.setHeldBytesMax(heldBytesLeft());
-        return () -> new KeyReader(new ViewKeyspace(view), runner, true).answer(0, read);
+        // The read has passed the limit of its caller on the event loop.
+        return () -> new KeyReader(new ViewKeyspace(view), runner, true, Long.MAX_VALUE)
+                .answer(0, read);
     }
 
     /// Tables in memory share the heap with commands and with the replies that clients have not read, so a command gets less
@@ -265,6 +309,14 @@ public final class Machine implements ChangeFeed {
         var probe = new RowProbe(applied, storage, runner(TurnBudget.unlimited()));
         for (var part : parts)
             probe.add(part);
+        return probe.missing();
+    }
+
+    /// Like [#missingRows(List)], for the mutations in a payload.
+    public List<Bytes> missingRows(MutationPayload.Whole entry) {
+        var probe = new RowProbe(applied, storage, runner(TurnBudget.unlimited()));
+        for (var journal = entry.reader(); journal.remaining() > 0;)
+            probe.add(journal.next());
         return probe.missing();
     }
 

@@ -85,7 +85,7 @@ public record Payload(int newVersion, Stamp stamp, List<Bytes> expiredKeys,
 
     /// Whether the entry sets the cluster's clocks.
     public static boolean hasClusterTime(byte[] payload) {
-        return payload.length > MARKER_BYTES;
+        return payload.length > MARKER_BYTES && !MutationPayload.isPiece(payload);
     }
 
     /// Whether the payload is a marker that names a version of the rules.

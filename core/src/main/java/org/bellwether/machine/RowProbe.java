@@ -7,8 +7,14 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.Keyspace;
+import org.bellwether.machine.keyspace.StagedBlocks;
+import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.scope.RefusalException;
+import org.bellwether.machine.tree.Element;
+import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.Work;
 import org.bellwether.request.RequestPart;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
@@ -45,6 +51,35 @@ final class RowProbe implements Keyspace {
             hasAllKeys &= !isMissing(part.database(), key);
         var call = part.call();
         if (hasAllKeys && call != null) calls.tryOut(this, part.database(), call, STEPS_MAX);
+    }
+
+    void add(Mutation mutation) {
+        if (!(mutation instanceof Mutation.OfKey keyed)) return;
+        var key = keyed.key();
+        if (isMissing(key.database(), key.key()) || !(mutation instanceof Mutation.OfCollection))
+            return;
+        var row = stored(key.database(), key.key());
+        if (row == null || !CollectionRow.isIn(row)) return;
+        var tree = new StagedBlocks(this, new Work(Long.MAX_VALUE))
+                .tree(CollectionRow.decode(row.value()).root());
+        try {
+            find(tree, mutation);
+        } catch (RefusalException notInMemory) {
+            // The block is among the missing rows.
+        }
+    }
+
+    private static void find(Tree tree, Mutation mutation) {
+        if (mutation instanceof Mutation.PutElement put) tree.rank(put.element().key());
+        if (mutation instanceof Mutation.RemoveElement remove) tree.rank(remove.element().array());
+        long position = switch (mutation) {
+            case Mutation.InsertAt insert -> insert.position();
+            case Mutation.SetAt set -> set.position();
+            case Mutation.RemoveRange range -> range.from();
+            default -> -1;
+        };
+        if (position >= 0 && tree.size() > 0)
+            tree.at(Math.min(position, tree.size() - 1)).hasValue(Element.NONE);
     }
 
     private boolean isMissing(int database, Bytes key) {

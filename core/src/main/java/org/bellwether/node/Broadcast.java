@@ -47,7 +47,7 @@ final class Broadcast {
         deliver(Bytes.wrap(published.channel()), Bytes.wrap(published.message()));
     }
 
-    private void deliver(Bytes channel, Bytes message) {
+    void deliver(Bytes channel, Bytes message) {
         for (var listener : listeners)
             listener.published(channel, message);
     }

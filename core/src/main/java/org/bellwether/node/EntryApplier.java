@@ -3,6 +3,7 @@ package org.bellwether.node;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.Limits;
@@ -181,7 +182,7 @@ final class EntryApplier {
         switch (entry.kind()) {
             case COMMANDS -> {
                 int version = machine.version();
-                var outcomes = slicer.apply(entry);
+                var outcomes = commitLayer(entry) ? List.<Outcome>of() : slicer.apply(entry);
                 if (outcomes == null) return false;
                 writes.applied(at, outcomes);
                 if (machine.version() != version) {
@@ -201,6 +202,13 @@ final class EntryApplier {
         writes.applied(at);
         time.applied(entry);
         maintenance.applied(entry);
+        return true;
+    }
+
+    private boolean commitLayer(Entry entry) {
+        if (!writes.commitLayer(entry.index())) return false;
+        // The entry may have begun from its payload, for a follower of changes that has left since.
+        slicer.cancel();
         return true;
     }
 

@@ -10,12 +10,13 @@ import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.node.state.LongWork;
 import org.bellwether.raft.Entry;
 import org.bellwether.storage.StorageCongestedException;
 import org.jspecify.annotations.Nullable;
 
-/// Applies entries with commands so that none holds the loop for long. An entry runs on the loop, and pauses between two commands
-/// when its turn is over. If a single command exceeds its [TurnBudget], the entry starts again as a [LongEntry]. All ways give
+/// Applies entries so that none holds the loop for long. An entry runs on the loop, and pauses between two commands
+/// when its turn is over. If a single command exceeds its [TurnBudget], the entry starts again as a [LongWork]. All ways give
 /// the same state and the same outcomes.
 final class EntrySlicer {
     private static final long TURN_NANOS = Limits.TURN_CALL_TIME.toNanos();
@@ -25,7 +26,7 @@ final class EntrySlicer {
     private final Machine machine;
     private final Slicing slicing;
     private @Nullable RunningEntry paused;
-    private @Nullable LongEntry onThread;
+    private @Nullable LongWork<RunningEntry> onThread;
     /// Number of loop turns that the entry on the thread has taken: at least one for a slice, and one for its commit.
     private int turns;
     /// Long entries come in series, as in a bulk load. A try on the loop would be wasted for each.
@@ -70,7 +71,7 @@ final class EntrySlicer {
     }
 
     private @Nullable RunningEntry runOnThread(Entry entry) {
-        if (onThread == null) onThread = LongEntry.start(state, slicing, entry);
+        if (onThread == null) onThread = start(entry);
         turns++;
         var finished = onThread.runSlice();
         if (finished == null) return null;
@@ -78,6 +79,17 @@ final class EntrySlicer {
         expectsLong = turns > 2 && finished.hasCalls();
         cancel();
         return finished;
+    }
+
+    private LongWork<RunningEntry> start(Entry entry) {
+        var thread = new LongWork<RunningEntry>(state.storage(), slicing);
+        var begun = machine.begin(entry.index(), entry.payload(), thread, thread.budget());
+        thread.start(() -> {
+            var running = begun.get();
+            running.proceed(_ -> false);
+            return running;
+        });
+        return thread;
     }
 
     /// Drops an entry that is not finished.

@@ -3,9 +3,12 @@ package org.bellwether.node;
 import java.util.function.BooleanSupplier;
 import org.bellwether.node.membership.MemberHeaps;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent;
+import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -33,12 +36,15 @@ import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.WaitParts;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.GracefulShutdown;
+import org.bellwether.node.writes.LeaderReads;
 import org.bellwether.node.writes.LongWrites;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RequestPart;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.SnapshotHead;
@@ -121,7 +127,7 @@ public final class Node {
         this.cluster = new ClusterMonitor(settings, loop, storage, transport, context, events,
                 logWriter, maintenance);
         this.writes = new Writes(settings, platform, local, transport, replaceable.writeOrder(),
-                context, events, cluster);
+                context, events, cluster, replaceable.slicing(), new ReadsOfWrites());
         this.longWrites = new LongWrites(limits, loop, platform.random(), local, this::store,
                 writes);
         this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),
@@ -143,6 +149,7 @@ public final class Node {
         this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
                 () -> waits.hasClaims() || sender.hasWaitingMessages());
         this.broadcast = new Broadcast(self, limits, context);
+        local.machine().onMessage(broadcast::deliver);
         var views = new NodeViews(settings, loop, local, cluster, reads, time, events,
                 () -> driver == null ? null : driver.core(), this::whyNotReady);
         this.store = new NodeStore(context, deadlines, local, longWrites, shutdown, reads, waits,
@@ -348,6 +355,19 @@ public final class Node {
         reads.answerAll(notReady());
     }
 
+    private final class ReadsOfWrites implements LeaderReads {
+        @Override
+        public void confirm(Consumer<Outcome> done) {
+            store.awaitCaughtUp(Consistency.LINEARIZABLE,
+                    Duration.ofMillis(limits.timeoutMillisMax()), done);
+        }
+
+        @Override
+        public void load(List<RequestPart> request, Runnable done) {
+            reads.load(request, done);
+        }
+    }
+
     private final class Context implements NodeContext {
         @Override
         public @Nullable Raft core() {
@@ -370,8 +390,13 @@ public final class Node {
         }
 
         @Override
-        public boolean propose(byte[] payload) {
-            return driver().propose(payload);
+        public boolean propose(byte[] marker) {
+            return driver().propose(marker);
+        }
+
+        @Override
+        public boolean proposeRemoval(Stamp stamp, List<Bytes> rowKeys) {
+            return driver().proposeRemoval(stamp, rowKeys);
         }
 
         @Override

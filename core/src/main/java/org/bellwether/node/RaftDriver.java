@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.LostEntriesException;
 import org.bellwether.api.NodeId;
@@ -24,6 +25,7 @@ import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.raft.Synced;
 import org.bellwether.storage.RowStorage;
+import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
@@ -87,6 +89,7 @@ final class RaftDriver implements LogWriter.Owner {
 
     void handle(Event event) {
         if (isHalting) return;
+        if (event instanceof Event.Transfer) writes.beforeTransfer(core);
         long began = loop.nanoTime();
         Effects effects;
         try {
@@ -139,11 +142,22 @@ final class RaftDriver implements LogWriter.Owner {
     }
 
     /// See [NodeContext#propose].
-    boolean propose(byte[] payload) {
-        boolean accepted = core.acceptsProposals() && !storage.isCongested()
-                && logWriter.hasRoomFor(LogStore.recordBytes(payload.length));
-        if (accepted) handle(new Event.Propose(List.of(payload)));
-        return accepted;
+    boolean propose(byte[] marker) {
+        var leading = terms.leading();
+        return leading != null && acceptsEntries()
+                && logWriter.hasRoomFor(LogStore.recordBytes(marker.length))
+                && writes.appendMarker(core, leading, marker);
+    }
+
+    /// See [NodeContext#proposeRemoval].
+    boolean proposeRemoval(Stamp stamp, List<Bytes> rowKeys) {
+        var leading = terms.leading();
+        return leading != null && acceptsEntries()
+                && writes.appendRemoval(core, leading, stamp, rowKeys);
+    }
+
+    private boolean acceptsEntries() {
+        return core.acceptsProposals() && !storage.isCongested();
     }
 
     private void perform(Effects effects) {

@@ -18,12 +18,11 @@ public final class RulesVersion {
     public static final int V3 = 3;
     /// Collections, databases, long strings, scripts, users, and expiry times that are far away.
     public static final int V4 = 4;
-    /// Options that version 4 does not know. No program applies it. Reads with such an option work
-    /// all the same, because they stay out of the log.
+    /// The leader executes each write, and the log carries its mutations. Only these are rules, so a
+    /// new command or option needs no new version.
     public static final int V5 = 5;
-
     /// The newest version that this program applies.
-    public static final int NEWEST = V4;
+    public static final int NEWEST = V5;
 
     private RulesVersion() {}
 

@@ -33,6 +33,11 @@ public record CommitMetadata(long appliedIndex, Revision revision, int version,
         return new CommitMetadata(index, revision, version, stamp, checksum);
     }
 
+    /// Whether both are equal but for their applied index.
+    public boolean hasStateOf(CommitMetadata other) {
+        return withAppliedIndex(other.appliedIndex).equals(other);
+    }
+
     public CommitMetadata withChecksum(TableChecksum other) {
         return new CommitMetadata(appliedIndex, revision, version, stamp, other);
     }

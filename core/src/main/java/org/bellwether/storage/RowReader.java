@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The rows of the state machine's tables, as the commands of an entry read them. See [RowStorage] for threads and failures.
 public interface RowReader extends AppliedState {
+    /// Keys for one [#prefetch]: as many rows as fit into the first-level cache of the processor.
+    int PREFETCH_MAX = 32;
+
     @Nullable
     Versioned get(Bytes key);
 

@@ -53,8 +53,8 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
     /// because the real clock would make a run depend on more than its seed.
     static Slicing slicingOf(int node) {
         return node % 2 == 0
-                ? new Slicing(Limits.TURN_CALL_STEPS, 1_000, Duration.ofMinutes(1))
-                : new Slicing(150, 3, Duration.ofMinutes(1));
+                ? new Slicing(Limits.TURN_CALL_STEPS, 1_000, Duration.ofMinutes(1), 16 * KIB)
+                : new Slicing(150, 3, Duration.ofMinutes(1), 96);
     }
 
     private SimulationPlan withUpgradeAfter(Duration delay) {

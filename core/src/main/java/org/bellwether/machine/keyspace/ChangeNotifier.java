@@ -2,12 +2,13 @@ package org.bellwether.machine.keyspace;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.bellwether.api.Amendment;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyChange;
 import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Messages;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
@@ -16,9 +17,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Collects the changes of one entry, and reports them after they are in the tables.
 public final class ChangeNotifier {
+    private static final long VALUE_BYTES_MAX = Limits.CHANGED_BYTES_MAX;
+
     private final boolean isCollecting;
     private final Stamp now;
     private final List<Notification> notifications = new ArrayList<>();
+
+    private final List<Message> messages = new ArrayList<>(0);
+
+    private long valueBytes;
+
+    private record Message(Bytes channel, Bytes content) {}
 
     @FunctionalInterface
     private interface Notification {
@@ -52,10 +61,13 @@ public final class ChangeNotifier {
         boolean isCollection = !isLong && CollectionRow.isIn(after);
         // The collection may have replaced a plain value.
         if (isCollection && kind != Kind.RENAMED_TO && kind != Kind.COPIED_TO) return;
+        // Each small edit of a large value leaves a copy of it here.
+        if (after != null && !isLong && !isCollection) valueBytes += after.value().length();
+        boolean omitsValue = isLong || valueBytes > VALUE_BYTES_MAX;
         var change = isCollection
                 ? new KeyChange(Kind.DELETED, key.key(), at, null)
                 : new KeyChange(kind, key.key(), at,
-                        after == null || isLong ? null : now.shown(after));
+                        after == null || omitsValue ? null : now.shown(after));
         notifications.add(follower -> follower.changed(change));
     }
 
@@ -68,15 +80,6 @@ public final class ChangeNotifier {
         add(after == null ? Kind.DELETED : Kind.SET, key, at, after);
         if (after != null && timed && after.expires() != Versioned.NEVER)
             add(Kind.EXPIRY_SET, key, at, after);
-    }
-
-    public void edited(Location key, Amendment how, Revision at, @Nullable Versioned after) {
-        add(switch (how) {
-            case Amendment.Add _ -> Kind.ADDED_TO;
-            case Amendment.AddDecimal _ -> Kind.DECIMAL_ADDED_TO;
-            case Amendment.Append _ -> Kind.APPENDED_TO;
-            case Amendment.Overwrite _ -> Kind.OVERWRITTEN;
-        }, key, at, after);
     }
 
     public void expiryChanged(Location key, Revision at, @Nullable Versioned after) {
@@ -98,6 +101,21 @@ public final class ChangeNotifier {
         if (database == 0)
             notifications.add(isEmpty ? each -> each.cleared(at) : each -> each.jumped(at));
         notifications.add(follower -> follower.replaced(database, at));
+    }
+
+    /// Adds a message of a program. It is kept also if there is no follower.
+    public void publish(Bytes channel, Bytes message) {
+        messages.add(new Message(channel, message));
+    }
+
+    /// Returns the number of changes and messages so far.
+    public int size() {
+        return notifications.size() + messages.size();
+    }
+
+    public void sendMessagesTo(Messages.Listener listener) {
+        for (var message : messages)
+            listener.published(message.channel, message.content);
     }
 
     /// @param followers must not change meanwhile

@@ -2,17 +2,19 @@ package org.bellwether.machine.keyspace;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.tree.Block;
+import org.bellwether.machine.tree.WorkLimitException;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
+import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /// The keys with the changes of one entry. The tables stay unchanged.
@@ -22,12 +24,17 @@ public final class ChangedKeyspace implements Keyspace {
     /// The same for an entry without commands, which the leader appends at each tick while there is garbage.
     private static final int GARBAGE_PER_TICK = 256;
 
+    private static final int EXPECTED_ROWS = 48;
+
     private final ChangedRows rows;
     private final int rulesVersion;
     private final Stamp now;
+    /// The clocks of the entry before.
+    private final Stamp before;
     private final ChangeNotifier notifier;
     private Revision revision;
     private int expiredKeys;
+    private boolean hasSeenTime;
 
     /// A value as its row holds it.
     ///
@@ -41,12 +48,29 @@ public final class ChangedKeyspace implements Keyspace {
     /// A key of a database.
     public record Location(int database, Bytes key) {}
 
+    /// Creates the keys for an entry with commands. Those have the effect of version 4 under all
+    /// later rules.
+    ///
     /// @param commands expected number of commands
     /// @param now      the cluster's clocks at this entry
     public ChangedKeyspace(RowReader storage, Catalog catalog, int commands, Stamp now,
             ChangeNotifier notifier) {
-        this.rows = new ChangedRows(storage, catalog, commands);
-        this.rulesVersion = storage.metadata().version();
+        this(storage, catalog, commands, notifier, now,
+                Math.min(storage.metadata().version(), RulesVersion.V4));
+    }
+
+    /// Returns the keys for an entry with mutations.
+    public static ChangedKeyspace forMutations(RowReader storage, Catalog catalog, Stamp now,
+            ChangeNotifier notifier) {
+        return new ChangedKeyspace(storage, catalog, EXPECTED_ROWS, notifier, now,
+                storage.metadata().version());
+    }
+
+    private ChangedKeyspace(RowReader storage, Catalog catalog, int expectedRows,
+            ChangeNotifier notifier, Stamp now, int rulesVersion) {
+        this.rows = new ChangedRows(storage, catalog, expectedRows);
+        this.rulesVersion = rulesVersion;
+        this.before = storage.metadata().stamp();
         this.now = now;
         this.notifier = notifier;
         this.revision = storage.revision();
@@ -70,6 +94,33 @@ public final class ChangedKeyspace implements Keyspace {
     @Override
     public @Nullable Versioned row(Bytes rowKey) {
         return rows.get(rowKey);
+    }
+
+    @Override
+    public @Nullable Versioned stored(int database, Bytes key) {
+        if (database != 0 && !catalog().hasSpaces()) return null;
+        var row = rows.get(catalog().rowKey(database, key));
+        return row == null || hasExpired(row) ? null : row;
+    }
+
+    /// Whether something was read that is absent only by the time of this entry. Then the log needs
+    /// that time, or a later read could find it again.
+    public boolean hasSeenTime() {
+        return hasSeenTime;
+    }
+
+    @Override
+    public void timeSeen() {
+        hasSeenTime = true;
+    }
+
+    /// Returns the keys in their order. The result is valid until the next change.
+    ///
+    /// @param below a view of the rows before this entry, which the caller closes
+    public KeyView over(View below) {
+        timeSeen();
+        var metadata = new CommitMetadata(0, revision, rulesVersion, now, TableChecksum.NONE);
+        return new KeyView(rows.over(below, metadata), catalog());
     }
 
     @Override
@@ -103,7 +154,34 @@ public final class ChangedKeyspace implements Keyspace {
 
     private boolean hasExpired(Bytes rowKey) {
         var row = rows.get(rowKey);
-        return row != null && now.isPast(row.expires());
+        return row != null && hasExpired(row);
+    }
+
+    private boolean hasExpired(Versioned row) {
+        if (!now.isPast(row.expires())) return false;
+        hasSeenTime |= !before.isPast(row.expires());
+        return true;
+    }
+
+    /// Returns a number that rises whenever a row changes.
+    public long rowWrites() {
+        return rows.writes();
+    }
+
+    /// Lets a change throw a [WorkLimitException] once [#changedRows] or [#changedBytes] exceed these
+    /// numbers. The changes must be dropped then.
+    public void limitChanges(int rowsMax, long bytesMax) {
+        rows.limitChanges(rowsMax, bytesMax);
+    }
+
+    /// Returns the number of different rows that were written or deleted.
+    public int changedRows() {
+        return rows.changedRows();
+    }
+
+    /// Returns the size of their keys and their new values.
+    public long changedBytes() {
+        return rows.changedBytes();
     }
 
     ChangedRows rows() {
@@ -175,7 +253,8 @@ public final class ChangedKeyspace implements Keyspace {
     /// Replaces the row of an existing collection with one of the same contents. The key keeps its revision and version.
     public void rewrite(Location key, CollectionRow collection) {
         var rowKey = catalog().rowKey(key.database(), key.key());
-        var row = Objects.requireNonNull(rows.get(rowKey));
+        var row = rows.get(rowKey);
+        if (row == null || !CollectionRow.isIn(row)) return;
         put(rowKey, new Versioned(collection.encode(), row.created(), row.modified(), row.version(),
                 row.expires()));
     }

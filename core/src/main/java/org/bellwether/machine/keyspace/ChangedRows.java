@@ -4,17 +4,21 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
+import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /// The rows with the changes of one entry. The tables stay unchanged.
@@ -23,6 +27,9 @@ final class ChangedRows {
     static final long OWN_ROW = 0;
     /// The entry forgets a replaced value above this size. A short command such as `DEL` can replace more than the heap holds.
     private static final int KEPT_BYTES_MAX = 4 * 1024;
+
+    /// After so many rows, it forgets all replaced values.
+    private static final int KEEPING_ROWS_MAX = 1024;
 
     private final RowReader storage;
     /// In the order of their first change.
@@ -34,6 +41,12 @@ final class ChangedRows {
     /// The checksum of the tables without the forgotten values.
     private TableChecksum.Sum sum;
     private long touchedBytes;
+    private long writes;
+    private long changedBytes;
+    private int rowsMax = Integer.MAX_VALUE;
+    private long changedBytesMax = Long.MAX_VALUE;
+    /// The changed rows in key order; null until a program lists keys.
+    private @Nullable NavigableMap<Bytes, @Nullable Versioned> sorted;
     private long addedBlocks;
     private long changedBlockBytes;
     private int resets;
@@ -100,14 +113,56 @@ final class ChangedRows {
             if (space != 0) editCatalog().count(space, added);
         }
         if (after != null) touchedBytes += after.value().length();
+        writes++;
+        boolean isNew = rows.put(row.key, row) == null;
+        changedBytes += length(after) + (isNew ? key.length() : -length(row.now));
         row.now = after;
-        rows.put(row.key, row);
+        if (sorted != null) sorted.put(row.key, after);
+        if (rows.size() > rowsMax)
+            throw new WorkLimitException("write", rows.size(), rowsMax, "changed keys and blocks");
+        if (changedBytes > changedBytesMax)
+            throw new WorkLimitException("write", changedBytes, changedBytesMax, "changed bytes");
         var before = row.before;
-        if (before == null || before.value().length() <= KEPT_BYTES_MAX) return;
+        int keptBytesMax = rows.size() > KEEPING_ROWS_MAX ? 0 : KEPT_BYTES_MAX;
+        if (before == null || before.value().length() <= keptBytesMax) return;
         sum.remove(row.key, before);
         row.omittedBytes = before.value().length();
         row.before = new Versioned(Bytes.EMPTY, before.created(), before.modified(),
                 before.version(), before.expires());
+    }
+
+    private static int length(@Nullable Versioned row) {
+        return row == null ? 0 : row.value().length();
+    }
+
+    /// Returns a number that rises with every change.
+    long writes() {
+        return writes;
+    }
+
+    void limitChanges(int newRowsMax, long bytesMax) {
+        rowsMax = newRowsMax;
+        changedBytesMax = bytesMax;
+    }
+
+    int changedRows() {
+        return rows.size();
+    }
+
+    long changedBytes() {
+        return changedBytes;
+    }
+
+    /// Returns the rows in key order. The result is valid until the next change.
+    ///
+    /// @param below a view of the storage
+    View over(View below, CommitMetadata metadata) {
+        if (sorted == null) {
+            sorted = new TreeMap<>();
+            for (var row : rows.values())
+                sorted.put(row.key, row.now);
+        }
+        return new OverlayView(cleared ? null : below, sorted, metadata);
     }
 
     /// @param bytes null to delete the block
@@ -158,12 +213,16 @@ final class ChangedRows {
     }
 
     Catalog editCatalog() {
+        writes++;
         if (!isCatalogChanged) catalog = catalog.copy();
         isCatalogChanged = true;
         return catalog;
     }
 
     void clear() {
+        if (count > 0 || isCatalogChanged) writes++;
+        changedBytes = 0;
+        sorted = null;
         cleared = true;
         sum = new TableChecksum.Sum();
         rows.clear();

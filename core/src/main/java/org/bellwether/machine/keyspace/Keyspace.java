@@ -24,6 +24,9 @@ public interface Keyspace {
     /// Returns the number of keys in a database, as defined for [org.bellwether.api.Read.Size].
     long size(int database);
 
+    /// Called if a result may depend on [#now] in a way that [#stored] does not show.
+    default void timeSeen() {}
+
     /// Returns the row of a key, with its deadline; null if the key is absent or has expired.
     default @Nullable Versioned stored(int database, Bytes key) {
         if (database != 0 && !catalog().hasSpaces()) return null;

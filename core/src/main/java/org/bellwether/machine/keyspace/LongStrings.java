@@ -2,13 +2,17 @@ package org.bellwether.machine.keyspace;
 
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.tree.Block;
 import org.bellwether.machine.tree.Work;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the rows of keys whose string is a tree of [StringPieces].
+/// Reads and makes the rows of keys whose string is a tree of [StringPieces].
 public final class LongStrings {
     /// The result of [#length] for other rows.
     public static final int NONE = -1;
+
+    private static final int LENGTH_BITS = Integer.SIZE
+            - Integer.numberOfLeadingZeros(StringPieces.PIECE_BYTES);
 
     /// Blocks are kept for one slice at a time, so that the value is not in memory twice.
     private static final int SLICE_BYTES = 16 * StringPieces.PIECE_BYTES;
@@ -34,5 +38,25 @@ public final class LongStrings {
             System.arraycopy(slice, 0, bytes, at, slice.length);
         }
         return Bytes.wrap(bytes);
+    }
+
+    /// Adds the blocks of a long string, and returns its [CollectionRow] for a key.
+    public static Bytes store(ChangedKeyspace keyspace, Bytes value) {
+        return write(keyspace, null, 0, value);
+    }
+
+    /// Overwrites a long string from an offset on, and returns its [CollectionRow].
+    ///
+    /// @param before its stored row; null for a new one
+    static Bytes write(ChangedKeyspace keyspace, @Nullable Versioned before, int offset,
+            Bytes bytes) {
+        var blocks = new StagedBlocks(keyspace, new Work(Long.MAX_VALUE));
+        var tree = blocks
+                .tree(before == null ? Block.EMPTY : CollectionRow.decode(before.value()).root());
+        StringPieces.write(tree, offset, bytes.array());
+        blocks.commit(keyspace);
+        long[] numbers = {Math.max(length(before), offset + bytes.length())};
+        return new CollectionRow(ValueType.STRING, tree.root(), false, Versioned.NEVER, LENGTH_BITS,
+                numbers).encode();
     }
 }

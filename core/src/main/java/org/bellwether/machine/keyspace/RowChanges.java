@@ -9,11 +9,10 @@ import org.bellwether.storage.RowStorage;
 /// @param deletesAll whether all rows are deleted first
 public record RowChanges(List<RowStorage.Change> changes, CommitMetadata metadata,
         boolean deletesAll) {
-    /// See [RowStorage#commit].
+    /// Applies the changes as the next entry; see [RowStorage#commit].
     public void commitTo(RowStorage storage) {
-        if (deletesAll)
-            storage.replace(changes, metadata);
-        else
-            storage.commit(changes, metadata);
+        var next = metadata.withAppliedIndex(storage.appliedIndex() + 1);
+        if (deletesAll) storage.replace(changes, next);
+        else storage.commit(changes, next);
     }
 }

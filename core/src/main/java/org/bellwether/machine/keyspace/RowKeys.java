@@ -22,6 +22,7 @@ public final class RowKeys {
 
     private static final byte BLOCK = 'b';
     private static final byte KEY = 'k';
+    private static final byte ENTRY_PIECE = 'p';
     private static final byte TIMER = 't';
     private static final byte UPLOAD = 'u';
 
@@ -72,6 +73,10 @@ public final class RowKeys {
 
     static Bytes ofBlock(long id) {
         return Bytes.wrap(begin(BLOCK, Long.BYTES).putLong(id).array());
+    }
+
+    static Bytes ofEntryPiece(int number) {
+        return Bytes.wrap(begin(ENTRY_PIECE, Integer.BYTES).putInt(number).array());
     }
 
     static Bytes ofUpload(UUID id) {

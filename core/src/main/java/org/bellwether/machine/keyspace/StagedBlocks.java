@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.bellwether.api.Limits;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.machine.tree.BlockStore;
 import org.bellwether.machine.tree.Tree;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// The blocks as one command sees and changes them. The changes count only after [#commit], so a command that fails leaves
 /// nothing behind.
 public final class StagedBlocks implements BlockStore {
-    /// The unit in a refusal because of [Limits#CHANGED_BLOCK_BYTES_MAX].
+    /// The unit in a refusal because too many blocks have changed.
     public static final String CHANGED_UNIT = "bytes in the blocks that it changes";
 
     /// Finding a row, and for a changed one its checksum and its way into the tables.
@@ -30,6 +29,7 @@ public final class StagedBlocks implements BlockStore {
 
     private final Keyspace keyspace;
     private final Work work;
+    private final long changedBytesMax;
     private final long firstNewId;
     private final Map<Long, Block> known = new HashMap<>();
     /// Null for a removed block.
@@ -39,7 +39,13 @@ public final class StagedBlocks implements BlockStore {
     private long knownBytes;
     private long changedBytes;
 
+    /// Creates blocks without a limit for their changes.
     public StagedBlocks(Keyspace keyspace, Work work) {
+        this(keyspace, work, Long.MAX_VALUE);
+    }
+
+    public StagedBlocks(Keyspace keyspace, Work work, long changedBytesMax) {
+        this.changedBytesMax = changedBytesMax;
         this.keyspace = keyspace;
         this.work = work;
         this.firstNewId = keyspace.catalog().nextBlock;
@@ -82,10 +88,8 @@ public final class StagedBlocks implements BlockStore {
         known.put(id, block);
         var before = changed.put(id, block);
         changedBytes += block.length() - (before == null ? 0 : before.length());
-        if (changedBytes > Limits.CHANGED_BLOCK_BYTES_MAX) {
-            throw new WorkLimitException("command", changedBytes, Limits.CHANGED_BLOCK_BYTES_MAX,
-                    CHANGED_UNIT);
-        }
+        if (changedBytes > changedBytesMax)
+            throw new WorkLimitException("command", changedBytes, changedBytesMax, CHANGED_UNIT);
         if (before != null) return;
         countRow(block);
         if (changed.size() > SHARED_BLOCKS) work.addLater(COMMIT_STEPS);

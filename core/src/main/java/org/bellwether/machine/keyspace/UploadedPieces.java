@@ -5,8 +5,6 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Upload;
 import org.bellwether.api.Versioned;
-import org.bellwether.machine.tree.Block;
-import org.bellwether.machine.tree.Work;
 import org.jspecify.annotations.Nullable;
 
 /// The pieces of a long string that no key has yet. They form the same tree as under a key, in a row of their own. That row
@@ -15,8 +13,6 @@ public final class UploadedPieces {
     /// From the last piece on.
     private static final long KEPT_MILLIS = 30_000;
     private static final long COLLECTION_VERSION = -1;
-    private static final int LENGTH_BITS = Integer.SIZE
-            - Integer.numberOfLeadingZeros(StringPieces.PIECE_BYTES);
 
     private UploadedPieces() {}
 
@@ -26,15 +22,8 @@ public final class UploadedPieces {
         var before = keyspace.row(rowKey);
         int length = before == null ? 0 : LongStrings.length(before);
         if (piece.offset() > length) return false;
-        var blocks = new StagedBlocks(keyspace, new Work(Long.MAX_VALUE));
-        var tree = blocks
-                .tree(before == null ? Block.EMPTY : CollectionRow.decode(before.value()).root());
-        StringPieces.write(tree, piece.offset(), piece.content().array());
-        blocks.commit(keyspace);
-        long[] numbers = {Math.max(length, piece.offset() + piece.bytes())};
-        var row = new CollectionRow(ValueType.STRING, tree.root(), false, Versioned.NEVER,
-                LENGTH_BITS, numbers);
-        keyspace.rows().put(rowKey, new Versioned(row.encode(), Revision.NONE, Revision.NONE,
+        var row = LongStrings.write(keyspace, before, piece.offset(), piece.content());
+        keyspace.rows().put(rowKey, new Versioned(row, Revision.NONE, Revision.NONE,
                 COLLECTION_VERSION, keyspace.now().deadlineIn(KEPT_MILLIS)));
         return true;
     }

@@ -4,8 +4,12 @@ import java.util.Objects;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.Keyspace;
+import org.bellwether.machine.mutation.Journal;
+import org.bellwether.machine.mutation.KeyMutator;
+import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.storage.Stamp;
+import org.jspecify.annotations.Nullable;
 
 /// The keys, the clocks and the work of one run of a command or a timer.
 public class CommandScope {
@@ -18,12 +22,14 @@ public class CommandScope {
     /// @param nowMillis     see [CommandScope#nowMillis]
     /// @param seed          of random numbers; for a write it is the same on all nodes
     /// @param replyBytesMax the last string may exceed it
+    /// @param blockBytesMax limit for the blocks that the command changes
+    /// @param journal       gets the mutations; null if none are recorded
     public record Setting(int database, long nowMillis, long seed, Work work, int replyBytesMax,
-            Limits limits) {}
+            Limits limits, long blockBytesMax, @Nullable Journal journal) {}
 
     public CommandScope(Keyspace keyspace, Setting setting) {
         this.setting = setting;
-        this.staged = new StagedKeys(keyspace, setting.work);
+        this.staged = new StagedKeys(keyspace, setting.work, setting.blockBytesMax, setting.journal);
         this.database = new StagedDatabase(staged, setting.database);
     }
 
@@ -37,7 +43,7 @@ public class CommandScope {
     /// Returns a scope that counts no work. It sees none of the changes in this one.
     public final CommandScope uncounted() {
         return new CommandScope(staged.keyspace, new Setting(setting.database, setting.nowMillis,
-                setting.seed, new Work(Long.MAX_VALUE), setting.replyBytesMax, setting.limits));
+                setting.seed, new Work(Long.MAX_VALUE), setting.replyBytesMax, setting.limits, setting.blockBytesMax, null));
     }
 
     /// Makes the changes of a command that has ended.
@@ -60,9 +66,18 @@ public class CommandScope {
         return new StagedDatabase(staged, Objects.checkIndex(number, Limits.DATABASES));
     }
 
-    /// Returns the keys without staging, for a write that changes whole databases and nothing else.
-    public final ChangedKeyspace wholeDatabases() {
-        return (ChangedKeyspace) staged.keyspace;
+    /// Deletes all keys of a database, without staging. The command must change nothing else.
+    public final void flush(int number) {
+        applyAtOnce(new Mutation.Flush(number));
+    }
+
+    /// Exchanges two databases, like [#flush].
+    public final void swap(int one, int other) {
+        applyAtOnce(new Mutation.Swap(one, other));
+    }
+
+    private void applyAtOnce(Mutation.Direct mutation) {
+        new KeyMutator((ChangedKeyspace) staged.keyspace, setting.journal).apply(mutation);
     }
 
     /// Trees and the reply count their own work. A command adds that of its loops, sorting and

@@ -6,6 +6,7 @@ import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.scope.StagedKeys.Slot;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +65,9 @@ public final class StagedDatabase {
     /// Gives the key a new, empty collection without an expiry time. The old one can be read until the command ends.
     public StoredCollection replace(Bytes key, ValueType type) {
         var collection = StoredCollection.empty(type, staged.blocks);
-        emptied(key).collection = collection;
+        var slot = emptied(key);
+        staged.record(new Mutation.Create(slot.key, type));
+        staged.attach(slot, collection);
         return collection;
     }
 
@@ -96,7 +99,7 @@ public final class StagedDatabase {
     /// @param value at most [org.bellwether.api.Limits#valueBytesMax]
     public void setString(Bytes key, Bytes value) {
         long deadline = slot(key).deadline;
-        var slot = emptied(key);
+        var slot = discarded(key);
         slot.string = value;
         slot.deadline = deadline;
     }
@@ -106,13 +109,26 @@ public final class StagedDatabase {
     /// @return whether the key existed
     public boolean delete(Bytes key) {
         boolean existed = type(key) != null;
-        if (existed) emptied(key);
+        if (existed) discarded(key);
         return existed;
     }
 
-    private Slot emptied(Bytes key) {
+    /// Like [#emptied], with a mutation. A string needs none: the commit records what the key holds.
+    private Slot discarded(Bytes key) {
         var slot = slot(key);
-        if (slot.collection != null) staged.blocks.discardBelow(slot.collection.tree().root());
+        if (slot.collection != null) staged.record(new Mutation.Discard(slot.key));
+        return emptied(slot);
+    }
+
+    private Slot emptied(Bytes key) {
+        return emptied(slot(key));
+    }
+
+    Slot emptied(Slot slot) {
+        if (slot.collection != null) {
+            staged.blocks.discardBelow(slot.collection.tree().root());
+            slot.collection.owner = null;
+        }
         unlink(slot);
         return slot;
     }
@@ -134,19 +150,26 @@ public final class StagedDatabase {
     /// Moves an existing key with its expiry time to another database. It takes constant time.
     public void move(Bytes key, StagedDatabase target) {
         var source = slot(key);
-        target.withValueOf(source, key).collection = source.collection;
+        staged.record(new Mutation.Move(source.key, target.number));
+        staged.attach(target.withValueOf(source, key), source.collection);
         unlink(source);
     }
 
     /// Copies an existing key with its expiry time to another key, which it replaces, and announces
     /// that.
     public void copy(Bytes key, StagedDatabase target, Bytes targetKey) {
+        duplicate(key, target, targetKey);
+        target.announce(targetKey, GENERIC_EVENT, "copy_to");
+    }
+
+    void duplicate(Bytes key, StagedDatabase target, Bytes targetKey) {
         var source = slot(key);
         var collection = source.collection;
-        target.withValueOf(source, targetKey).collection = collection == null
-                ? null
-                : new StoredCollection(collection.toRow(collection.tree().copy()), staged.blocks);
-        target.announce(targetKey, GENERIC_EVENT, "copy_to");
+        var slot = target.withValueOf(source, targetKey);
+        staged.record(new Mutation.Duplicate(source.key, slot.key));
+        if (collection == null) return;
+        staged.attach(slot,
+                new StoredCollection(collection.toRow(collection.tree().copy()), staged.blocks));
     }
 
     private Slot withValueOf(Slot source, Bytes key) {

@@ -16,6 +16,9 @@ import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.StagedBlocks;
 import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.mutation.Journal;
+import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.mutation.Patch;
 import org.bellwether.machine.tree.Work;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +32,13 @@ final class StagedKeys {
     final Keyspace keyspace;
     final StagedBlocks blocks;
     final Work work;
+    private final @Nullable Journal journal;
     private final Map<Location, Slot> slots = new LinkedHashMap<>(2);
     private final List<KeyEvent> events = new ArrayList<>(2);
 
     /// One key. It holds a string, a collection or nothing.
     static final class Slot {
+        final Location key;
         final @Nullable Versioned before;
         @Nullable
         Bytes string;
@@ -43,7 +48,8 @@ final class StagedKeys {
         /// Whether one of the fields above was set.
         boolean isChanged;
 
-        Slot(@Nullable Versioned before) {
+        Slot(Location key, @Nullable Versioned before) {
+            this.key = key;
             this.before = before;
         }
 
@@ -52,12 +58,28 @@ final class StagedKeys {
             if (string != null) return ValueType.STRING;
             return collection == null || collection.isGone() ? null : collection.type();
         }
+
+        boolean needsCommit() {
+            return isChanged || collection != null && collection.isChanged();
+        }
+
+        /// Returns the mutation that says what the key holds at the end of the command.
+        Mutation toMutation() {
+            if (string != null) {
+                return new Mutation.StoreString(key, Patch.between(Patch.baseIn(before), string),
+                        deadline);
+            }
+            return collection == null || collection.isGone()
+                    ? new Mutation.StoreNothing(key)
+                    : collection.toMutation(key, deadline);
+        }
     }
 
-    StagedKeys(Keyspace keyspace, Work work) {
+    StagedKeys(Keyspace keyspace, Work work, long blockBytesMax, @Nullable Journal journal) {
+        this.journal = journal;
         this.keyspace = keyspace;
         this.work = work;
-        this.blocks = new StagedBlocks(keyspace, work);
+        this.blocks = new StagedBlocks(keyspace, work, blockBytesMax);
     }
 
     Slot slot(int database, Bytes key) {
@@ -65,7 +87,7 @@ final class StagedKeys {
         var slot = slots.get(location);
         work.addBytes(key.length());
         if (slot == null) {
-            slot = read(keyspace.stored(database, key));
+            slot = read(location, keyspace.stored(database, key));
             work.hold(KEY_OBJECTS,
                     key.length() + (slot.before == null ? 0L : slot.before.value().length()));
             slots.put(location, slot);
@@ -73,18 +95,48 @@ final class StagedKeys {
         return slot;
     }
 
-    private Slot read(@Nullable Versioned row) {
+    private Slot read(Location key, @Nullable Versioned row) {
         work.add(KEY_STEPS);
-        var slot = new Slot(row);
+        var slot = new Slot(key, row);
         if (row == null) return slot;
         work.addBytes(row.value().length());
         slot.deadline = row.expires();
         if (CollectionRow.isIn(row)) {
-            slot.collection = new StoredCollection(CollectionRow.decode(row.value()), blocks);
+            var stored = CollectionRow.decode(row.value());
+            // Elements may have expired.
+            if (keyspace.now().isPast(stored.timer())) keyspace.timeSeen();
+            attach(slot, new StoredCollection(stored, blocks));
         } else {
             slot.string = row.value();
         }
         return slot;
+    }
+
+    /// Gives a slot a collection, or none.
+    void attach(Slot slot, @Nullable StoredCollection collection) {
+        slot.collection = collection;
+        if (collection == null) return;
+        collection.owner = slot.key;
+        if (journal != null) collection.recordIn(journal);
+    }
+
+    void record(Mutation mutation) {
+        if (journal != null) journal.add(mutation);
+    }
+
+    /// Lets a slot be committed after all others so far.
+    void moveToEnd(Slot slot) {
+        if (slots.size() > 1) slots.put(slot.key, slots.remove(slot.key));
+    }
+
+    private void recordCommit(Journal into, boolean changesContents) {
+        for (var slot : slots.values())
+            if (slot.needsCommit()) into.add(slot.toMutation());
+        for (var event : events) {
+            into.add(new Mutation.Announce(new Location(event.database(), event.key()),
+                    event.group(), event.name()));
+        }
+        into.add(new Mutation.Commit(changesContents));
     }
 
     void announce(int database, Bytes key, char group, String name) {
@@ -93,6 +145,7 @@ final class StagedKeys {
 
     /// Makes the changes, at one revision. If there are none, it takes no revision, and the events are dropped.
     void commit(ChangedKeyspace to) {
+        if (journal != null) recordCommit(journal, true);
         blocks.commit(to);
         boolean isChanged = false;
         for (var each : slots.entrySet())
@@ -105,6 +158,7 @@ final class StagedKeys {
 
     /// See [CommandScope#commitSameContents].
     void commitSameContents(ChangedKeyspace to) {
+        if (journal != null) recordCommit(journal, false);
         blocks.commit(to);
         slots.forEach((at, slot) -> {
             var collection = slot.collection;
@@ -115,7 +169,7 @@ final class StagedKeys {
 
     private static boolean commit(Location at, Slot slot, ChangedKeyspace to) {
         var collection = slot.collection;
-        if (!slot.isChanged && (collection == null || !collection.isChanged())) return false;
+        if (!slot.needsCommit()) return false;
         boolean isChanged;
         if (slot.string != null) {
             isChanged = to.write(at.database(), at.key(), new RowValue(slot.string, false),

@@ -1,12 +1,20 @@
 package org.bellwether.machine.scope;
 
 import java.util.Arrays;
+import java.util.List;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.StagedBlocks;
 import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.mutation.Journal;
+import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.tree.Block;
+import org.bellwether.machine.tree.Element;
 import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.TreeListener;
+import org.jspecify.annotations.Nullable;
 
 /// The collection of one key, as one command sees and changes it: a tree, whose elements the type defines, and a few numbers.
 public final class StoredCollection {
@@ -19,6 +27,9 @@ public final class StoredCollection {
     private long timer;
     private long[] numbers;
     private boolean isChanged;
+    /// The key that holds this collection; null after the key has given it up.
+    @Nullable
+    Location owner;
 
     StoredCollection(CollectionRow row, StagedBlocks blocks) {
         this.type = row.type();
@@ -33,6 +44,11 @@ public final class StoredCollection {
         return new StoredCollection(
                 new CollectionRow(type, Block.EMPTY, false, Versioned.NEVER, 0, NO_NUMBERS),
                 blocks);
+    }
+
+    /// Adds all later changes of the tree to a journal.
+    void recordIn(Journal journal) {
+        tree.setListener(new Recorder(journal));
     }
 
     public ValueType type() {
@@ -91,5 +107,60 @@ public final class StoredCollection {
         int addedBits = Integer.SIZE - Integer.numberOfLeadingZeros(tree.longestAdded());
         return new CollectionRow(type, root, isLarge, timer, Math.max(lengthBits, addedBits),
                 numbers);
+    }
+
+    /// Returns the mutation that [#restore] takes.
+    Mutation toMutation(Location key, long deadline) {
+        return new Mutation.StoreCollection(key, type, isLarge, timer, numbers, deadline);
+    }
+
+    void restore(Mutation.StoreCollection stored) {
+        isLarge = stored.isLarge();
+        timer = stored.timer();
+        numbers = stored.numbers();
+        isChanged = true;
+    }
+
+    private final class Recorder implements TreeListener {
+        private final Journal journal;
+
+        Recorder(Journal journal) {
+            this.journal = journal;
+        }
+
+        private Location key() {
+            if (owner == null) throw new IllegalStateException("a deleted collection is changed");
+            return owner;
+        }
+
+        @Override
+        public void put(Element element) {
+            journal.add(new Mutation.PutElement(key(), type, element));
+        }
+
+        @Override
+        public void remove(byte[] element) {
+            journal.add(new Mutation.RemoveElement(key(), type, Bytes.wrap(element)));
+        }
+
+        @Override
+        public void insert(long position, byte[] value) {
+            journal.add(new Mutation.InsertAt(key(), type, position, Bytes.wrap(value)));
+        }
+
+        @Override
+        public void set(long position, byte[] value) {
+            journal.add(new Mutation.SetAt(key(), type, position, Bytes.wrap(value)));
+        }
+
+        @Override
+        public void removeRange(long from, long to) {
+            journal.add(new Mutation.RemoveRange(key(), type, from, to));
+        }
+
+        @Override
+        public void load(List<Element> elements) {
+            journal.add(new Mutation.Load(key(), type, elements));
+        }
     }
 }

@@ -23,6 +23,7 @@ public final class Tree {
     private long size;
     private boolean isChanged;
     private int longestAdded;
+    private @Nullable TreeListener listener;
 
     // The state of the running change.
     private Growth growth = Growth.INSIDE;
@@ -35,6 +36,10 @@ public final class Tree {
         this.store = store;
         this.work = work;
         this.shape = new TreeShape(store, work, blockBytesMax);
+    }
+
+    public void setListener(TreeListener listener) {
+        this.listener = listener;
     }
 
     public Block root() {
@@ -104,7 +109,9 @@ public final class Tree {
     /// Sets the value of a key, and returns the previous one, or null.
     public byte @Nullable [] put(byte[] key, byte[] value) {
         longestAdded = Math.max(longestAdded, key.length + value.length);
-        setRoot(put(root, new Element(key, value), true, true));
+        var element = new Element(key, value);
+        if (listener != null) listener.put(element);
+        setRoot(put(root, element, true, true));
         if (previous == null) size++;
         return previous;
     }
@@ -129,6 +136,7 @@ public final class Tree {
         growth = Growth.INSIDE;
         var changed = remove(root, key);
         if (previous != null) {
+            if (listener != null) listener.remove(key);
             setRoot(changed);
             size--;
         }
@@ -155,6 +163,7 @@ public final class Tree {
     /// @param position from 0 to [#size]
     public void insert(long position, byte[] value) {
         Objects.checkIndex(position, size + 1);
+        if (listener != null) listener.insert(position, value);
         setGrowth(position == 0, position == size);
         setRoot(write(root, position, value, 1));
         size++;
@@ -163,6 +172,7 @@ public final class Tree {
     /// Replaces the value of an element.
     public void set(long position, byte[] value) {
         Objects.checkIndex(position, size);
+        if (listener != null) listener.set(position, value);
         growth = Growth.INSIDE;
         setRoot(write(root, position, value, 0));
     }
@@ -187,6 +197,7 @@ public final class Tree {
     public void removeRange(long from, long to) {
         Objects.checkFromToIndex(from, to, size);
         if (from == to) return;
+        if (listener != null) listener.removeRange(from, to);
         growth = Growth.INSIDE;
         long left = to - from;
         while (left > 0) {
@@ -227,6 +238,7 @@ public final class Tree {
     public void load(List<Element> elements) {
         if (size > 0) throw new IllegalStateException("the tree is not empty");
         if (elements.isEmpty()) return;
+        if (listener != null) listener.load(elements);
         for (var element : elements)
             longestAdded = Math.max(longestAdded, Block.bytesOf(element));
         root = shape.build(elements);

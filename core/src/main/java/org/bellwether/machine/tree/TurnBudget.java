@@ -1,5 +1,6 @@
 package org.bellwether.machine.tree;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /// Limits how long one command or one read holds the event loop. Unlike the limit of [Work], it never decides an
@@ -39,11 +40,24 @@ public final class TurnBudget {
         return new TurnBudget(Long.MAX_VALUE, () -> 0, Long.MAX_VALUE, false);
     }
 
+    /// Returns a budget for work on another thread, which lasts until the work is cancelled.
+    public static TurnBudget until(BooleanSupplier isCancelled) {
+        return new TurnBudget(Long.MAX_VALUE, () -> {
+            if (isCancelled.getAsBoolean()) throw new TurnOverException();
+            return 0;
+        }, Long.MAX_VALUE, false);
+    }
+
     /// Gives the next command the whole budget.
     public void renew() {
         steps = 0;
         isTiming = false;
         setStepsMax(stepsPerCommand);
+    }
+
+    /// Lets all work pass until the next [#renew].
+    public void suspend() {
+        nextCheck = Long.MAX_VALUE;
     }
 
     /// @param stepsMax includes the [#steps] so far

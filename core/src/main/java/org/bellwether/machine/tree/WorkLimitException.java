@@ -12,8 +12,12 @@ public final class WorkLimitException extends RuntimeException {
 
     /// See [Refusal.OverLimit] for the parameters.
     public WorkLimitException(String what, long actual, long limit, String unit) {
-        super(what, null, false, false);
-        this.refusal = new Refusal.OverLimit(what, actual, limit, unit);
+        this(new Refusal.OverLimit(what, actual, limit, unit));
+    }
+
+    public WorkLimitException(Refusal.OverLimit refusal) {
+        super(refusal.what(), null, false, false);
+        this.refusal = refusal;
     }
 
     public Refusal.OverLimit refusal() {

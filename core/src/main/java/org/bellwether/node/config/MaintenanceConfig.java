@@ -1,6 +1,7 @@
 package org.bellwether.node.config;
 
 import java.time.Duration;
+import org.bellwether.api.Limits;
 
 /// Settings for checkpoints, the kept part of the log, snapshots, checksums and upgrades. They may differ
 /// between nodes.
@@ -16,10 +17,11 @@ import java.time.Duration;
 ///                           were applied; zero for never
 /// @param sendBytesPerSecond limit for all snapshots together; 0 for none
 /// @param upgradeAfter       time after which the leader puts new rules into effect that all nodes know, if no operator does
+/// @param programTime        for how long this node, as leader, lets a script run
 public record MaintenanceConfig(long flushBytes, Duration flushAfter, long keepBytes,
         Duration keepTime,
         long keepBytesMax, Duration markerEvery, int sliceBytes, long sendBytesPerSecond,
-        Duration upgradeAfter) {
+        Duration upgradeAfter, Duration programTime) {
     private static final long MIB = 1 << 20;
 
     public static final MaintenanceConfig DEFAULT = new MaintenanceConfig(64 * MIB,
@@ -32,7 +34,7 @@ public record MaintenanceConfig(long flushBytes, Duration flushAfter, long keepB
             Duration keepTime, long keepBytesMax, Duration markerEvery, int sliceBytes,
             long sendBytesPerSecond) {
         this(flushBytes, flushAfter, keepBytes, keepTime, keepBytesMax, markerEvery, sliceBytes,
-                sendBytesPerSecond, Duration.ofDays(1));
+                sendBytesPerSecond, Duration.ofDays(1), Limits.PROGRAM_TIME);
     }
 
     public MaintenanceConfig {
@@ -44,34 +46,40 @@ public record MaintenanceConfig(long flushBytes, Duration flushAfter, long keepB
         require(!markerEvery.isNegative(), "marker-every must not be negative");
         require(sliceBytes > 0, "slice-bytes must be positive");
         require(!upgradeAfter.isNegative(), "upgrade-after must not be negative");
+        require(programTime.isPositive(), "script-time must be positive");
         require(sendBytesPerSecond >= 0, "snapshot-rate must not be negative");
     }
 
     public MaintenanceConfig withSendBytesPerSecond(long rate) {
         return new MaintenanceConfig(flushBytes, flushAfter, keepBytes, keepTime, keepBytesMax,
-                markerEvery, sliceBytes, rate, upgradeAfter);
+                markerEvery, sliceBytes, rate, upgradeAfter, programTime);
     }
 
     public MaintenanceConfig withFlushBytes(long bytes) {
         return new MaintenanceConfig(bytes, flushAfter, keepBytes, keepTime, keepBytesMax,
                 markerEvery,
-                sliceBytes, sendBytesPerSecond, upgradeAfter);
+                sliceBytes, sendBytesPerSecond, upgradeAfter, programTime);
     }
 
     public MaintenanceConfig withKeep(long bytes, Duration time) {
         return new MaintenanceConfig(flushBytes, flushAfter, bytes, time,
                 Math.max(keepBytesMax, bytes), markerEvery, sliceBytes, sendBytesPerSecond,
-                upgradeAfter);
+                upgradeAfter, programTime);
     }
 
     public MaintenanceConfig withMarkerEvery(Duration interval) {
         return new MaintenanceConfig(flushBytes, flushAfter, keepBytes, keepTime, keepBytesMax,
-                interval, sliceBytes, sendBytesPerSecond, upgradeAfter);
+                interval, sliceBytes, sendBytesPerSecond, upgradeAfter, programTime);
     }
 
     public MaintenanceConfig withUpgradeAfter(Duration delay) {
         return new MaintenanceConfig(flushBytes, flushAfter, keepBytes, keepTime, keepBytesMax,
-                markerEvery, sliceBytes, sendBytesPerSecond, delay);
+                markerEvery, sliceBytes, sendBytesPerSecond, delay, programTime);
+    }
+
+    public MaintenanceConfig withProgramTime(Duration time) {
+        return new MaintenanceConfig(flushBytes, flushAfter, keepBytes, keepTime, keepBytesMax,
+                markerEvery, sliceBytes, sendBytesPerSecond, upgradeAfter, time);
     }
 
     private static void require(boolean holds, String otherwise) {

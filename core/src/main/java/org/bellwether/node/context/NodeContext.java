@@ -1,5 +1,7 @@
 package org.bellwether.node.context;
 
+import java.util.List;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -7,6 +9,7 @@ import org.bellwether.api.ProgramRunner;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
+import org.bellwether.storage.Stamp;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +22,15 @@ public interface NodeContext {
     /// Gives an event to the core and performs the effects.
     void handle(Event event);
 
-    /// Appends an entry that no caller waits for, if this node leads and log and tables have space. Check
-    /// [#logHasRoom] first, unless the entry deletes keys: it may use the reserved space.
+    /// Appends a marker if this node leads, log and tables have space, and no long write is under
+    /// way. Check [#logHasRoom] first.
     ///
     /// @return whether the entry was appended
-    boolean propose(byte[] payload);
+    boolean propose(byte[] marker);
+
+    /// Like [#propose], for an entry that sets the clocks and removes rows if they have expired. It
+    /// may use the reserved space.
+    boolean proposeRemoval(Stamp stamp, List<Bytes> rowKeys);
 
     /// Whether the log accepts all writes. If not, the remaining space is reserved for deletes, compaction
     /// and membership changes.

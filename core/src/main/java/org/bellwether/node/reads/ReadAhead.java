@@ -6,12 +6,15 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.Payload;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
@@ -103,23 +106,27 @@ final class ReadAhead {
 
     private void startFetch(Object key, Waiting waiting) {
         waiting.fetching = true;
-        load(RequestDescription.of(waiting.plain).parts(), ROUNDS_MAX, () -> {
+        load(RequestDescription.of(waiting.plain).parts(), () -> {
             waiting.read.rowsLoaded = true;
             answerFirst(key);
         });
     }
 
     /// @param done runs in a later turn of the loop
-    private void load(List<RequestPart> parts, int rounds, Runnable done) {
-        var missing = machine.missingRows(parts);
+    void load(List<RequestPart> parts, Runnable done) {
         // Only a call needs other rows than those of its keys.
-        boolean isLast = rounds == 1 || missing.isEmpty()
-                || parts.stream().allMatch(part -> part.call() == null);
+        boolean hasCalls = parts.stream().anyMatch(part -> part.call() != null);
+        load(() -> machine.missingRows(parts), hasCalls ? ROUNDS_MAX : 1, done);
+    }
+
+    private void load(Supplier<List<Bytes>> probe, int rounds, Runnable done) {
+        var missing = probe.get();
+        boolean isLast = rounds == 1 || missing.isEmpty();
         storage.load(() -> missing, () -> loop.execute(() -> context.guard(() -> {
             if (isLast || context.core() == null) {
                 done.run();
             } else {
-                load(parts, rounds - 1, done);
+                load(probe, rounds - 1, done);
             }
         })));
     }
@@ -160,7 +167,10 @@ final class ReadAhead {
     void prefetch(List<Entry> entries) {
         if (!storage.isSlow()) return;
         for (var entry : entries) {
-            if (entry.kind() == Entry.Kind.COMMANDS) {
+            if (entry.kind() != Entry.Kind.COMMANDS) continue;
+            if (MutationPayload.isOne(entry.payload())) {
+                prefetch(MutationPayload.decode(entry.payload()));
+            } else {
                 byte[] payload = entry.payload();
                 storage.load(() -> Payload.keys(payload, machine.calls()), () -> {
                 });
@@ -168,11 +178,21 @@ final class ReadAhead {
                 if (machine.catalog().hasOtherRows()) {
                     var parts = Payload.decode(payload, machine.calls()).commands().stream()
                             .flatMap(each -> RequestDescription.of(each).parts().stream()).toList();
-                    load(parts, ROUNDS_MAX, () -> {
+                    load(parts, () -> {
                     });
                 }
             }
         }
+    }
+
+    /// The leader has read the rows when it executed the writes.
+    private void prefetch(MutationPayload payload) {
+        var core = context.core();
+        if (core == null || core.leads() || !(payload instanceof MutationPayload.Whole whole))
+            return;
+        load(() -> machine.missingRows(whole), machine.catalog().hasOtherRows() ? ROUNDS_MAX : 1,
+                () -> {
+                });
     }
 
     void expire(long nowNanos) {

@@ -23,6 +23,7 @@ import org.bellwether.node.requests.PendingRead;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RequestPart;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
@@ -163,6 +164,13 @@ public final class Reads {
     public void requestConfirmation() {
         long ticket = linearizable.ticketForTurn(loop.nanoTime());
         if (ticket > 0) context.handle(new Event.Read(ticket));
+    }
+
+    /// Loads the rows that a write will need.
+    ///
+    /// @param done runs in a later turn of the loop
+    public void load(List<RequestPart> parts, Runnable done) {
+        readAhead.load(parts, done);
     }
 
     /// Loads the rows that new entries of the log will need.

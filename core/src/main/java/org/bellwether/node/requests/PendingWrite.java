@@ -1,12 +1,12 @@
 package org.bellwether.node.requests;
 
-import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
+import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.transport.PeerMessage.Forward;
@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A write that waits for its outcome.
 public final class PendingWrite extends PendingCall {
-    /// Encoded as in the log and in messages.
+    /// A larger command is kept only in its encoded form.
+    private static final int KEPT_BYTES_MAX = 64 * 1024;
+
+    /// Encoded as in messages.
     public final byte[] command;
     /// The command if it changes the membership or the leader; null if it changes the tables.
     public final Command.@Nullable Change change;
@@ -25,12 +28,7 @@ public final class PendingWrite extends PendingCall {
     public final int version;
     /// Whether the command can only make the tables smaller. Such writes may use the reserved disk space.
     public final boolean onlyRemoves;
-    /// Number of its commands, and of the keys that it reads.
-    public final int parts;
-    /// The long values that it changes.
-    public final List<ValueUse> uses;
-    /// Its commands on collections.
-    public final List<CallUse> calls;
+    private final @Nullable Command decoded;
     /// [Forward#hops] of the message with this write; 0 if a client of this node sent it.
     public final int hops;
     /// ID of the [Forward] in which the leader refused this write; 0 if none did.
@@ -39,6 +37,12 @@ public final class PendingWrite extends PendingCall {
     public long work;
     /// Number of the log entry among those that the leader appends in the same turn.
     public int entry;
+    /// The result of the leader's execution, which the caller gets after the commit.
+    public @Nullable Outcome outcome;
+    /// Whether it takes too long for the leader's loop.
+    public boolean isLong;
+    /// Whether the leader is reading its rows from a slow disk.
+    public boolean isLoading;
 
     /// @throws IllegalArgumentException if the command has a call that is not in the table
     public PendingWrite(byte[] encoded, Command command, CallTable table, Ack ack, int hops,
@@ -52,9 +56,11 @@ public final class PendingWrite extends PendingCall {
         var description = RequestDescription.of(command);
         this.version = description.rulesVersion();
         this.onlyRemoves = command.onlyRemoves();
-        this.parts = description.weight();
-        this.uses = ValueUse.of(description);
-        this.calls = CallUse.of(description, table);
+        this.decoded = encoded.length <= KEPT_BYTES_MAX ? command : null;
+        for (var part : description.parts()) {
+            var call = part.call();
+            if (call != null) table.definitionOf(call);
+        }
         this.hops = hops;
         this.refusedForwardId = 0;
     }
@@ -67,11 +73,18 @@ public final class PendingWrite extends PendingCall {
         this.ack = refused.ack;
         this.version = refused.version;
         this.onlyRemoves = refused.onlyRemoves;
-        this.parts = refused.parts;
-        this.uses = refused.uses;
-        this.calls = refused.calls;
+        this.decoded = refused.decoded;
         this.hops = refused.hops;
         this.refusedForwardId = forwardId;
+    }
+
+    public Command decode(CallTable table) {
+        return decoded == null ? CommandCodec.decode(command, table) : decoded;
+    }
+
+    /// Returns the command unless it is large.
+    public @Nullable Command ifSmall() {
+        return decoded;
     }
 
     /// Moves the caller to a new object, to send the write again. Returns null if the caller has its outcome already.

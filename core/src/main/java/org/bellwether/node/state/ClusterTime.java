@@ -131,7 +131,7 @@ public final class ClusterTime {
         }
         boolean isDue = !expired.isEmpty() || now.differsInDate(applied)
                 || machine.catalog().hasGarbage();
-        if (isDue && context.propose(Payload.expiredKeys(now, fittingInEntry(expired))))
+        if (isDue && context.proposeRemoval(now, fittingInEntry(expired)))
             pace.removed(core.last().index(), expired.size() == Limits.DUE_KEYS_MAX, keys);
     }
 

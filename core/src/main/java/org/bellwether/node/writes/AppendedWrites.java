@@ -3,6 +3,7 @@ package org.bellwether.node.writes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Limits;
@@ -100,9 +101,15 @@ final class AppendedWrites {
         return new Token(at.term(), at.index());
     }
 
+    /// @param outcomes of the entry's commands; none if the leader has executed the writes
     void applied(Position at, List<Outcome> outcomes) {
         var batch = take(at);
         if (batch == null) return;
+        if (outcomes.isEmpty()) {
+            for (var write : batch.writes)
+                answer(batch.at, write, Objects.requireNonNull(write.outcome));
+            return;
+        }
         if (batch.writes.size() != outcomes.size()) {
             throw new IllegalStateException("entry " + at.index() + " has " + outcomes.size()
                     + " commands, but " + batch.writes.size() + " callers wait for it");

@@ -1,6 +1,7 @@
 package org.bellwether.node.writes;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import org.bellwether.api.Limits;
@@ -151,6 +152,14 @@ final class Inbox {
             }
         }
         return taken;
+    }
+
+    /// Takes back writes that were the first ones here.
+    void putFirst(Collection<PendingWrite> first) {
+        if (first.isEmpty()) return;
+        var later = takeAll();
+        first.forEach(this::enqueue);
+        later.forEach(this::enqueue);
     }
 
     /// Takes back writes of one forward that a leader refused. The inbox limit does not apply, because the number of

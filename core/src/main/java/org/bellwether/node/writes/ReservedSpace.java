@@ -6,15 +6,16 @@ import org.bellwether.log.LogStore;
 import org.bellwether.machine.Payload;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.writes.v4.CommandEntries;
 import org.jspecify.annotations.Nullable;
 
 /// Admits the writes of one turn while the leader has no space for more data: those that only remove, as long as they fit into
 /// the reserved part of the log.
-final class ReservedSpace {
-    private static final Outcome NO_DATA = new Outcome.Refused(new Refusal.StorageFull(
+final class ReservedSpace implements CommandEntries.Reserve {
+    static final Outcome NO_DATA = new Outcome.Refused(new Refusal.StorageFull(
             "the leader has no space for more data, on its disk or in memory; deletes and reads"
                     + " still work"));
-    private static final Outcome NO_LOG = new Outcome.Refused(new Refusal.StorageFull(
+    static final Outcome NO_LOG = new Outcome.Refused(new Refusal.StorageFull(
             "the leader's disk has no space left for the log; reads still work"));
 
     private final NodeContext context;
@@ -36,11 +37,8 @@ final class ReservedSpace {
         }
     }
 
-    /// Takes the space for a write.
-    ///
-    /// @return its outcome if it is refused; otherwise null
-    @Nullable
-    Outcome admit(PendingWrite write) {
+    @Override
+    public @Nullable Outcome admit(PendingWrite write) {
         if (!write.onlyRemoves) return NO_DATA;
         // Counted as if each write became an entry of its own.
         long more = LogStore.recordBytes(

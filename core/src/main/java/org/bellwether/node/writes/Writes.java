@@ -6,17 +6,20 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Ack;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
+import org.bellwether.log.LogStore;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
@@ -26,11 +29,13 @@ import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.membership.Leadership;
 import org.bellwether.node.requests.Deadlines;
-import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.writes.v4.CommandEntries;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RequestDescription;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage.Forward;
@@ -39,7 +44,8 @@ import org.bellwether.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
 /// Handles writes from the caller to the outcome. They wait in the [Inbox] until the end of the loop turn. Then the
-/// leader appends them ([AppendedWrites]), and other nodes forward them to the leader ([ForwardedWrites]).
+/// leader executes and appends them ([WriteExecutor], [AppendedWrites]), and
+/// other nodes forward them to the leader ([ForwardedWrites]).
 public final class Writes {
     private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration MOVE_RETRY = Duration.ofSeconds(1);
@@ -61,13 +67,18 @@ public final class Writes {
     private final AppendedWrites appended;
     private final ForwardedWrites forwarded;
     private final WriteOrder order;
-    private final WorkEstimator estimator;
+    private final UnchangedWrites unchanged;
+    private final LeaderReads reads;
+    private final CommandEntries commandEntries;
+    private final WriteExecutor.Parts executorParts;
+    /// Null unless this node leads under version 5 of the rules.
+    private @Nullable WriteExecutor executor;
     private long lastBatchNanos;
     private boolean turnScheduled;
     private boolean moveRequested;
 
     public Writes(NodeSettings settings, Platform platform, LocalState state, Transport transport,
-            WriteOrder order, NodeContext context, EventLog events, ClusterMonitor cluster) {
+            WriteOrder order, NodeContext context, EventLog events, ClusterMonitor cluster, Slicing slicing, LeaderReads reads) {
         this.limits = settings.limits();
         this.self = settings.self();
         this.electionTimeout = settings.cluster().electionTimeout();
@@ -82,19 +93,24 @@ public final class Writes {
         this.leaderOnly = new LeaderOnlyWrites(events);
         this.appended = new AppendedWrites(leaderOnly);
         this.order = order;
-        this.estimator = new WorkEstimator(state, limits);
+        this.reads = reads;
+        this.unchanged = new UnchangedWrites(context, storage, reads);
+        this.commandEntries = new CommandEntries(state, limits, context);
+        this.executorParts = new WriteExecutor.Parts(settings, slicing, loop, state, context, inbox,
+                appended, unchanged);
         this.forwarded = new ForwardedWrites(limits,
                 platform.firstRequestId(), order, context::send);
     }
 
     /// Whether writes wait for the end of a turn, or for a leader.
     public boolean isWaiting() {
-        return !inbox.isEmpty();
+        return !inbox.isEmpty() || executor != null && executor.isBusy();
     }
 
     /// Whether a caller still waits for an outcome.
     boolean hasUnanswered() {
-        return isWaiting() || appended.isWaiting() || forwarded.isWaiting();
+        return isWaiting() || appended.isWaiting() || unchanged.isWaiting()
+                || forwarded.isWaiting();
     }
 
     /// Returns the number of writes that wait for the end of a turn, or for a leader.
@@ -127,8 +143,22 @@ public final class Writes {
             reply.accept(notACommand(malformed));
             return;
         }
-        inbox.add(write);
+        add(write);
         context.scheduleTurn();
+    }
+
+    /// The leader reads the rows of a write from a slow disk while the write waits for its turn.
+    private void add(PendingWrite write) {
+        inbox.add(write);
+        var command = write.ifSmall();
+        if (executor == null || !storage.isSlow() || command == null || write.isAnswered()) return;
+        var parts = RequestDescription.of(command).parts();
+        if (machine.missingRows(parts).isEmpty()) return;
+        write.isLoading = true;
+        reads.load(parts, () -> {
+            write.isLoading = false;
+            context.scheduleTurn();
+        });
     }
 
     /// Receives writes from a node that considers this one the leader.
@@ -165,7 +195,7 @@ public final class Writes {
             var command = CommandCodec.decode(encoded, machine.calls());
             var refusal = refusal(command, forward.ack());
             if (refusal == null) {
-                inbox.add(new PendingWrite(encoded, command, machine.calls(), forward.ack(),
+                add(new PendingWrite(encoded, command, machine.calls(), forward.ack(),
                         forward.hops(),
                         deadline, reply));
             } else {
@@ -183,7 +213,7 @@ public final class Writes {
     /// Returns null if the command is valid.
     @Nullable
     public Refusal refusal(Command command, Ack ack) {
-        var refusal = limits.check(command);
+        var refusal = context.writeLimits().check(command);
         return refusal == null ? ack.check(command) : refusal;
     }
 
@@ -205,6 +235,10 @@ public final class Writes {
         // This leader is about to hand over to a node with correct tables.
         if (core.leads() && !context.tablesAreTrusted()) return;
         if (leading != null) leading.change(core, inbox.takeMembershipChanges());
+        if (executor != null && executor.isBusy()) {
+            executor.proceed(core);
+            return;
+        }
         if (inbox.isEmpty()) return;
         var leader = core.leader();
         if (leading != null && core.acceptsProposals()) {
@@ -244,57 +278,83 @@ public final class Writes {
 
     /// @param reserve null if there is space for any write
     private void append(Raft core, LeaderTerm leading, @Nullable ReservedSpace reserve) {
-        long last = core.last().index();
-        estimator.forgetApplied(last);
-        var turn = new AppendTurn(storage.roomBytes(), limits.entryBytesMax(), estimator,
-                storage.appliedIndex() == last,
-                appended.work());
-        var stamp = leading.stamp();
-        var programs = new ProgramTurn(machine, context.programRunner(), turn, stamp,
-                reserve);
-        var taken = order.holdsBack(core.term())
-                ? inbox.takeForwardedWhile(programs::accepts)
-                : inbox.takeWhile(programs::accepts);
-        var writes = programs.finish();
-        var refusal = turn.refusal();
-        if (refusal == null) {
-            writes = leading.admit(writes);
-            append(core, stamp, writes);
-        } else {
-            PendingCall.answerAll(writes, new Outcome.Refused(refusal));
+        boolean onlyForwarded = order.holdsBack(core.term());
+        var executing = executorOf(core, leading);
+        if (executing == null) {
+            appendCommands(core, leading, onlyForwarded, reserve);
+        } else if (executing.execute(core, onlyForwarded)) {
+            lastBatchNanos = loop.nanoTime();
         }
-        // No entry will be applied that starts the next turn.
-        if (!taken.isEmpty() && (refusal != null || writes.isEmpty())) scheduleTurnIfWaiting();
     }
 
-    private void append(Raft core, Stamp stamp, List<PendingWrite> writes) {
-        if (writes.isEmpty()) return;
-        lastBatchNanos = loop.nanoTime();
-        var payloads = new ArrayList<byte[]>();
-        var callers = new ArrayList<List<PendingWrite>>();
-        for (int start = 0, end; start < writes.size(); start = end) {
-            end = endOfEntry(writes, start);
-            var group = writes.subList(start, end);
-            var commands = new ArrayList<byte[]>(group.size());
-            for (var write : group)
-                commands.add(write.command);
-            payloads.add(Payload.of(stamp, commands));
-            callers.add(group);
+    /// Returns null until version 5 of the rules is in effect.
+    private @Nullable WriteExecutor executorOf(Raft core, LeaderTerm leading) {
+        if (executor == null && machine.version() >= RulesVersion.V5)
+            executor = new WriteExecutor(executorParts, core, leading);
+        return executor;
+    }
+
+    private void appendCommands(Raft core, LeaderTerm leading, boolean onlyForwarded,
+            @Nullable ReservedSpace reserve) {
+        int waiting = inbox.size();
+        var entries = commandEntries.plan(core, leading,
+                onlyForwarded ? inbox::takeForwardedWhile : inbox::takeWhile, appended.work(),
+                reserve);
+        if (entries.isEmpty()) {
+            // No entry will be applied that starts the next turn.
+            if (inbox.size() != waiting) scheduleTurnIfWaiting();
+            return;
         }
+        lastBatchNanos = loop.nanoTime();
         // The callers come first: a sole voter with a fast disk may apply the entries before
         // `handle` returns.
         long index = core.last().index();
-        for (var group : callers)
-            appended.appended(new Position(core.term(), ++index), group);
-        context.handle(new Event.Propose(payloads));
+        for (var entry : entries)
+            appended.appended(new Position(core.term(), ++index), entry.callers());
+        context.handle(new Event.Propose(
+                entries.stream().map(CommandEntries.Planned::payload).toList()));
     }
 
-    /// Returns the end of the entry that [AppendTurn] has planned.
-    private static int endOfEntry(List<PendingWrite> writes, int start) {
-        int end = start + 1;
-        while (end < writes.size() && writes.get(end).entry == writes.get(start).entry)
-            end++;
-        return end;
+    /// Appends a [marker][Payload#isMarker], unless a long write is under way.
+    public boolean appendMarker(Raft core, LeaderTerm leading, byte[] marker) {
+        var executing = executorOf(core, leading);
+        if (executing != null) return executing.appendMarker(core, marker);
+        context.handle(new Event.Propose(List.of(marker)));
+        return true;
+    }
+
+    /// See [NodeContext#proposeRemoval].
+    public boolean appendRemoval(Raft core, LeaderTerm leading, Stamp stamp, List<Bytes> rowKeys) {
+        var executing = executorOf(core, leading);
+        if (executing != null) return executing.removeDue(core, stamp, rowKeys);
+        var payload = Payload.expiredKeys(stamp, rowKeys);
+        if (!context.logHasRoomFor(LogStore.recordBytes(payload.length))) return false;
+        context.handle(new Event.Propose(List.of(payload)));
+        return true;
+    }
+
+    /// Called before this leader hands leadership over.
+    public void beforeTransfer(Raft core) {
+        if (executor != null) executor.beforeTransfer(core);
+    }
+
+    /// Stops the program that this leader runs off the loop. It changes nothing then.
+    ///
+    /// @return whether one was running
+    public boolean stopProgram() {
+        return executor != null && executor.stopProgram();
+    }
+
+    /// Returns for how long this leader has executed writes since the last call.
+    long takeBusyNanos() {
+        return executor == null ? 0 : executor.takeBusyNanos();
+    }
+
+    /// Applies a committed entry of this leader by its layer.
+    ///
+    /// @return false if the entry must be applied from its payload
+    public boolean commitLayer(long index) {
+        return executor != null && executor.commitLayer(index);
     }
 
     private void forward(Raft core, NodeId leader) {
@@ -333,10 +393,14 @@ public final class Writes {
     /// An entry of any kind was applied.
     public void applied(Position at) {
         leaderOnly.applied(at);
+        unchanged.applied(at);
     }
 
     /// An entry with commands was applied.
     public void applied(Position at, List<Outcome> outcomes) {
+        var core = context.core();
+        if (executor != null && core != null) executor.applied(core, at.index());
+        unchanged.applying(at);
         appended.applied(at, outcomes);
     }
 
@@ -348,15 +412,25 @@ public final class Writes {
     /// A snapshot replaced the entries up to this position.
     public void snapshotInstalled(Position at) {
         leaderOnly.snapshotInstalled(at);
+        dropLayers();
+    }
+
+    private void dropLayers() {
+        var core = context.core();
+        if (executor != null && core != null) executor.dropLayers(core);
+        unchanged.abandon();
     }
 
     /// The tables turned out to be wrong, and with them the outcomes that they would give.
     public void abandonAppended() {
+        dropLayers();
         appended.abandon("this node's tables are not the majority's");
     }
 
     /// @param ended the term in which this node led until now; null if it did not lead
     public void leaderChanged(Raft core, Leadership.Change change, @Nullable LeaderTerm ended) {
+        endExecution();
+        if (!change.handedOver() && change.lost() || core.leads()) unchanged.abandon();
         if (ended != null) ended.end().forEach(inbox::add);
         inbox.refuseForwarded();
         if (change.handedOver()) {
@@ -368,6 +442,12 @@ public final class Writes {
             appended.abandon("this node leads again, and the write was not confirmed before");
         }
         giveUpFormerLeaders(core);
+    }
+
+    /// The layers end with the term. Outcomes that wait for their entries stay.
+    private void endExecution() {
+        if (executor != null) executor.putBack();
+        executor = null;
     }
 
     public void linkClosed(NodeId peer) {
@@ -383,7 +463,9 @@ public final class Writes {
 
     public void onHeartbeat(Raft core, long nowNanos) {
         if (inbox.hasOverdue(nowNanos)) inbox.expire(nowNanos, whyNotAccepted(core));
+        if (executor != null) executor.expire(nowNanos);
         appended.expire(nowNanos);
+        unchanged.expire(nowNanos);
         forwarded.expire(nowNanos);
         giveUpFormerLeaders(core);
         if (core.leader() != null && !moveRequested) correctAddresses(core);
@@ -396,9 +478,9 @@ public final class Writes {
                     : new Outcome.Overloaded(Busy.FULL,
                             "the leader's tables are congested; reads still work");
         }
-        return appended.work() >= Limits.APPENDED_WORK_BYTES
+        return appended.work() >= Limits.APPENDED_WORK_BYTES || executor != null && core.leads()
                 ? new Outcome.Overloaded(Busy.FULL,
-                        "the leader is still busy with earlier writes, many of large values")
+                        "the leader is still busy with earlier writes")
                 : new Outcome.Overloaded(Busy.NO_LEADER, "no leader accepted the write in time");
     }
 
@@ -419,6 +501,8 @@ public final class Writes {
     }
 
     public void close(String why) {
+        endExecution();
+        unchanged.abandon();
         inbox.answerAll(new Outcome.Overloaded(Busy.NOT_READY, why));
         appended.abandon(why);
         forwarded.abandonAll(why);

@@ -1,6 +1,7 @@
 package org.bellwether.node.context;
 
 import java.util.List;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -11,6 +12,7 @@ import org.bellwether.raft.Event;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.raft.RaftConfig;
+import org.bellwether.storage.Stamp;
 import org.bellwether.transport.PeerMessage;
 
 /// For tests of one part of a node: the node around it has a core, and does nothing else. Unexpected calls fail.
@@ -37,6 +39,11 @@ public class PartContext implements NodeContext {
 
     @Override
     public final boolean propose(byte[] payload) {
+        return false;
+    }
+
+    @Override
+    public final boolean proposeRemoval(Stamp stamp, List<Bytes> rowKeys) {
         return false;
     }
 

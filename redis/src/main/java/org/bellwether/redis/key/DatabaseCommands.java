@@ -92,7 +92,7 @@ public final class DatabaseCommands {
 
     private static void flushdb(Invocation call) {
         call.reply().ok();
-        call.wholeDatabases().flush(call.keys().number());
+        call.flush(call.keys().number());
     }
 
     private static CommandPlan planMove(PlanContext context, Arguments arguments) {
@@ -130,6 +130,6 @@ public final class DatabaseCommands {
         long other = call.integer(2, Integer.MIN_VALUE, Integer.MAX_VALUE,
                 "ERR invalid second DB index");
         call.reply().ok();
-        call.wholeDatabases().swap(DatabaseNumbers.require(one), DatabaseNumbers.require(other));
+        call.swap(DatabaseNumbers.require(one), DatabaseNumbers.require(other));
     }
 }

@@ -10,6 +10,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Revision;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.ForwardingStorage;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 
@@ -44,7 +46,9 @@ final class ObservedMachine implements ChangeFeed.Follower {
         var text = new StringBuilder();
         addLine(text, "outcomes", outcomes.stream().map(StableText::of).toList());
         addLine(text, "events", events);
-        addLine(text, "steps", steps.stream().map(String::valueOf).toList());
+        // From version 5 on, only the leader counts work.
+        if (before.version() < 5)
+            addLine(text, "steps", steps.stream().map(String::valueOf).toList());
         text.append("revisions: ").append(after.revision().number() - before.revision().number())
                 .append(", date: ").append(dateOffset(after.stamp())).append(", rules: ")
                 .append(after.version());
@@ -53,6 +57,22 @@ final class ObservedMachine implements ChangeFeed.Follower {
                     .append(Long.toHexString(after.checksum().digest()));
         }
         return text.toString();
+    }
+
+    /// Returns the outcomes that an entry would have.
+    List<Outcome> tryOut(byte[] payload) {
+        var copy = ProgramParts.newMachine(new ForwardingStorage(storage) {
+            @Override
+            public void commit(List<Change> changes, CommitMetadata metadata) {}
+
+            @Override
+            public void replace(List<Change> changes, CommitMetadata metadata) {}
+        });
+        return copy.apply(storage.appliedIndex() + 1, payload);
+    }
+
+    CommitMetadata metadata() {
+        return storage.metadata();
     }
 
     /// The difference between the two clocks seldom changes, which keeps the recording small.

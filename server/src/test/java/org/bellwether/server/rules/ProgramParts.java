@@ -41,7 +41,7 @@ final class ProgramParts {
     static List<String> callNames() {
         return RedisCommands.ALL.table().all().filter(command -> command.handled() != null)
                 .map(CommandDefinition::call)
-                .filter(call -> call.firstVersion(List.of()) <= RulesVersion.NEWEST)
+                .filter(call -> call.firstVersion(List.of()) <= RulesVersion.V4)
                 .map(HandledCommand::name).toList();
     }
 

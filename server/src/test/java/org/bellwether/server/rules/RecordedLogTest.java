@@ -72,7 +72,7 @@ class RecordedLogTest {
     /// Older programs must be able to read what this one appends.
     @Test
     void eachCommandIsEncodedAsItWasRecorded() {
-        entries().forEach(entry -> {
+        commandEntries().forEach(entry -> {
             var payload = ProgramParts.decode(entry.payload());
             if (payload.commands().isEmpty()) return;
             var commands = payload.commands().stream().map(ProgramParts::encode).toList();
@@ -88,14 +88,15 @@ class RecordedLogTest {
                 Expiry.class, Amendment.class).forEach(type -> addKinds(type, missing));
         Stream.of(Command.Expire.When.values()).forEach(when -> missing.add(kind(when)));
 
-        entries().flatMap(entry -> ProgramParts.decode(entry.payload()).commands().stream())
+        commandEntries().flatMap(entry -> ProgramParts.decode(entry.payload()).commands().stream())
                 .flatMap(RecordedLogTest::kinds).forEach(missing::remove);
 
         assertEquals(Set.of(), missing, "these are in no recorded log");
     }
 
-    private static Stream<Recording.Entry> entries() {
-        return RECORDINGS.stream().flatMap(recording -> recording.entries().stream());
+    /// Later versions have mutations in place of commands.
+    private static Stream<Recording.Entry> commandEntries() {
+        return RECORDINGS.getFirst().entries().stream();
     }
 
     private static void addKinds(Class<?> type, Set<String> kinds) {

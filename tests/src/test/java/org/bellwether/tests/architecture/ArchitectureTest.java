@@ -72,13 +72,15 @@ class ArchitectureTest {
             module("machine.number").outside(JDK),
             module("machine.keyspace").uses("machine.tree", "request", "fields", "storage", "api")
                     .outside(JDK),
-            module("machine.scope").uses("machine.keyspace", "machine.tree", "storage", "api")
+            module("machine.mutation").uses("machine.keyspace", "machine.tree", "api").outside(JDK),
+            module("machine.scope")
+                    .uses("machine.mutation", "machine.keyspace", "machine.tree", "storage", "api")
                     .outside(JDK),
             module("machine.call").uses("machine.scope", "machine.keyspace", "fields", "api")
                     .outside(JDK),
             module("machine")
                     .uses("machine.call", "machine.scope", "machine.keyspace", "machine.tree",
-                            "machine.number", "request", "fields", "storage", "api")
+                            "machine.mutation", "machine.number", "request", "fields", "storage", "api")
                     .outside(JDK),
             module("redis.glob").uses("api").outside(JDK),
             module("redis.rdb").outside(JDK),
@@ -118,7 +120,8 @@ class ArchitectureTest {
                     "raft", "api").outside(JDK, SLF4J),
             module("node.state")
                     .uses("node.log", "node.requests", "node.context", "node.config", "node.loop",
-                            "transport", "machine", "machine.keyspace", "storage", "raft", "api")
+                            "transport", "machine", "machine.keyspace", "machine.tree", "storage",
+                            "raft", "api")
                     .outside(JDK, SLF4J),
             module("node.membership")
                     .uses("node.state", "node.log", "node.requests", "node.context", "node.config",
@@ -129,7 +132,12 @@ class ArchitectureTest {
                             "node.loop", "machine",
                             "machine.keyspace", "machine.tree", "storage", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.writes")
+            module("node.writes.v4")
+                    .uses("request", "machine.call", "node.membership", "node.requests",
+                            "node.context", "machine", "machine.keyspace", "machine.tree",
+                            "storage", "raft", "api")
+                    .outside(JDK),
+            module("node.writes").uses("node.writes.v4", "node.state")
                     .uses("request", "machine.call", "node.membership", "node.requests",
                             "node.context", "node.config",
                             "node.loop", "transport", "machine", "machine.keyspace", "machine.tree",
@@ -141,7 +149,7 @@ class ArchitectureTest {
                             "machine.call", "machine.keyspace", "machine.tree", "api")
                     .outside(JDK),
             module("node")
-                    .uses("node.waits", "node.writes", "node.reads", "node.membership",
+                    .uses("request", "node.waits", "node.writes", "node.reads", "node.membership",
                             "node.state", "node.log", "node.requests", "node.context",
                             "node.config", "node.loop", "transport", "machine", "machine.keyspace",
                             "machine.tree", "storage", "log", "raft", "api")

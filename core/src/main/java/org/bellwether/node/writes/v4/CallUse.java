@@ -1,4 +1,4 @@
-package org.bellwether.node.requests;
+package org.bellwether.node.writes.v4;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A part of a write that works on collections, as far as the time and the memory matter that it
 /// takes.
-public record CallUse(int database, List<Bytes> keys, int arguments, int longestArgument,
+record CallUse(int database, List<Bytes> keys, int arguments, int longestArgument,
         CallCost cost) {
     /// Returns those among the parts of a write; none for a usual `SET`.
     ///

@@ -1,4 +1,4 @@
-package org.bellwether.node;
+package org.bellwether.node.state;
 
 import java.time.Duration;
 import java.util.List;
@@ -8,21 +8,21 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
-import org.bellwether.machine.RunningEntry;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.node.config.Slicing;
-import org.bellwether.node.context.LocalState;
-import org.bellwether.raft.Entry;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
 import org.jspecify.annotations.Nullable;
 
-/// Executes one entry on a thread of its own, so that the loop can run between its slices.
+/// Runs long work on a thread of its own, so that the loop can run between its slices: a write that
+/// the leader executes, or an entry that a node applies.
 ///
-/// The thread computes freely, but reads the tables only while the loop waits in [#runSlice]. So the tables still have one user at
-/// a time. Its changes stay in memory until the loop commits them, and readers see the state before the entry until then.
-final class LongEntry implements RowReader {
+/// The thread computes freely, but uses the tables only while the loop waits in [#runSlice]. So the
+/// tables still have one user at a time. Its changes stay in memory until the loop takes its result.
+///
+/// @param <T> the result
+public final class LongWork<T> implements RowReader {
     /// The thread ends if it gets no slice for so long, because its node may be gone.
     private static final Duration ABANDONED_AFTER = Duration.ofMinutes(1);
 
@@ -35,34 +35,31 @@ final class LongEntry implements RowReader {
     /// Reads that are left in this slice; 0 while the loop runs.
     private int rowsLeft;
     private boolean isWaiting;
-    private boolean isCancelled;
+    private volatile boolean isCancelled;
     /// Whether a slice has ended with the result. A look before the first slice would depend on the speed of the thread.
     private boolean isFinished;
-    private @Nullable RunningEntry result;
+    private @Nullable T result;
     private @Nullable Throwable failure;
 
-    private LongEntry(RowReader tables, Slicing slicing) {
+    /// @param tables their state must stay the same until the work ends
+    public LongWork(RowReader tables, Slicing slicing) {
         this.tables = tables;
         this.before = tables.metadata();
         this.slicing = slicing;
     }
 
-    static LongEntry start(LocalState state, Slicing slicing, Entry entry) {
-        var started = new LongEntry(state.storage(), slicing);
-        var execution = state.machine().begin(entry.index(), entry.payload(), started,
-                TurnBudget.unlimited());
-        Thread.ofPlatform().name("long-entry").daemon().start(() -> started.run(execution));
-        return started;
-    }
-
     // On the loop.
+
+    /// @param work reads the tables only through this object
+    public void start(Supplier<T> work) {
+        Thread.ofPlatform().name("long-work").daemon().start(() -> run(work));
+    }
 
     /// Lends the tables to the thread for one slice.
     ///
     /// @return the result if an earlier slice has finished it, so that the commit gets a turn of its own; otherwise null
     /// @throws TurnOverException if the execution must start again, for example because a snapshot has replaced the tables
-    @Nullable
-    RunningEntry runSlice() {
+    public @Nullable T runSlice() {
         if (!tables.metadata().equals(before)) throw new TurnOverException();
         lock.lock();
         try {
@@ -81,17 +78,21 @@ final class LongEntry implements RowReader {
         }
     }
 
-    /// Ends the thread at its next read.
-    void cancel() {
+    /// Ends the thread at its next read, or when it next asks its [#budget].
+    public void cancel() {
         update(() -> isCancelled = true);
     }
 
     // On the thread.
 
-    private void run(Supplier<RunningEntry> execution) {
+    /// Returns a budget that lasts until the work is cancelled.
+    public TurnBudget budget() {
+        return TurnBudget.until(() -> isCancelled);
+    }
+
+    private void run(Supplier<T> work) {
         try {
-            var executed = execution.get();
-            executed.proceed(_ -> false);
+            var executed = work.get();
             update(() -> result = executed);
         } catch (RuntimeException | Error failed) {
             update(() -> failure = failed);
@@ -105,21 +106,22 @@ final class LongEntry implements RowReader {
 
     @Override
     public @Nullable Versioned get(Bytes key) {
-        lock.lock();
-        try {
-            awaitSlice();
-            return tables.get(key);
-        } finally {
-            lock.unlock();
-        }
+        return withLoop(() -> tables.get(key));
     }
 
     @Override
     public List<Bytes> expiredKeys(long deadline, int keysMax) {
+        return withLoop(() -> tables.expiredKeys(deadline, keysMax));
+    }
+
+    /// Runs a short task while the loop waits.
+    ///
+    /// @throws TurnOverException if the work is cancelled
+    public <R extends @Nullable Object> R withLoop(Supplier<R> task) {
         lock.lock();
         try {
             awaitSlice();
-            return tables.expiredKeys(deadline, keysMax);
+            return task.get();
         } finally {
             lock.unlock();
         }

@@ -1,11 +1,13 @@
-package org.bellwether.node.writes;
+package org.bellwether.node.writes.v4;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.call.Growth;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
@@ -13,9 +15,6 @@ import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.node.context.LocalState;
-import org.bellwether.node.requests.CallUse;
-import org.bellwether.node.requests.PendingWrite;
-import org.bellwether.node.requests.ValueUse;
 import org.bellwether.storage.RowStorage;
 
 /// Estimates the work of a write on each node that applies it, in the unit of [Limits#ENTRY_WORK_BYTES]. A small change
@@ -63,6 +62,10 @@ final class WorkEstimator {
         this.valueBytesMax = limits.valueBytesMax();
     }
 
+    CallTable calls() {
+        return machine.calls();
+    }
+
     /// Forgets the writes that are in the tables.
     ///
     /// @param lastIndex of the log
@@ -81,9 +84,9 @@ final class WorkEstimator {
     /// Returns the length of all stored values that this write changes. The next estimates assume that it is applied.
     ///
     /// @param changedKeys keys that the same entry changes before; the method adds those of this write
-    long changedBytes(PendingWrite write, Set<Location> changedKeys) {
+    long changedBytes(List<ValueUse> uses, Set<Location> changedKeys) {
         long bytes = 0;
-        for (var use : write.uses) {
+        for (var use : uses) {
             long changed = changedBytes(use);
             bytes += changedKeys.add(use.key()) ? changed : changed / REPEATED_SHARE;
         }
@@ -91,9 +94,9 @@ final class WorkEstimator {
     }
 
     /// Returns the work of the write's commands on collections. The state machine limits that of each.
-    long callWork(PendingWrite write) {
+    long callWork(List<CallUse> calls) {
         long work = 0;
-        for (var call : write.calls) {
+        for (var call : calls) {
             long ofCall = call.cost().isBounded() ? 0 : SCAN_WORK_MIN;
             // An entry keeps all its replies in memory.
             if (call.cost().multiplies()) ofCall = Limits.ANSWER_BYTES_MAX;
@@ -109,9 +112,9 @@ final class WorkEstimator {
 
     /// Returns an upper bound for the bytes that the write stores beyond its arguments. The next estimates assume that it
     /// is applied.
-    long storedBytes(PendingWrite write) {
+    long storedBytes(List<CallUse> calls) {
         long bytes = 0;
-        for (var call : write.calls)
+        for (var call : calls)
             bytes += Math.min(storedBytes(call), Limits.CHANGED_BLOCK_BYTES_MAX);
         return Math.min(bytes, STORED_BYTES_MAX);
     }

@@ -1,4 +1,4 @@
-package org.bellwether.node.requests;
+package org.bellwether.node.writes.v4;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param key    gets the new value
 /// @param source the key whose value is read; null if the length does not depend on a stored value
 /// @param delete whether the key is deleted
-public record ValueUse(Location key, @Nullable Location source, long added, long reached,
+record ValueUse(Location key, @Nullable Location source, long added, long reached,
         boolean delete) {
     /// Copying a shorter value takes no longer than the rest of the command.
     private static final int LONG_VALUE_BYTES = 4 * 1024;

@@ -1,4 +1,4 @@
-package org.bellwether.node.writes;
+package org.bellwether.node.writes.v4;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,7 +26,7 @@ final class ProgramTurn {
     private final ProgramRunner runner;
     private final AppendTurn turn;
     private final Stamp stamp;
-    private final @Nullable ReservedSpace reserve;
+    private final CommandEntries.@Nullable Reserve reserve;
     /// The writes to append, in order.
     private final List<PendingWrite> accepted = new ArrayList<>();
     /// Programs that are not appended, and their outcomes.
@@ -40,7 +40,7 @@ final class ProgramTurn {
     /// @param stamp   of all entries of this turn
     /// @param reserve null if there is space for any write
     ProgramTurn(Machine machine, ProgramRunner runner, AppendTurn turn, Stamp stamp,
-            @Nullable ReservedSpace reserve) {
+            CommandEntries.@Nullable Reserve reserve) {
         this.machine = machine;
         this.runner = runner;
         this.turn = turn;

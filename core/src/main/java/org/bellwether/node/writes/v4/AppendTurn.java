@@ -1,4 +1,4 @@
-package org.bellwether.node.writes;
+package org.bellwether.node.writes.v4;
 
 import java.util.HashSet;
 import java.util.Set;
@@ -7,6 +7,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.request.RequestDescription;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the writes that the leader appends in one turn of the loop, and divides them into entries that each node can
@@ -52,9 +53,10 @@ final class AppendTurn {
         int writeBytes = Payload.COMMAND_HEADER_BYTES + write.command.length;
         if (entryWork >= Limits.ENTRY_WORK_BYTES || entryBytes + writeBytes > entryBytesMax)
             beginEntry();
-        long changedBytes = write.uses.isEmpty()
-                ? 0
-                : estimator.changedBytes(write, changedKeys);
+        var description = RequestDescription.of(write.decode(estimator.calls()));
+        var uses = ValueUse.of(description);
+        var calls = CallUse.of(description, estimator.calls());
+        long changedBytes = uses.isEmpty() ? 0 : estimator.changedBytes(uses, changedKeys);
         if (changedBytes > Limits.CHANGED_BYTES_MAX) {
             isFull = true;
             // The estimate may be wrong while earlier writes are not applied. Then the next turn tries again.
@@ -62,10 +64,10 @@ final class AppendTurn {
             refusal = new Refusal.OverLimit("command", changedBytes, Limits.CHANGED_BYTES_MAX,
                     "bytes in the values that it changes");
         }
-        long callWork = write.calls.isEmpty() ? 0 : estimator.callWork(write);
-        long storedBytes = write.calls.isEmpty() ? 0 : estimator.storedBytes(write);
+        long callWork = calls.isEmpty() ? 0 : estimator.callWork(calls);
+        long storedBytes = calls.isEmpty() ? 0 : estimator.storedBytes(calls);
         write.entry = entry;
-        write.work = (long) Limits.COMMAND_WORK_BYTES_MIN * write.parts + write.command.length
+        write.work = (long) Limits.COMMAND_WORK_BYTES_MIN * description.weight() + write.command.length
                 + changedBytes + Math.max(callWork, storedBytes);
         if (!write.onlyRemoves && HEAP_PER_BYTE * (appendedWork + work + write.work) > roomBytes) {
             isFull = true;

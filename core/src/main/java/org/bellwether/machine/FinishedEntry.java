@@ -1,0 +1,22 @@
+package org.bellwether.machine;
+
+import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.machine.keyspace.ChangeNotifier;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.RowChanges;
+import org.bellwether.storage.CommitMetadata;
+
+/// The changes of one entry, ready for [Machine#commit].
+///
+/// @param before  the state for which they were computed
+/// @param catalog after the entry
+public record FinishedEntry(CommitMetadata before, RowChanges rows, Catalog catalog,
+        ChangeNotifier notifier, int expiredKeys) {
+    /// Ends an entry; see [ChangedKeyspace#finish].
+    static FinishedEntry of(CommitMetadata before, ChangedKeyspace keyspace, int nextVersion,
+            boolean isTick) {
+        var rows = keyspace.finish(before.appliedIndex() + 1, nextVersion, isTick);
+        return new FinishedEntry(before, rows, keyspace.catalog(), keyspace.notifier(),
+                keyspace.expiredKeys());
+    }
+}

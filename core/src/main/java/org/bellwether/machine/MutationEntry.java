@@ -1,0 +1,105 @@
+package org.bellwether.machine;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongPredicate;
+import org.bellwether.api.Outcome;
+import org.bellwether.machine.keyspace.ChangeNotifier;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.EntryPieces;
+import org.bellwether.machine.mutation.JournalReader;
+import org.bellwether.machine.mutation.PieceReader;
+import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.machine.tree.Work;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.RowReader;
+import org.jspecify.annotations.Nullable;
+
+/// A running entry with a [MutationPayload].
+final class MutationEntry implements RunningEntry {
+    /// Steps between two questions whether to pause, each of which reads the clock.
+    private static final int PAUSE_STEPS = 128;
+
+    private final CommitMetadata before;
+    private final ChangedKeyspace keyspace;
+    private final TurnBudget budget;
+    private final Work work;
+    private final MutationReplay replay;
+    private @Nullable FinishedEntry finished;
+
+    /// @param budget for each command
+    /// @throws IllegalArgumentException if the payload is malformed
+    MutationEntry(Start start, byte[] payload, TurnBudget budget) {
+        this.before = start.rows().metadata();
+        if (before.version() < RulesVersion.V5)
+            throw new IllegalArgumentException("mutations under version " + before.version());
+        this.budget = budget;
+        this.work = new Work(Long.MAX_VALUE, Long.MAX_VALUE, budget);
+        var entry = MutationPayload.decode(payload);
+        var now = switch (entry) {
+            case MutationPayload.Whole whole -> whole.stamp();
+            case MutationPayload.Piece _ -> before.stamp();
+            case MutationPayload.LastPiece last -> last.stamp();
+        };
+        var rows = entry instanceof MutationPayload.LastPiece
+                ? new MeteredRows(start.rows(), work)
+                : start.rows();
+        this.keyspace = ChangedKeyspace.forMutations(rows, start.catalog(), now,
+                new ChangeNotifier(start.isFollowed(), now));
+        this.replay = new MutationReplay(keyspace, rows, open(entry, rows), work);
+    }
+
+    private JournalReader open(MutationPayload entry, RowReader rows) {
+        return switch (entry) {
+            case MutationPayload.Whole whole -> whole.reader();
+            case MutationPayload.Piece(int number, var content) -> {
+                EntryPieces.add(keyspace, number, content);
+                yield new JournalReader(new PieceReader(Collections.emptyIterator(), 0));
+            }
+            case MutationPayload.LastPiece last -> new JournalReader(new PieceReader(
+                    EntryPieces.take(keyspace, rows, last.pieces()), last.length()));
+        };
+    }
+
+    @Override
+    public boolean proceed(LongPredicate mustPause) {
+        long stepsBefore = work.steps();
+        long askedAt = stepsBefore;
+        budget.renew();
+        while (replay.applyNext()) {
+            if (work.steps() - askedAt < PAUSE_STEPS) continue;
+            askedAt = work.steps();
+            if (mustPause.test(askedAt - stepsBefore)) return false;
+            budget.renew();
+        }
+        finished = FinishedEntry.of(before, keyspace, before.version(), replay.isTick());
+        return true;
+    }
+
+    @Override
+    public FinishedEntry finished() {
+        return Objects.requireNonNull(finished, "the entry is not finished");
+    }
+
+    @Override
+    public List<Outcome> outcomes() {
+        return List.of();
+    }
+
+    @Override
+    public CommitMetadata before() {
+        return before;
+    }
+
+    @Override
+    public boolean notesChanges() {
+        return keyspace.notifier().isCollecting();
+    }
+
+    @Override
+    public boolean hasCalls() {
+        return replay.hasCalls();
+    }
+}

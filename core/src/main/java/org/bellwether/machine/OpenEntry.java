@@ -1,0 +1,196 @@
+package org.bellwether.machine;
+
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.ProgramRunner;
+import org.bellwether.machine.keyspace.ChangeNotifier;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.mutation.Journal;
+import org.bellwether.machine.mutation.JournalReader;
+import org.bellwether.machine.mutation.PieceReader;
+import org.bellwether.machine.tree.TurnOverException;
+import org.bellwether.machine.tree.Work;
+import org.bellwether.machine.tree.WorkLimitException;
+import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.RowReader;
+import org.bellwether.storage.Stamp;
+import org.jspecify.annotations.Nullable;
+
+/// The entry that the leader is making: it executes writes on the [Layers], one after the other, and
+/// records their mutations (ADR 21).
+///
+/// A write is whole or absent. To take one back, the entry drops all its changed rows, and replays the
+/// mutations before that write, as a replica does. That needs no undo log, and covers revisions, IDs
+/// of blocks and events too. The entry takes no more writes then, so each is replayed once at most.
+public final class OpenEntry {
+    /// Memory of a changed row or an event beside its bytes.
+    private static final int OBJECT_BYTES = 256;
+
+    private final RunningEntry.Start start;
+    private final CommitMetadata before;
+    private final Stamp now;
+    private final WriteLimits limits;
+    private final WriteHost host;
+    private final Journal journal;
+    private final ChangedKeyspace keyspace;
+    private final EntryExecution execution;
+    private final Work work;
+    private long lastStart;
+    private long rowWritesBefore;
+    private long replyBytes;
+    private boolean hasOnlyRemoved = true;
+    private boolean isTick;
+    private boolean isSpoiled;
+    private @Nullable Executed finished;
+
+    /// The result of an entry.
+    ///
+    /// @param mutations in pieces of [WriteLimits#pieceBytes]
+    /// @param layer     null if the entry must go into the log in pieces. The leader then applies it
+    ///                  as a replica does, and needs no memory for its rows meanwhile
+    public record Executed(Stamp stamp, List<byte[]> mutations, long bytes,
+            @Nullable FinishedEntry layer) {}
+
+    /// @param heldBytesMax the memory that one command may hold
+    OpenEntry(RunningEntry.Start start, Stamp stamp, WriteLimits limits, WriteHost host,
+            long heldBytesMax) {
+        this.start = start;
+        this.before = start.rows().metadata();
+        this.now = CommandEntry.clocksAt(start.rows(), stamp, before.version());
+        this.limits = limits;
+        this.host = host;
+        this.work = new Work(Long.MAX_VALUE, Long.MAX_VALUE, host.budget());
+        this.journal = new Journal(limits.pieceBytes());
+        this.keyspace = newKeyspace(new MeteredRows(start.rows(), work));
+        var calls = CallRunner.forLeader(start.calls(), start.limits(), limits, journal,
+                host.budget());
+        calls.setHeldBytesMax(Math.max(heldBytesMax, limits.rowBytesMax()));
+        this.execution = new EntryExecution(keyspace, calls, journal, limits.bytesMax());
+    }
+
+    private ChangedKeyspace newKeyspace(RowReader rows) {
+        return ChangedKeyspace.forMutations(rows, start.catalog(), now,
+                new ChangeNotifier(start.isFollowed(), now));
+    }
+
+    /// Executes a write. If it exceeds a limit, it is refused and taken back.
+    ///
+    /// @throws TurnOverException if it has used up the host's budget; it is taken back then
+    public Outcome perform(Command command, ProgramRunner runner) {
+        begin();
+        journal.beginWrite(limits.bytesMax(), limits.rowsMax());
+        var write = new WholeWrite(execution, keyspace, limits, host, work);
+        try {
+            var outcome = write.perform(command, runner);
+            if (write.isDiscarded()) takeBack();
+            hasOnlyRemoved = write.hasOnlyRemoved();
+            replyBytes += outcome.valueBytes();
+            return outcome;
+        } catch (WorkLimitException tooMuch) {
+            takeBack();
+            return new Outcome.Refused(tooMuch.refusal());
+        } catch (TurnOverException tooLong) {
+            takeBack();
+            throw tooLong;
+        }
+    }
+
+    /// Deletes the named rows if they have expired, and runs the timers among them. It must be all
+    /// that the entry does.
+    public void removeDue(List<Bytes> rowKeys) {
+        begin();
+        isTick = true;
+        execution.removeDue(rowKeys);
+    }
+
+    private void begin() {
+        if (isSpoiled) throw new IllegalStateException("a write was taken back");
+        lastStart = journal.length();
+        rowWritesBefore = writes();
+        hasOnlyRemoved = true;
+        host.budget().renew();
+    }
+
+    private long writes() {
+        return keyspace.rowWrites() + keyspace.notifier().size() + keyspace.revision().number();
+    }
+
+    /// Takes the last write back.
+    public void takeBack() {
+        isSpoiled |= writes() != rowWritesBefore;
+        journal.truncate(lastStart);
+        hasOnlyRemoved = true;
+    }
+
+    /// Whether the last write has added nothing but what removes data.
+    public boolean hasOnlyRemoved() {
+        return hasOnlyRemoved;
+    }
+
+    /// Whether the last write has added mutations.
+    public boolean hasChanged() {
+        return bytes() > lastStart;
+    }
+
+    /// Whether further writes belong into the next entry.
+    public boolean isFull() {
+        return isSpoiled || bytes() >= limits.pieceBytes()
+                || heldBytes() >= Limits.ENTRY_WORK_BYTES;
+    }
+
+    /// Whether the entry must be appended: it has mutations, or its time has decided an outcome.
+    public boolean isNeeded() {
+        return bytes() > 0 || keyspace.hasSeenTime();
+    }
+
+    /// Whether the mutations are too large for one entry of the log.
+    public boolean needsPieces() {
+        return bytes() > Math.min(4L * limits.pieceBytes(),
+                start.limits().entryBytesMax() - MutationPayload.HEADER_BYTES);
+    }
+
+    /// Returns the size of the mutations.
+    public long bytes() {
+        return journal.length();
+    }
+
+    /// Estimates the memory of the changed rows.
+    public long rowBytes() {
+        return keyspace.changedBytes() + (long) OBJECT_BYTES * keyspace.changedRows();
+    }
+
+    /// Estimates the memory of the changed rows, the events and the replies.
+    public long heldBytes() {
+        return rowBytes() + replyBytes + (long) OBJECT_BYTES * keyspace.notifier().size();
+    }
+
+    /// Does the work of [#finish] now, while this thread can still read rows.
+    public void prepare() {
+        finished = finish();
+    }
+
+    /// Ends the entry. It reads rows without a budget.
+    public Executed finish() {
+        if (finished != null) return finished;
+        var mutations = journal.pieces();
+        if (needsPieces()) return new Executed(now, mutations, bytes(), null);
+        host.budget().suspend();
+        var rows = isSpoiled ? replayed(mutations) : keyspace;
+        return new Executed(now, mutations, bytes(),
+                FinishedEntry.of(before, rows, before.version(), isTick));
+    }
+
+    private ChangedKeyspace replayed(List<byte[]> mutations) {
+        var rows = newKeyspace(start.rows());
+        var replay = new MutationReplay(rows, start.rows(),
+                new JournalReader(new PieceReader(mutations.iterator(), bytes())),
+                new Work(Long.MAX_VALUE));
+        while (replay.applyNext()) {
+            // Each call has applied a command.
+        }
+        return rows;
+    }
+}

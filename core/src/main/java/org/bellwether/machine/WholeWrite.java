@@ -1,0 +1,220 @@
+package org.bellwether.machine;
+
+import java.util.ArrayList;
+import java.util.function.Supplier;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Draft;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.ProgramRunner;
+import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Refusal.OverLimit.Subject;
+import org.bellwether.api.Result;
+import org.bellwether.api.Step;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.tree.TurnOverException;
+import org.bellwether.machine.tree.Work;
+import org.bellwether.machine.tree.WorkLimitException;
+import org.bellwether.storage.StorageException;
+import org.jspecify.annotations.Nullable;
+
+/// One write while the leader executes it: a command, a transaction or a program. If any part exceeds
+/// a limit, the whole write ends with a [WorkLimitException], and its [OpenEntry] takes it back.
+final class WholeWrite implements Draft {
+    /// The objects of a step.
+    private static final int STEP_STEPS = 20;
+    /// Sending a message to the subscribers, and the memory that it takes until then.
+    private static final int MESSAGE_STEPS = 100;
+
+    private final EntryExecution execution;
+    private final ChangedKeyspace keyspace;
+    private final WriteLimits limits;
+    private final WriteHost host;
+    private final Work work;
+    private final long stepsBefore;
+    private final long rowBytesBefore;
+    private final int rowsBefore;
+    private boolean hasOnlyRemoved = true;
+    private boolean isDiscarded;
+    /// What has ended a program. Its runner may have caught or wrapped it.
+    private @Nullable RuntimeException interruption;
+
+    WholeWrite(EntryExecution execution, ChangedKeyspace keyspace, WriteLimits limits,
+            WriteHost host, Work work) {
+        this.execution = execution;
+        this.keyspace = keyspace;
+        this.limits = limits;
+        this.host = host;
+        this.work = work;
+        this.stepsBefore = work.steps() + execution.callSteps();
+        this.rowBytesBefore = keyspace.changedBytes();
+        this.rowsBefore = keyspace.changedRows();
+    }
+
+    /// Whether the changes must be taken back, although the write has an outcome.
+    boolean isDiscarded() {
+        return isDiscarded;
+    }
+
+    /// Whether only commands that [remove data][Command#onlyRemoves] have changed something.
+    boolean hasOnlyRemoved() {
+        return hasOnlyRemoved;
+    }
+
+    /// @throws WorkLimitException if the write exceeds a limit
+    /// @throws TurnOverException  if it has used up its budget
+    Outcome perform(Command command, ProgramRunner runner) {
+        boolean hasSteps = command instanceof Command.Transaction
+                || command instanceof Command.Program;
+        execution.setReturnsLongStrings(hasSteps);
+        keyspace.limitChanges(rowsBefore + limits.rowsMax(),
+                rowBytesBefore + limits.rowBytesMax());
+        try {
+            return switch (command) {
+                case Command.Transaction transaction -> performAll(transaction);
+                case Command.Program(var code) -> run(runner, code);
+                default -> change(command);
+            };
+        } finally {
+            keyspace.limitChanges(Integer.MAX_VALUE, Long.MAX_VALUE);
+        }
+    }
+
+    private Outcome change(Command command) {
+        long writes = keyspace.rowWrites();
+        long touched = keyspace.touchedBytes();
+        var outcome = execution.perform(command);
+        if (keyspace.rowWrites() != writes) hasOnlyRemoved &= command.onlyRemoves();
+        work.addBytes(keyspace.touchedBytes() - touched);
+        return outcome;
+    }
+
+    private Outcome performStep(Step step) {
+        work.add(STEP_STEPS);
+        var outcome = switch (step) {
+            case Command.Plain command -> change(command);
+            case Read.Plain read -> execution.answer(read);
+        };
+        return outcome;
+    }
+
+    private Outcome performAll(Command.Transaction transaction) {
+        var changed = execution.changedWatch(transaction);
+        if (changed != null) return changed;
+        var outcomes = new ArrayList<Outcome>(transaction.steps().size());
+        long bytes = 0;
+        for (var step : transaction.steps()) {
+            var outcome = EntryExecution.isWatch(step)
+                    ? applied(Result.Done.DONE)
+                    : performStep(step);
+            if (outcome instanceof Outcome.Refused(Refusal.OverLimit over))
+                throw new WorkLimitException(over);
+            bytes += outcome.valueBytes();
+            requireFits(bytes);
+            outcomes.add(outcome);
+        }
+        return applied(new Result.Steps(outcomes));
+    }
+
+    private void requireFits(long replyBytes) {
+        if (replyBytes <= limits.bytesMax()) return;
+        throw new WorkLimitException(
+                new Refusal.OverLimit(Subject.ANSWER, replyBytes, limits.bytesMax(), "bytes"));
+    }
+
+    private Outcome applied(Result result) {
+        return new Outcome.Applied(result, keyspace.revision());
+    }
+
+    // A program.
+
+    private Outcome run(ProgramRunner runner, Bytes code) {
+        var revision = keyspace.revision();
+        Bytes output;
+        try {
+            output = runner.run(code, this);
+        } catch (RuntimeException failed) {
+            if (interruption != null) throw interruption;
+            isDiscarded = true;
+            return new Outcome.Refused(
+                    new Refusal.Malformed("the program has failed: " + failed.getMessage()));
+        }
+        if (interruption != null) throw interruption;
+        requireFits(output.length());
+        return new Outcome.Applied(new Result.Output(output),
+                isDiscarded ? revision : keyspace.revision());
+    }
+
+    /// Runs a method of the draft, and notes an exception that ends the program.
+    private <T extends @Nullable Object> T guarded(Supplier<T> task) {
+        if (interruption != null) throw interruption;
+        try {
+            return task.get();
+        } catch (TurnOverException | WorkLimitException | StorageException ends) {
+            interruption = ends;
+            throw ends;
+        }
+    }
+
+    @Override
+    public Outcome perform(Step step) {
+        if (isDiscarded) throw new IllegalStateException("the changes were discarded");
+        var refusal = step instanceof Command command
+                ? limits.requests().check(command)
+                : step.check(limits.requests());
+        return refusal != null ? new Outcome.Refused(refusal) : guarded(() -> performStep(step));
+    }
+
+    @Override
+    public void discard() {
+        isDiscarded = true;
+    }
+
+    @Override
+    public void addSteps(long steps) {
+        guarded(() -> {
+            work.add(steps);
+            return null;
+        });
+    }
+
+    @Override
+    public long steps() {
+        return work.steps() + execution.callSteps() - stepsBefore;
+    }
+
+    @Override
+    public long stepsMax() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public int bytesMax() {
+        return limits.bytesMax();
+    }
+
+    @Override
+    public <T extends @Nullable Object> T withLoop(Supplier<T> task) {
+        return guarded(() -> host.withLoop(task));
+    }
+
+    @Override
+    public boolean publish(Bytes channel, Bytes message) {
+        return guarded(() -> {
+            work.add(MESSAGE_STEPS);
+            return execution.publish(channel, message);
+        });
+    }
+
+    @Override
+    public Result.TypedPage scan(Read.ScanDatabase scan) {
+        var refusal = scan.check(limits.requests());
+        if (refusal != null) throw new IllegalArgumentException(refusal.toString());
+        return guarded(() -> {
+            var page = keyspace.over(host.view()).page(scan);
+            work.add((long) STEP_STEPS * (1 + page.keys().size()));
+            return page;
+        });
+    }
+}

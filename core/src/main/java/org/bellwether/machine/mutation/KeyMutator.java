@@ -1,0 +1,175 @@
+package org.bellwether.machine.mutation;
+
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyChange.Kind;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Versioned;
+import org.bellwether.machine.keyspace.ChangeNotifier;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
+import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.UploadedPieces;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the [direct][Mutation.Direct] mutations, and reports them to the followers of the changes.
+/// The node that executes a command and those that replay it use the same code.
+public final class KeyMutator {
+    private static final Mutation.Direct ADVANCE = new Mutation.Advance();
+
+    private final ChangedKeyspace keyspace;
+    private final ChangeNotifier notifier;
+    private final @Nullable Journal journal;
+
+    /// @param journal gets the mutations that have an effect; null if none are recorded
+    public KeyMutator(ChangedKeyspace keyspace, @Nullable Journal journal) {
+        this.keyspace = keyspace;
+        this.notifier = keyspace.notifier();
+        this.journal = journal;
+    }
+
+    /// Ends a command that has changed something.
+    public void advance() {
+        apply(ADVANCE);
+    }
+
+    /// @return whether the mutation has done what it says. A mutation of whole databases reports
+    ///         that by its revision, and returns false
+    public boolean apply(Mutation.Direct mutation) {
+        long writes = keyspace.rowWrites();
+        boolean isDone = perform(mutation);
+        if (journal != null && (isDone || keyspace.rowWrites() != writes)) journal.add(mutation);
+        return isDone;
+    }
+
+    /// Applies a [Mutation.RemoveDue], and returns the keys whose timers are due.
+    public List<Location> removeDue(List<Bytes> rowKeys) {
+        if (journal != null) journal.add(new Mutation.RemoveDue(rowKeys));
+        return keyspace.removeDue(rowKeys);
+    }
+
+    private boolean perform(Mutation.Direct mutation) {
+        switch (mutation) {
+            case Mutation.Put put -> {
+                return put(put);
+            }
+            case Mutation.Advance _ -> keyspace.advance();
+            case Mutation.Edit edit -> edit(edit);
+            case Mutation.Delete(var key) -> {
+                return delete(key);
+            }
+            case Mutation.Expire(var key, long deadline) -> {
+                return expire(key, deadline);
+            }
+            case Mutation.Rename(var key, var to) -> {
+                return rename(key, new Location(key.database(), to));
+            }
+            case Mutation.Copy(var key, var to) -> {
+                return copy(key, new Location(key.database(), to));
+            }
+            case Mutation.AddToUpload(var piece) -> {
+                return UploadedPieces.add(keyspace, piece);
+            }
+            case Mutation.FinishUpload finish -> {
+                var pieces = UploadedPieces.take(keyspace, finish.id());
+                return pieces != null && set(finish.key(), new RowValue(pieces, true),
+                        finish.deadline(), finish.setsExpiry());
+            }
+            case Mutation.DropUpload(var id) -> {
+                UploadedPieces.discard(keyspace, id);
+                return false;
+            }
+            case Mutation.Clear _ -> {
+                keyspace.clear();
+                return false;
+            }
+            case Mutation.Flush(int database) -> {
+                keyspace.flush(database);
+                return false;
+            }
+            case Mutation.Swap(int one, int other) -> {
+                keyspace.swap(one, other);
+                return false;
+            }
+            case Mutation.RemoveDue(var rowKeys) -> keyspace.removeDue(rowKeys);
+            case Mutation.Publish(var channel, var message) -> notifier.publish(channel, message);
+        }
+        return true;
+    }
+
+    private boolean put(Mutation.Put put) {
+        var value = put.inPieces() && !keyspace.now().isPast(put.deadline())
+                ? new RowValue(LongStrings.store(keyspace, put.value()), true)
+                : new RowValue(put.value(), false);
+        return set(put.key(), value, put.deadline(), put.setsExpiry());
+    }
+
+    private boolean set(Location key, RowValue value, long deadline, boolean setsExpiry) {
+        keyspace.release(stored(key));
+        boolean isChanged = write(key, value, deadline);
+        if (isChanged && notifier.isCollecting())
+            notifier.set(key, next(), stored(key), setsExpiry);
+        return isChanged;
+    }
+
+    private void edit(Mutation.Edit edit) {
+        var key = edit.key();
+        var current = stored(key);
+        keyspace.release(current);
+        write(key, new RowValue(edit.patch().applyTo(Patch.baseIn(current)), false),
+                current == null ? Versioned.NEVER : current.expires());
+        notifier.add(edit.kind(), key, next(), stored(key));
+    }
+
+    private boolean delete(Location key) {
+        keyspace.release(stored(key));
+        boolean existed = keyspace.unlink(key.database(), key.key());
+        if (existed) notifier.add(Kind.DELETED, key, next(), null);
+        return existed;
+    }
+
+    private boolean expire(Location key, long deadline) {
+        var current = stored(key);
+        if (current == null) return false;
+        write(key, RowValue.of(current), deadline);
+        notifier.expiryChanged(key, next(), stored(key));
+        return true;
+    }
+
+    private boolean rename(Location from, Location to) {
+        if (!transfer(from, to)) return false;
+        keyspace.unlink(from.database(), from.key());
+        notifier.add(Kind.RENAMED_FROM, from, next(), null);
+        notifier.add(Kind.RENAMED_TO, to, next(), stored(to));
+        return true;
+    }
+
+    /// Two keys must not share the blocks of a collection.
+    private boolean copy(Location from, Location to) {
+        if (CollectionRow.isIn(stored(from)) || !transfer(from, to)) return false;
+        notifier.add(Kind.COPIED_TO, to, next(), stored(to));
+        return true;
+    }
+
+    /// Gives a key the row of another one.
+    private boolean transfer(Location from, Location to) {
+        var source = stored(from);
+        if (source == null || from.equals(to)) return false;
+        keyspace.release(stored(to));
+        return write(to, RowValue.of(source), source.expires());
+    }
+
+    private @Nullable Versioned stored(Location key) {
+        return keyspace.stored(key.database(), key.key());
+    }
+
+    private boolean write(Location key, RowValue value, long deadline) {
+        return keyspace.write(key.database(), key.key(), value, deadline);
+    }
+
+    private Revision next() {
+        return keyspace.revision().next();
+    }
+}

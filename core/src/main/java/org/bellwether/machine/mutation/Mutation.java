@@ -1,0 +1,130 @@
+package org.bellwether.machine.mutation;
+
+import java.util.List;
+import java.util.UUID;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyChange;
+import org.bellwether.api.KeyEvent;
+import org.bellwether.api.Upload;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.tree.Element;
+
+/// One operation on keys or elements, as the log carries it under version 5 of the rules. The leader
+/// records them while it executes a write, and the other nodes replay them.
+///
+/// They name keys and elements, never blocks, and each is defined on any state. So a leader with
+/// wrong tables can write wrong values, but cannot break the trees of a healthy replica (ADR 21).
+/// Their effects and their encoding are rules: see `docs/formats.md`.
+public sealed interface Mutation {
+    /// Takes effect at once; see [KeyMutator].
+    sealed interface Direct extends Mutation {}
+
+    /// Belongs to a command on collections, and takes effect with the next [Commit].
+    sealed interface Staged extends Mutation {}
+
+    /// A mutation of one key.
+    sealed interface OfKey extends Mutation {
+        Location key();
+    }
+
+    /// A mutation of the collection in a key. If the key holds something else, it first gets an
+    /// empty collection of this type. Positions outside the collection are moved to its end.
+    sealed interface OfCollection extends Staged, OfKey {
+        ValueType type();
+    }
+
+    // Strings, and keys of any type. They get the revision of the next `Advance`.
+
+    /// @param setsExpiry whether the deadline is new, and so has an event
+    /// @param inPieces   whether the value is stored as a long string
+    record Put(Location key, Bytes value, long deadline, boolean setsExpiry,
+            boolean inPieces) implements Direct, OfKey {}
+
+    /// Changes a string, and keeps its deadline.
+    ///
+    /// @param kind one of [MutationCodes#EDITS]
+    record Edit(Location key, KeyChange.Kind kind, Patch patch) implements Direct, OfKey {}
+
+    record Delete(Location key) implements Direct, OfKey {}
+
+    record Expire(Location key, long deadline) implements Direct, OfKey {}
+
+    record Rename(Location key, Bytes to) implements Direct, OfKey {}
+
+    /// Copies a string that is one row.
+    record Copy(Location key, Bytes to) implements Direct, OfKey {}
+
+    /// See [Upload.Piece].
+    record AddToUpload(Upload.Piece piece) implements Direct {}
+
+    record FinishUpload(Location key, UUID id, long deadline,
+            boolean setsExpiry) implements Direct, OfKey {}
+
+    record DropUpload(UUID id) implements Direct {}
+
+    /// Ends a command that has changed keys directly.
+    record Advance() implements Direct {}
+
+    // Whole databases and expiry. These take a revision themselves.
+
+    record Clear() implements Direct {}
+
+    record Flush(int database) implements Direct {}
+
+    record Swap(int one, int other) implements Direct {}
+
+    /// See [ChangedKeyspace#removeDue].
+    record RemoveDue(List<Bytes> rowKeys) implements Direct {}
+
+    record Publish(Bytes channel, Bytes message) implements Direct {}
+
+    // Collections as a whole.
+
+    /// Gives up the collection of a key.
+    record Discard(Location key) implements Staged, OfKey {}
+
+    /// Gives a key an empty collection.
+    record Create(Location key, ValueType type) implements Staged, OfKey {}
+
+    record Move(Location key, int database) implements Staged, OfKey {}
+
+    record Duplicate(Location key, Location target) implements Staged, OfKey {}
+
+    // Elements: the methods of `Tree`.
+
+    record PutElement(Location key, ValueType type, Element element) implements OfCollection {}
+
+    record RemoveElement(Location key, ValueType type, Bytes element) implements OfCollection {}
+
+    record InsertAt(Location key, ValueType type, long position,
+            Bytes value) implements OfCollection {}
+
+    record SetAt(Location key, ValueType type, long position,
+            Bytes value) implements OfCollection {}
+
+    record RemoveRange(Location key, ValueType type, long from, long to) implements OfCollection {}
+
+    /// Replaces all elements.
+    record Load(Location key, ValueType type, List<Element> elements) implements OfCollection {}
+
+    // The end of a command: what each changed key holds, in the order of their commit.
+
+    /// @param patch for the string that the key had before the command
+    record StoreString(Location key, Patch patch, long deadline) implements Staged, OfKey {}
+
+    /// The other components are those of a [CollectionRow].
+    record StoreCollection(Location key, ValueType type, boolean isLarge, long timer,
+            long[] numbers, long deadline) implements OfCollection {}
+
+    record StoreNothing(Location key) implements Staged, OfKey {}
+
+    /// See [KeyEvent].
+    record Announce(Location key, char group, String name) implements Staged, OfKey {}
+
+    /// @param changesContents false if only the form of collections has changed, which takes no
+    ///                        revision
+    record Commit(boolean changesContents) implements Staged {}
+}

@@ -1,0 +1,91 @@
+package org.bellwether.node.writes;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.bellwether.machine.FinishedEntry;
+import org.bellwether.machine.Layers;
+import org.bellwether.machine.Machine;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.raft.Event;
+import org.bellwether.raft.Raft;
+import org.bellwether.storage.Storage;
+import org.jspecify.annotations.Nullable;
+
+/// The entries that a leader appends in one term, each with its layer. It is the only way into the
+/// log for anything that changes rows, so the [Layers] are the state at the end of the log.
+///
+/// An entry can lack a layer: it is from before version 5, it travels in pieces, or the layers were
+/// dropped. Then the leader executes nothing until that entry is applied.
+final class LayeredLog {
+    private final Machine machine;
+    private final Storage storage;
+    private final NodeContext context;
+    private final Layers layers;
+    /// The index of each layer's entry.
+    private final Deque<Long> indexes = new ArrayDeque<>();
+    private long lastWithoutLayer;
+
+    LayeredLog(LocalState state, NodeContext context, Raft core) {
+        this.machine = state.machine();
+        this.storage = state.storage();
+        this.context = context;
+        this.layers = new Layers(machine, storage);
+        this.lastWithoutLayer = core.last().index();
+    }
+
+    /// Whether the [#layers] are the state at the end of the log.
+    boolean isComplete() {
+        return storage.appliedIndex() >= lastWithoutLayer;
+    }
+
+    Layers layers() {
+        return layers;
+    }
+
+    /// A sole voter may apply the entry before this returns.
+    ///
+    /// @param layer null if the entry has none
+    void append(Raft core, byte[] payload, @Nullable FinishedEntry layer) {
+        long index = core.last().index() + 1;
+        if (layer == null) {
+            lastWithoutLayer = index;
+        } else {
+            layers.add(layer);
+            indexes.addLast(index);
+        }
+        context.handle(new Event.Propose(List.of(payload)));
+    }
+
+    void appendMarker(Raft core, byte[] marker) {
+        append(core, marker, isComplete() ? machine.layerOf(layers, marker) : null);
+    }
+
+    /// Applies a committed entry by its layer.
+    ///
+    /// @return false if it has none that fits
+    boolean commitLayer(long index) {
+        return hasLayer(index) && machine.commitLayer(index, layers.oldest());
+    }
+
+    private boolean hasLayer(long index) {
+        return !indexes.isEmpty() && indexes.getFirst() == index;
+    }
+
+    /// An entry was applied, by its layer or from its payload.
+    ///
+    /// @return false if the tables differ from the layer
+    boolean applied(long index) {
+        if (!hasLayer(index)) return true;
+        indexes.removeFirst();
+        return layers.removeOldest();
+    }
+
+    /// Drops all layers, because the tables below them have changed in another way.
+    void dropLayers(long lastIndex) {
+        layers.clear();
+        indexes.clear();
+        lastWithoutLayer = lastIndex;
+    }
+}

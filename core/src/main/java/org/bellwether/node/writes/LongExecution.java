@@ -1,0 +1,94 @@
+package org.bellwether.node.writes;
+
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.ProgramRunner;
+import org.bellwether.machine.Layers;
+import org.bellwether.machine.OpenEntry;
+import org.bellwether.machine.WriteHost;
+import org.bellwether.machine.call.CallTable;
+import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.node.config.Slicing;
+import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.state.LongWork;
+import org.bellwether.storage.RowReader;
+import org.bellwether.storage.View;
+import org.jspecify.annotations.Nullable;
+
+/// One write that the leader executes off the loop, in an entry of its own.
+final class LongExecution implements WriteHost {
+    final PendingWrite write;
+    private final Layers layers;
+    private final LongWork<Done> thread;
+    private final TurnBudget budget;
+    private final long beganNanos;
+    private int slices;
+    /// Used by the thread only.
+    private @Nullable View view;
+
+    record Done(OpenEntry entry, Outcome outcome) {}
+
+    LongExecution(PendingWrite write, Layers layers, Slicing slicing, long nowNanos) {
+        this.write = write;
+        this.layers = layers;
+        this.thread = new LongWork<>(layers, slicing);
+        this.budget = thread.budget();
+        this.beganNanos = nowNanos;
+    }
+
+    /// @param open makes the entry, with this object as its host
+    void start(Supplier<OpenEntry> open, CallTable calls, ProgramRunner runner) {
+        thread.start(() -> {
+            try {
+                var entry = open.get();
+                var outcome = entry.perform(write.decode(calls), runner);
+                entry.prepare();
+                return new Done(entry, outcome);
+            } finally {
+                if (view != null) view.close();
+            }
+        });
+    }
+
+    /// See [LongWork#runSlice].
+    @Nullable
+    Done runSlice() {
+        slices++;
+        return thread.runSlice();
+    }
+
+    /// Whether the write has needed more than one slice, and the turn that takes the result.
+    boolean wasLong() {
+        return slices > 2;
+    }
+
+    Duration elapsed(long nowNanos) {
+        return Duration.ofNanos(nowNanos - beganNanos);
+    }
+
+    void cancel() {
+        thread.cancel();
+    }
+
+    @Override
+    public RowReader rows() {
+        return thread;
+    }
+
+    @Override
+    public TurnBudget budget() {
+        return budget;
+    }
+
+    @Override
+    public <T extends @Nullable Object> T withLoop(Supplier<T> task) {
+        return thread.withLoop(task);
+    }
+
+    @Override
+    public View view() {
+        if (view == null) view = thread.withLoop(layers::prepareView).get();
+        return view;
+    }
+}

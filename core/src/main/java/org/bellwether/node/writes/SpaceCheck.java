@@ -1,0 +1,57 @@
+package org.bellwether.node.writes;
+
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
+import org.bellwether.log.LogStore;
+import org.bellwether.machine.MutationPayload;
+import org.bellwether.machine.OpenEntry;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.storage.RowStorage;
+import org.jspecify.annotations.Nullable;
+
+/// Decides whether the leader has the space for a write that it has just executed.
+final class SpaceCheck {
+    /// A long value can take twice its length of the heap.
+    private static final int HEAP_PER_BYTE = 2;
+    private static final Outcome NO_MEMORY = new Outcome.Refused(new Refusal.StorageFull(
+            "the leader has no memory for so large a write; deletes and reads still work"));
+    static final Outcome NO_PIECES = new Outcome.Refused(new Refusal.StorageFull(
+            "the leader has no space for so large a write; smaller deletes and reads still work"));
+
+    private final NodeContext context;
+    private final RowStorage storage;
+
+    SpaceCheck(NodeContext context, RowStorage storage) {
+        this.context = context;
+        this.storage = storage;
+    }
+
+    /// Whether any write is accepted. Otherwise the rest of the space is reserved for deletes.
+    boolean hasRoom() {
+        return context.logHasRoom() && storage.hasRoom();
+    }
+
+    /// Whether the entry may not fit into tables in memory, beside those that are not applied yet.
+    /// An entry that does not fit would block all deletes behind it.
+    boolean isTight(OpenEntry entry, long appendedBytes) {
+        return entry.hasChanged() && !entry.hasOnlyRemoved()
+                && HEAP_PER_BYTE * (appendedBytes + entry.rowBytes()) > storage.roomBytes();
+    }
+
+    /// Returns the outcome that refuses the entry's last write, or null.
+    ///
+    /// @param hasRoom see [#hasRoom]
+    @Nullable
+    Outcome refusal(OpenEntry entry, boolean hasRoom) {
+        if (!entry.hasChanged()) return null;
+        if (!hasRoom) {
+            if (!entry.hasOnlyRemoved()) return ReservedSpace.NO_DATA;
+            if (entry.needsPieces()) return NO_PIECES;
+            long record = LogStore.recordBytes(MutationPayload.HEADER_BYTES + (int) entry.bytes());
+            if (!context.logHasRoomFor(record)) return ReservedSpace.NO_LOG;
+        }
+        long bytes = (entry.hasOnlyRemoved() ? 0 : entry.rowBytes())
+                + (entry.needsPieces() ? entry.bytes() : 0);
+        return bytes > 0 && bytes > storage.roomBytes() ? NO_MEMORY : null;
+    }
+}

@@ -1,0 +1,132 @@
+package org.bellwether.node.writes;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Outcome.Busy;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.requests.PendingCall;
+import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.raft.Position;
+import org.bellwether.raft.Raft;
+import org.bellwether.storage.AppliedState;
+
+/// Executed writes that have changed nothing, such as failed attempts at a lock. They take no entry
+/// and no sync, but their outcomes show the state at the end of the leader's log. So they wait for two
+/// proofs, like a linearizable read:
+///
+/// * That state exists: the last entry before them is committed.
+/// * It was the latest one: a majority has answered this leader after they arrived, either by a round
+///   of heartbeats or by committing a later entry of the same term.
+///
+/// Without these proofs they are *overloaded*, never *not the leader*. A node would forward them
+/// again, and a failed `SETNX` could then take effect after the `DEL` behind it (ADR 13).
+final class UnchangedWrites {
+    private static final Outcome NOT_CONFIRMED = new Outcome.Overloaded(Busy.NO_LEADER,
+            "no majority confirmed the leader; the write has changed nothing");
+
+    private final NodeContext context;
+    private final AppliedState tables;
+    private final LeaderReads reads;
+    private final Deque<Batch> batches = new ArrayDeque<>();
+    private long bytes;
+
+    private static final class Batch {
+        /// The end of the log when the writes were executed.
+        final Position after;
+        final List<PendingWrite> writes;
+        final long bytes;
+        boolean isConfirmed;
+
+        Batch(Position after, List<PendingWrite> writes, long bytes) {
+            this.after = after;
+            this.writes = writes;
+            this.bytes = bytes;
+        }
+    }
+
+    UnchangedWrites(NodeContext context, AppliedState tables, LeaderReads reads) {
+        this.context = context;
+        this.tables = tables;
+        this.reads = reads;
+    }
+
+    boolean isWaiting() {
+        return !batches.isEmpty();
+    }
+
+    /// Returns the memory of the waiting outcomes.
+    long bytes() {
+        return bytes;
+    }
+
+    /// Whether writes wait that no entry follows.
+    boolean areLast(Raft core) {
+        return !batches.isEmpty() && batches.getLast().after.equals(core.last());
+    }
+
+    void add(Raft core, List<PendingWrite> writes, long heldBytes) {
+        var batch = new Batch(core.last(), writes, heldBytes);
+        batches.addLast(batch);
+        bytes += heldBytes;
+        reads.confirm(outcome -> confirmed(batch, outcome));
+    }
+
+    private void confirmed(Batch batch, Outcome outcome) {
+        var core = context.core();
+        if (core == null || !core.leads() || core.term() != batch.after.term()) return;
+        batch.isConfirmed = true;
+        if (!(outcome instanceof Outcome.Applied)) PendingCall.answerAll(batch.writes, outcome);
+        applied(new Position(core.term(), tables.appliedIndex()));
+    }
+
+    /// Called before the callers of an applied entry get their outcomes, which keeps all in order.
+    void applying(Position at) {
+        while (!batches.isEmpty()) {
+            var first = batches.getFirst();
+            if (at.term() > first.after.term()) {
+                PendingCall.answerAll(removeFirst(), NOT_CONFIRMED);
+            } else if (at.index() > first.after.index()) {
+                answerFirst();
+            } else {
+                return;
+            }
+        }
+    }
+
+    void applied(Position at) {
+        applying(at);
+        while (!batches.isEmpty() && batches.getFirst().isConfirmed
+                && batches.getFirst().after.equals(at))
+            answerFirst();
+    }
+
+    private void answerFirst() {
+        for (var write : removeFirst())
+            write.answer(Objects.requireNonNull(write.outcome));
+    }
+
+    private List<PendingWrite> removeFirst() {
+        var first = batches.removeFirst();
+        bytes -= first.bytes;
+        return first.writes;
+    }
+
+    void forEach(Consumer<PendingWrite> action) {
+        for (var batch : batches)
+            batch.writes.forEach(action);
+    }
+
+    void expire(long nowNanos) {
+        for (var batch : List.copyOf(batches))
+            PendingCall.expire(batch.writes, nowNanos, NOT_CONFIRMED);
+    }
+
+    void abandon() {
+        while (!batches.isEmpty())
+            PendingCall.answerAll(removeFirst(), NOT_CONFIRMED);
+    }
+}

@@ -1,0 +1,441 @@
+package org.bellwether.node.writes;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Predicate;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.Refusal;
+import org.bellwether.log.LogStore;
+import org.bellwether.machine.Machine;
+import org.bellwether.machine.MutationPayload;
+import org.bellwether.machine.OpenEntry;
+import org.bellwether.machine.WriteLimits;
+import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.machine.tree.TurnOverException;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.config.Slicing;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.loop.Loop;
+import org.bellwether.node.membership.LeaderTerm;
+import org.bellwether.node.requests.PendingCall;
+import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.raft.Position;
+import org.bellwether.raft.Raft;
+import org.bellwether.storage.RowReader;
+import org.bellwether.storage.Stamp;
+import org.bellwether.storage.Storage;
+import org.jspecify.annotations.Nullable;
+
+/// Executes the waiting writes on the leader, each once and in their order, and appends their
+/// mutations (ADR 21). It lives for one term.
+///
+/// A write runs on the loop. If that takes too long, it starts again as a [LongExecution]. If its
+/// mutations are too large for an entry, they become a [PiecedEntry]. Later writes wait meanwhile;
+/// heartbeats and reads go on.
+final class WriteExecutor {
+    private static final long TURN_NANOS = Limits.TURN_CALL_TIME.toNanos();
+    /// Decoding a larger command takes too long for the loop.
+    private static final int LOOP_COMMAND_BYTES_MAX = 2 * 1024 * 1024;
+    private static final int TURN_PIECES_MAX = 4;
+    private static final Outcome KILLED = new Outcome.Refused(
+            new Refusal.Rejected("ERR Script killed by user with SCRIPT KILL..."));
+    private static final Outcome LATE = new Outcome.Overloaded(Busy.FULL,
+            "the leader did not finish the write in time; it has changed nothing");
+
+    private final Parts parts;
+    private final Machine machine;
+    private final Storage storage;
+    private final NodeContext context;
+    private final Loop loop;
+    private final LeaderTerm leading;
+    private final LayeredLog log;
+    private final SpaceCheck space;
+    private @Nullable LongExecution running;
+    private @Nullable PiecedEntry pieces;
+    /// Expired keys that could not be removed during long work.
+    private @Nullable List<Bytes> dueKeys;
+    /// Long programs come in series, as in a batch job. A try on the loop would be wasted for each.
+    private boolean expectsLong;
+    /// Whether the loop must serve its connections before this goes on.
+    private boolean isResting;
+    private long busyNanos;
+    private long busySinceNanos;
+
+    /// What outlives a term.
+    record Parts(NodeSettings settings, Slicing slicing, Loop loop, LocalState state,
+            NodeContext context, Inbox inbox, AppendedWrites appended, UnchangedWrites unchanged) {}
+
+    WriteExecutor(Parts parts, Raft core, LeaderTerm leading) {
+        this.parts = parts;
+        this.machine = parts.state.machine();
+        this.storage = parts.state.storage();
+        this.context = parts.context;
+        this.loop = parts.loop;
+        this.leading = leading;
+        this.log = new LayeredLog(parts.state, context, core);
+        this.space = new SpaceCheck(context, storage);
+    }
+
+    /// Whether a long or a large write is under way.
+    boolean isBusy() {
+        return running != null || pieces != null;
+    }
+
+    private boolean isReady() {
+        return !isBusy() && log.isComplete();
+    }
+
+    /// Returns the memory of the writes that are executed and not answered.
+    private long pendingBytes() {
+        return parts.appended.work() + parts.unchanged.bytes();
+    }
+
+    /// Executes waiting writes for one entry.
+    ///
+    /// @param onlyForwarded whether the writes of this node's own clients must wait
+    /// @return whether it has executed any
+    boolean execute(Raft core, boolean onlyForwarded) {
+        if (!isReady() || isResting
+                || pendingBytes() >= parts.settings.limits().uncommittedBytesMax())
+            return false;
+        if (dueKeys != null) return removeDue(core, leading.stamp(), dueKeys);
+        var taken = take(onlyForwarded);
+        if (taken.isEmpty()) return false;
+        long began = loop.nanoTime();
+        var callers = new ArrayList<PendingWrite>();
+        if (isLong(taken.getFirst())) {
+            start(taken.removeFirst());
+            parts.inbox.putFirst(taken);
+            return true;
+        }
+        var entry = openOnLoop(leading.stamp(), parts.slicing.budget(loop));
+        boolean hasRoom = space.hasRoom();
+        boolean isOver = false;
+        while (!taken.isEmpty() && perform(entry, taken.getFirst(), callers, hasRoom)) {
+            taken.removeFirst();
+            isOver = loop.nanoTime() - began >= TURN_NANOS;
+            if (isOver || entry.isFull()) break;
+            if (taken.isEmpty()) taken = take(onlyForwarded);
+        }
+        parts.inbox.putFirst(taken);
+        busyNanos += loop.nanoTime() - began;
+        // A write that waits for memory gets its next turn when an entry is applied.
+        boolean waitsForMemory = callers.isEmpty() && !taken.isEmpty()
+                && !isLong(taken.getFirst()) && pendingBytes() > 0;
+        if (!waitsForMemory && (isOver || !taken.isEmpty() || !parts.inbox.isEmpty())) rest();
+        append(core, entry, callers);
+        return !callers.isEmpty();
+    }
+
+    /// Takes the next few writes, and prefetches their rows.
+    private Deque<PendingWrite> take(boolean onlyForwarded) {
+        int[] left = {RowReader.PREFETCH_MAX};
+        Predicate<PendingWrite> fits = write -> {
+            if (write.isLoading) left[0] = 0;
+            return left[0]-- > 0;
+        };
+        var taken = onlyForwarded
+                ? parts.inbox.takeForwardedWhile(fits)
+                : parts.inbox.takeWhile(fits);
+        if (taken.size() > 1) {
+            var keys = new ArrayList<Bytes>(taken.size());
+            for (var write : taken) {
+                var command = write.ifSmall();
+                if (command != null) keys.addAll(command.keys());
+            }
+            storage.prefetch(keys);
+        }
+        return new ArrayDeque<>(taken);
+    }
+
+    private boolean isLong(PendingWrite write) {
+        return write.isLong || write.command.length > LOOP_COMMAND_BYTES_MAX
+                || expectsLong && write.program != null;
+    }
+
+    private OpenEntry openOnLoop(Stamp stamp, TurnBudget budget) {
+        return machine.open(log.layers(), stamp, limits(), new LoopHost(log.layers(), budget))
+                .get();
+    }
+
+    private WriteLimits limits() {
+        return new WriteLimits(context.writeLimits(),
+                Math.min(parts.slicing.pieceBytes(), parts.settings.limits().valueBytesMax()));
+    }
+
+    /// @return false if the write must wait for the next entry
+    private boolean perform(OpenEntry entry, PendingWrite write, List<PendingWrite> callers,
+            boolean hasRoom) {
+        if (isLong(write)) return false;
+        Outcome outcome;
+        try {
+            outcome = entry.perform(write.decode(machine.calls()), context.programRunner());
+        } catch (TurnOverException tooLong) {
+            write.isLong = true;
+            return false;
+        }
+        if ((pendingBytes() > 0 || !callers.isEmpty())
+                && space.isTight(entry, parts.appended.work())) {
+            entry.takeBack();
+            return false;
+        }
+        var noSpace = space.refusal(entry, hasRoom);
+        if (noSpace == null) {
+            executed(write, outcome, callers);
+        } else {
+            entry.takeBack();
+            write.answer(noSpace);
+        }
+        return true;
+    }
+
+    private static void executed(PendingWrite write, Outcome outcome, List<PendingWrite> callers) {
+        if (write.ack == Ack.LEADER && outcome instanceof Outcome.Refused) {
+            // Otherwise it would count as accepted.
+            write.answer(outcome);
+        } else {
+            write.outcome = outcome;
+            callers.add(write);
+        }
+    }
+
+    private void rest() {
+        if (isResting) return;
+        isResting = true;
+        loop.schedule(Duration.ZERO, () -> {
+            isResting = false;
+            context.scheduleTurn();
+        });
+    }
+
+    // The way into the log.
+
+    private void append(Raft core, OpenEntry entry, List<PendingWrite> callers) {
+        boolean isNeeded = entry.isNeeded();
+        // These acknowledgements are about an entry.
+        for (int i = 0; i < callers.size() && !isNeeded; i++)
+            isNeeded = callers.get(i).ack != Ack.QUORUM;
+        if (isNeeded) {
+            appendNeeded(core, entry, callers);
+        } else if (!callers.isEmpty()) {
+            parts.unchanged.add(core, callers, entry.heldBytes());
+        }
+    }
+
+    private void appendNeeded(Raft core, OpenEntry entry, List<PendingWrite> callers) {
+        var executed = entry.finish();
+        if (executed.layer() == null) {
+            pieces = new PiecedEntry(executed, callers);
+            busySinceNanos = loop.nanoTime();
+            rest();
+            return;
+        }
+        expect(core, callers, entry.heldBytes());
+        log.append(core, MutationPayload.whole(executed.stamp(), executed.mutations()),
+                executed.layer());
+    }
+
+    /// Lets callers wait for the next entry.
+    private void expect(Raft core, List<PendingWrite> callers, long heldBytes) {
+        if (callers.isEmpty()) return;
+        for (var write : callers)
+            write.work = 0;
+        callers.getFirst().work = heldBytes;
+        parts.appended.appended(new Position(core.term(), core.last().index() + 1), callers);
+    }
+
+    /// Appends an entry that removes expired keys, or only sets the clocks.
+    boolean removeDue(Raft core, Stamp stamp, List<Bytes> rowKeys) {
+        dueKeys = isReady() ? null : rowKeys;
+        if (dueKeys != null) return false;
+        var entry = openOnLoop(stamp, TurnBudget.unlimited());
+        entry.removeDue(rowKeys);
+        long record = LogStore.recordBytes(MutationPayload.HEADER_BYTES + (int) entry.bytes());
+        if (!context.logHasRoomFor(record)) return false;
+        appendNeeded(core, entry, List.of());
+        return true;
+    }
+
+    boolean appendMarker(Raft core, byte[] marker) {
+        if (isBusy()) return false;
+        log.appendMarker(core, marker);
+        return true;
+    }
+
+    /// Appends an entry without mutations, whose commit confirms the [UnchangedWrites] also under
+    /// the next leader.
+    void beforeTransfer(Raft core) {
+        if (!parts.unchanged.areLast(core) || !core.acceptsProposals() || !space.hasRoom()) return;
+        putBack();
+        if (isReady())
+            appendNeeded(core, openOnLoop(leading.stamp(), TurnBudget.unlimited()), List.of());
+    }
+
+    // Long and large writes.
+
+    private void start(PendingWrite write) {
+        busySinceNanos = loop.nanoTime();
+        var execution = new LongExecution(write, log.layers(), parts.slicing, busySinceNanos);
+        execution.start(machine.open(log.layers(), leading.stamp(), limits(), execution),
+                machine.calls(), context.programRunner());
+        running = execution;
+        rest();
+    }
+
+    /// Continues a long or a large write, for one turn of the loop.
+    void proceed(Raft core) {
+        if (isResting) return;
+        countBusyTime();
+        if (running != null) proceed(core, running);
+        else if (pieces != null) proceed(core, pieces);
+    }
+
+    private void proceed(Raft core, LongExecution execution) {
+        LongExecution.Done done;
+        try {
+            done = execution.runSlice();
+        } catch (TurnOverException outdated) {
+            putBack();
+            rest();
+            return;
+        }
+        if (done == null) {
+            checkTime(execution);
+            rest();
+        } else if (core.acceptsProposals() && !storage.isCongested()) {
+            finish(core, execution, done);
+            rest();
+        }
+    }
+
+    private void checkTime(LongExecution execution) {
+        boolean isProgram = execution.write.program != null;
+        long millisMax = isProgram
+                ? parts.settings.maintenance().programTime().toMillis()
+                : parts.settings.limits().timeoutMillisMax();
+        long millis = execution.elapsed(loop.nanoTime()).toMillis();
+        if (millis <= millisMax) return;
+        stop(execution, new Outcome.Refused(
+                new Refusal.OverLimit(isProgram ? "script" : "write", millis, millisMax, "ms")));
+    }
+
+    private void stop(LongExecution execution, Outcome outcome) {
+        execution.cancel();
+        running = null;
+        // The outcome shows nothing of the layers.
+        execution.write.answer(outcome);
+        context.scheduleTurn();
+    }
+
+    /// Stops the running program.
+    ///
+    /// @return false if there is none
+    boolean stopProgram() {
+        if (running == null || running.write.program == null) return false;
+        stop(running, KILLED);
+        return true;
+    }
+
+    private void finish(Raft core, LongExecution execution, LongExecution.Done done) {
+        if (pendingBytes() > 0 && space.isTight(done.entry(), parts.appended.work())) return;
+        running = null;
+        execution.cancel();
+        expectsLong = execution.wasLong() && execution.write.program != null;
+        var noSpace = space.refusal(done.entry(), space.hasRoom());
+        if (noSpace != null) {
+            execution.write.answer(noSpace);
+            return;
+        }
+        var callers = new ArrayList<PendingWrite>(1);
+        executed(execution.write, done.outcome(), callers);
+        append(core, done.entry(), callers);
+    }
+
+    private void proceed(Raft core, PiecedEntry entry) {
+        for (int i = 0; i < TURN_PIECES_MAX; i++) {
+            // Each commit and each heartbeat starts another turn.
+            if (!entry.equals(pieces) || !core.acceptsProposals()) return;
+            if (!space.hasRoom()) {
+                pieces = null;
+                PendingCall.answerAll(entry.callers, SpaceCheck.NO_PIECES);
+                break;
+            }
+            if (storage.isCongested()) return;
+            if (entry.isAtEnd()) {
+                pieces = null;
+                expect(core, entry.callers, 0);
+            }
+            log.append(core, entry.next(), null);
+        }
+        rest();
+    }
+
+    /// Returns the long or large write to the inbox. It has had no effect.
+    void putBack() {
+        var writes = takeBusy();
+        for (var write : writes)
+            write.outcome = null;
+        parts.inbox.putFirst(writes.stream().filter(write -> !write.isAnswered()).toList());
+    }
+
+    private List<PendingWrite> takeBusy() {
+        var writes = busyWrites();
+        if (running != null) running.cancel();
+        running = null;
+        pieces = null;
+        return writes;
+    }
+
+    /// Returns the callers of the long or large write.
+    List<PendingWrite> busyWrites() {
+        if (running != null) return List.of(running.write);
+        return pieces == null ? List.of() : pieces.callers;
+    }
+
+    /// Gives up a long or large write for which no caller waits any more.
+    void expire(long nowNanos) {
+        var writes = busyWrites();
+        if (writes.isEmpty() || !writes.stream().allMatch(write -> write.isOverdue(nowNanos)))
+            return;
+        PendingCall.answerAll(takeBusy(), LATE);
+    }
+
+    private void countBusyTime() {
+        long now = loop.nanoTime();
+        if (isBusy()) busyNanos += now - busySinceNanos;
+        busySinceNanos = now;
+    }
+
+    /// Returns the time that writes were executed or appended in pieces since the last call.
+    long takeBusyNanos() {
+        countBusyTime();
+        long nanos = busyNanos;
+        busyNanos = 0;
+        return nanos;
+    }
+
+    // Applied entries.
+
+    /// See [LayeredLog#commitLayer].
+    boolean commitLayer(long index) {
+        return log.commitLayer(index);
+    }
+
+    void applied(Raft core, long index) {
+        if (!log.applied(index)) dropLayers(core);
+    }
+
+    /// Called if the tables were replaced, or may be wrong.
+    void dropLayers(Raft core) {
+        putBack();
+        log.dropLayers(core.last().index());
+    }
+}

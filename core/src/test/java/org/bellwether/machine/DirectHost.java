@@ -1,0 +1,23 @@
+package org.bellwether.machine;
+
+import java.util.function.Supplier;
+import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.storage.View;
+
+/// Executes writes on the test's own thread, without a budget.
+public record DirectHost(Layers rows, TurnBudget budget) implements WriteHost {
+    public DirectHost(Layers rows) {
+        this(rows, TurnBudget.unlimited());
+    }
+
+    @Override
+    public <T> T withLoop(Supplier<T> task) {
+        return task.get();
+    }
+
+    /// The view stays open, which tables in memory allow.
+    @Override
+    public View view() {
+        return rows.prepareView().get();
+    }
+}
