@@ -594,6 +594,10 @@ public sealed interface Command extends StoreRequest
     /// program cannot be started on the data any more. The response is [Result.Done]. Only the leader accepts this command.
     record Upgrade() implements Change {}
 
+    /// Stops the [Program] that the leader is running, which changes nothing then. It does not wait
+    /// behind other writes. The response is [Result.Done], or [Result.Absent] if none runs.
+    record StopProgram() implements Change {}
+
     /// Replaces the cluster's security settings. The response is [Result.Done]. Another change in the meantime is a
     /// [Refusal.Conflict].
     ///

@@ -49,6 +49,7 @@ public final class CommandCodec {
     private static final int UPGRADE = 23;
     private static final int SET_SECURITY = 24;
     private static final int SET_SCRIPTS = 25;
+    private static final int STOP_PROGRAM = 26;
     private static final int UPLOAD_PIECE = 30;
     private static final int UPLOAD_FINISH = 31;
 
@@ -130,6 +131,7 @@ public final class CommandCodec {
             case Command.SetScripts(var next) -> into.u8(SET_SCRIPTS).i64(next.version())
                     .bytes(next.content());
             case Command.Upgrade _ -> into.u8(UPGRADE);
+            case Command.StopProgram _ -> into.u8(STOP_PROGRAM);
             case Command.SetSecurity(var next) -> into.u8(SET_SECURITY).i64(next.version())
                     .bytes(next.content());
             case Command.Transfer(var to) -> {
@@ -266,7 +268,7 @@ public final class CommandCodec {
             case UPLOAD_FINISH ->
                 new Upload.Finish(from.uuid(), from.i32(), from.u8(), readPut(from));
             case JOIN, REMOVE, MOVE, MOVE_WITH_RESP, SET_VOTERS, SET_LEASE_READS, TRANSFER,
-                    UPGRADE, SET_SECURITY, SET_SCRIPTS ->
+                    UPGRADE, SET_SECURITY, SET_SCRIPTS, STOP_PROGRAM ->
                 readChange(code, from);
             default -> readPlain(code, from, calls);
         };
@@ -296,6 +298,7 @@ public final class CommandCodec {
             case SET_LEASE_READS -> new Command.SetLeaseReads(from.bool());
             case TRANSFER -> new Command.Transfer(from.bool() ? from.node() : null);
             case UPGRADE -> new Command.Upgrade();
+            case STOP_PROGRAM -> new Command.StopProgram();
             case SET_SCRIPTS -> new Command.SetScripts(new ScriptRecord(from.i64(), from.bytes()));
             case SET_SECURITY -> new Command.SetSecurity(
                     new SecurityRecord(from.i64(), from.bytes()));

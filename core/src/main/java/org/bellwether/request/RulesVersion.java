@@ -46,6 +46,7 @@ public final class RulesVersion {
             case Command.SetSecurity _, Command.SetScripts _, Command.Program _ -> V4;
             case Upload.Piece _, Upload.Finish _, Read.Describe _, Read.Unchanged _ -> V4;
             case Read.Program _, Read.ScanDatabase _ -> V4;
+            case Command.StopProgram _ -> V5;
         };
     }
 

@@ -124,7 +124,7 @@ public final class Server implements AutoCloseable {
         this.http = new HttpServer(store, loop, BuildVersion.number(), new NodeSecurity(security,
                 tls, transport::isSecurelyLinked,
                 () -> ports().values().stream().mapToInt(ClientPort::openConnections).sum()));
-        var scripts = new RespScripts(store, security);
+        var scripts = new RespScripts(store, security, config.maintenance().programTime());
         node.runPrograms(scripts);
         var backend = new RespServer.Backend(store, store, store, scripts);
         this.resp = config.endpoints().resp().stream()

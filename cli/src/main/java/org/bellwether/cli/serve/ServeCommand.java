@@ -97,6 +97,10 @@ public final class ServeCommand implements Runnable {
             description = "Also keep entries that are younger than this, up to 1 GiB (default: 60s).")
     private Duration logKeepTime = Duration.ofMinutes(1);
 
+    @Option(names = "--script-time", paramLabel = "TIME", converter = Durations.class,
+            description = "Time after which this node, as the leader, stops a script and drops its writes (default: 5s).")
+    private Duration scriptTime = Limits.PROGRAM_TIME;
+
     @Option(names = "--http", paramLabel = "HOST:PORT",
             converter = Addresses.class,
             description = "Listening address for HTTP clients (default for a new node: 127.0.0.1:7401).")
@@ -358,6 +362,7 @@ public final class ServeCommand implements Runnable {
                             ? MemoryBudget.ofMachine(storage)
                             : MemoryBudget.of(memoryLimit, storage))
                     .withSnapshotRate(snapshotRate)
+                    .withScriptTime(scriptTime)
                     .withLogKeep(logKeep, logKeepTime);
             config = advertise.of(config).withBrowsers(httpHosts, httpOrigins);
             var password = respPasswordFile == null ? null : PasswordFile.ofPorts(respPasswordFile);

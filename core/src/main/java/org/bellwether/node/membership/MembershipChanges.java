@@ -189,7 +189,7 @@ public final class MembershipChanges {
                         ? new Decision.Append(membership.withScripts(next))
                         : new Decision.Refuse("the scripts were changed in the meantime");
             }
-            case Command.Transfer _, Command.Upgrade _ ->
+            case Command.Transfer _, Command.Upgrade _, Command.StopProgram _ ->
                 throw new IllegalArgumentException("this does not change the membership");
         };
     }

@@ -13,6 +13,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
 import org.bellwether.log.LogStore;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.CommandCodec;
@@ -29,6 +30,7 @@ import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.membership.Leadership;
 import org.bellwether.node.requests.Deadlines;
+import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.writes.v4.CommandEntries;
 import org.bellwether.raft.Event;
@@ -78,7 +80,8 @@ public final class Writes {
     private boolean moveRequested;
 
     public Writes(NodeSettings settings, Platform platform, LocalState state, Transport transport,
-            WriteOrder order, NodeContext context, EventLog events, ClusterMonitor cluster, Slicing slicing, LeaderReads reads) {
+            WriteOrder order, NodeContext context, EventLog events, ClusterMonitor cluster,
+            Slicing slicing, LeaderReads reads) {
         this.limits = settings.limits();
         this.self = settings.self();
         this.electionTimeout = settings.cluster().electionTimeout();
@@ -234,7 +237,7 @@ public final class Writes {
     public void dispatch(Raft core, @Nullable LeaderTerm leading) {
         // This leader is about to hand over to a node with correct tables.
         if (core.leads() && !context.tablesAreTrusted()) return;
-        if (leading != null) leading.change(core, inbox.takeMembershipChanges());
+        if (leading != null) leading.change(core, stopPrograms(inbox.takeMembershipChanges()));
         if (executor != null && executor.isBusy()) {
             executor.proceed(core);
             return;
@@ -338,11 +341,21 @@ public final class Writes {
         if (executor != null) executor.beforeTransfer(core);
     }
 
-    /// Stops the program that this leader runs off the loop. It changes nothing then.
-    ///
-    /// @return whether one was running
-    public boolean stopProgram() {
-        return executor != null && executor.stopProgram();
+    /// Answers each [Command.StopProgram], and returns the other changes. A program on the loop has
+    /// ended before this runs.
+    private List<PendingWrite> stopPrograms(List<PendingWrite> changes) {
+        if (changes.isEmpty()) return changes;
+        var others = new ArrayList<PendingWrite>();
+        for (var write : changes) {
+            if (write.change instanceof Command.StopProgram) {
+                boolean hasStopped = executor != null && executor.stopProgram();
+                write.answer(new Outcome.Applied(
+                        hasStopped ? Result.Done.DONE : Result.Absent.ABSENT, storage.revision()));
+            } else {
+                others.add(write);
+            }
+        }
+        return others;
     }
 
     /// Returns for how long this leader has executed writes since the last call.

@@ -178,6 +178,13 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
         return with(storage, cluster, maintenance.withSendBytesPerSecond(rate));
     }
 
+    /// Sets for how long this node, as the leader, lets a script run.
+    ///
+    /// @throws IllegalArgumentException unless it is positive
+    public ServerConfig withScriptTime(Duration time) {
+        return with(storage, cluster, maintenance.withProgramTime(time));
+    }
+
     /// Sets how much of the log is kept for replicas that are slightly behind.
     ///
     /// @throws IllegalArgumentException if either is negative

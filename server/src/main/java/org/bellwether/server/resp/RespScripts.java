@@ -1,5 +1,7 @@
 package org.bellwether.server.resp;
 
+import org.bellwether.api.Limits;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
@@ -22,11 +24,17 @@ import org.jspecify.annotations.Nullable;
 public final class RespScripts implements ProgramRunner {
     private final KeyValueStore store;
     private final ClusterSecurity security;
-    private final NodeScripts scripts = new NodeScripts();
+    private final NodeScripts scripts;
     private final List<ServerState> ports = new ArrayList<>();
     private @Nullable ScriptRunner runner;
 
     public RespScripts(KeyValueStore store, ClusterSecurity security) {
+        this(store, security, Limits.PROGRAM_TIME);
+    }
+
+    /// @param timeMax after which the store stops a script, for `CONFIG GET`
+    public RespScripts(KeyValueStore store, ClusterSecurity security, Duration timeMax) {
+        this.scripts = new NodeScripts(timeMax);
         this.store = store;
         this.security = security;
     }

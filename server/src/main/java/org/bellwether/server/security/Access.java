@@ -94,10 +94,12 @@ public final class Access {
         return null;
     }
 
-    /// A program uses no key by itself; its runner checks each step. Scripts are no secret, as in Redis.
+    /// A program uses no key by itself; its runner checks each step. As in Redis, scripts are
+    /// no secret, and a user that may run them may stop them.
     private Refusal.@Nullable Forbidden check(RequestPart part) {
         var request = part.request();
-        if (request instanceof Command.Change && !(request instanceof Command.SetScripts))
+        if (request instanceof Command.Change && !(request instanceof Command.SetScripts)
+                && !(request instanceof Command.StopProgram))
             return forbidden("change the cluster");
         if (request instanceof Upload) return forbidden("store pieces of values");
         if (request instanceof Read.Scan scan) return checkListing(scan.prefix());

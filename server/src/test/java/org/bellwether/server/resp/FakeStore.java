@@ -95,6 +95,8 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
     private ScriptRecord scripts = ScriptRecord.NONE;
     /// Whether changes of the scripts are refused, as they are under older rules.
     boolean refusesScripts;
+    /// What [#executesOnLeader] returns. It does not change how this store performs writes.
+    boolean claimsVersion5;
     ProgramRunner programs = (code, _) -> code;
     /// Called with each new version of the security settings.
     Consumer<SecurityRecord> onSecurity = _ -> {
@@ -204,6 +206,11 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
         holds = false;
         while (!held.isEmpty())
             held.removeLast().run();
+    }
+
+    @Override
+    public boolean executesOnLeader() {
+        return claimsVersion5;
     }
 
     @Override

@@ -1,5 +1,12 @@
 package org.bellwether.server.resp;
 
+import java.util.concurrent.CompletableFuture;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Step;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Result;
+import org.bellwether.api.Draft;
 import static org.bellwether.server.resp.UsersTest.ADMIN;
 import static org.bellwether.server.resp.UsersTest.connect;
 import static org.bellwether.server.resp.UsersTest.rule;
@@ -68,6 +75,57 @@ class OtherUsersKeysTest extends FakeNodeFixture {
             assertEquals(List.of("0", List.of()), none.say("SCAN 0 COUNT 1"));
             assertEquals("null", none.say("RANDOMKEY"));
         }
+    }
+
+    /// Adds listings to a draft of version 4, for scripts that write nothing.
+    private record ListingDraft(Draft draft, FakeStore store) implements Draft {
+        @Override
+        public Result.TypedPage scan(Read.ScanDatabase scan) {
+            var page = new CompletableFuture<Outcome>();
+            store.read(scan, Consistency.LOCAL, FakeNode.HANG, page::complete);
+            return (Result.TypedPage) ((Outcome.Applied) page.join()).result();
+        }
+
+        @Override
+        public Outcome perform(Step step) {
+            return draft.perform(step);
+        }
+
+        @Override
+        public void discard() {
+            draft.discard();
+        }
+
+        @Override
+        public void addSteps(long steps) {
+            draft.addSteps(steps);
+        }
+
+        @Override
+        public long steps() {
+            return draft.steps();
+        }
+    }
+
+    @Test
+    void scriptListsOnlyReadableKeys() throws Exception {
+        node.store(store -> {
+            var runner = store.programs;
+            store.programs = (code, draft) -> runner.run(code, new ListingDraft(draft, store));
+            return store;
+        });
+        assertEquals(OWN, anne.eval("return redis.call('keys', '*')"));
+        var page = (List<?>) anne.eval("return redis.call('scan', 0, 'count', 4)");
+        assertEquals(OWN.subList(0, 4), page.getLast());
+        assertEquals(List.of("0", OWN.subList(4, 5)),
+                anne.eval("return redis.call('scan', '" + page.getFirst() + "')"));
+        var foreign = client.eval("return redis.call('scan', 0, 'match', 'c:*', 'count', 1)[1]");
+        assertEquals(OWN, anne.eval("return redis.call('scan', '" + foreign + "')[2]"));
+        for (int i = 0; i < 20; i++) {
+            client.eval("return redis.call('randomkey')");
+            assertTrue(OWN.contains((String) anne.eval("return redis.call('randomkey')")));
+        }
+        assertEquals("# Keyspace\r\n", anne.eval("return redis.call('info', 'keyspace')"));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.bellwether.server.resp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,14 +16,16 @@ import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.transport.Ports;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Scripts on three real nodes in this process. The last node has no Redis port.
 @Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ScriptClusterTest {
     private static final String INCR = "return redis.call('incr', KEYS[1])";
     private static final String LIBRARY = """
@@ -35,7 +38,7 @@ class ScriptClusterTest {
     private final List<Address> ports = new ArrayList<>();
     private final List<Server> servers = new ArrayList<>();
 
-    @BeforeEach
+    @BeforeAll
     void create(@TempDir Path dir) throws Exception {
         int port = Ports.row(8);
         var founders = new ArrayList<Bootstrap.Founder>();
@@ -44,7 +47,8 @@ class ScriptClusterTest {
                     new Address("127.0.0.1", port++), new Address("127.0.0.1", port++));
             founders.add(founder);
             var config = new ServerConfig(founder.dir(), null, null, false)
-                    .withStorage(StorageKind.MEMORY);
+                    .withStorage(StorageKind.MEMORY)
+                    .withScriptTime(FakeNode.HANG);
             if (i < WITHOUT_PORT) {
                 ports.add(new Address("127.0.0.1", port++));
                 config = config.withResp(ports.getLast(), null, Consistency.LINEARIZABLE, null);
@@ -62,7 +66,7 @@ class ScriptClusterTest {
         });
     }
 
-    @AfterEach
+    @AfterAll
     void stop() {
         servers.forEach(Server::close);
     }
@@ -83,6 +87,108 @@ class ScriptClusterTest {
 
     private RespClient connect(int node) throws IOException {
         return new RespClient(ports.get(node));
+    }
+
+    @Test
+    void killFromAnyNodeStopsAScript_andDropsItsWrites() throws Exception {
+        moveLeadershipTo(WITHOUT_PORT);
+        try (var first = connect(0); var second = connect(1); var waiting = connect(1)) {
+            assertEquals(List.of("lua-time-limit", "60000"),
+                    first.say("CONFIG GET lua-time-limit"));
+            assertEquals("-NOTBUSY No scripts in execution right now.", second.say("SCRIPT KILL"));
+            first.send("EVAL", "redis.call('set', 'killed', 1) while true do pcall(type) end", "0");
+            waiting.line("INCR behind");
+            killOnceItRuns(second, "SCRIPT KILL");
+            assertTrue(first.read().toString().startsWith("-ERR Script killed by user"));
+            assertEquals(1L, waiting.read());
+            assertEquals(0L, first.say("EXISTS killed"));
+
+            first.send("EVAL_RO", "while true do end", "0");
+            killOnceItRuns(second, "FUNCTION KILL");
+            assertTrue(first.read().toString().startsWith("-ERR Script killed by user"));
+        }
+    }
+
+    private static void killOnceItRuns(RespClient client, String command) throws IOException {
+        var reply = client.say(command);
+        while (reply.toString().startsWith("-NOTBUSY"))
+            reply = client.say(command);
+        assertEquals("+OK", reply);
+    }
+
+    @Test
+    void readOnlyScriptThatIsLongOrListsKeysRunsOnTheLeader_andStillCannotWrite() throws Exception {
+        moveLeadershipTo(WITHOUT_PORT);
+        try (var client = connect(0)) {
+            client.say("MSET listed:a 1 listed:b 2");
+            var work = "for i = 1, 2e6 do local _ = i + i end ";
+            client.send("EVAL_RO", work + "return 1", "0")
+                    .send("EVAL_RO", "return redis.call('keys', 'listed:*')", "0")
+                    .send("EVAL_RO", work + "return redis.pcall('del', 'listed:a')", "0")
+                    .send("EVAL_RO", "return #ARGV[1]", "0", "x".repeat(3 << 20))
+                    .line("GET listed:a");
+            for (var expected : List.of(1L, List.of("listed:a", "listed:b"),
+                    "-ERR Write commands are not allowed from read-only scripts.", 3L << 20, "1"))
+                assertEquals(expected, client.read());
+            assertEquals("# Server\r\nredis_version:7.4.0\r\nredis_mode:standalone\r\n",
+                    client.eval("return redis.call('info')"));
+        }
+    }
+
+    @Test
+    void scriptListsKeysWithItsOwnWrites_andGoesOnAtAnyCursor() throws Exception {
+        moveLeadershipTo(1);
+        try (var client = connect(0)) {
+            client.say("SELECT 3");
+            client.say("MSET a 1 b 1 c 1");
+            assertEquals(List.of(List.of("b", "c", "d"), List.of("0", List.of("d")),
+                    "db3:keys=3"), client.eval("""
+                            redis.call('del', 'a') redis.call('rpush', 'd', 1)
+                            return {redis.call('keys', '*'), redis.call('scan', 0, 'type', 'list'),
+                                redis.call('info', 'keyspace'):match('db3:keys=%d+')}"""));
+            var cursor = (String) ((List<?>) client.say("SCAN 0 COUNT 1")).getFirst();
+            assertEquals(List.of("0", List.of("c", "d")),
+                    client.call("EVAL", "return redis.call('scan', ARGV[1])", "0", cursor));
+
+            assertEquals(List.of(2_503L, 2_503L, "null", "only"), client.eval("""
+                    for i = 1, 2500 do redis.call('set', i, 1) end
+                    local listed, deleted, cursor = #redis.call('keys', '*'), 0, '0'
+                    repeat
+                      local page = redis.call('scan', cursor, 'count', 1100)
+                      cursor, deleted = page[1], deleted + redis.call('del', unpack(page[2]))
+                    until cursor == '0'
+                    local none = redis.call('randomkey')
+                    redis.call('set', 'only', 1)
+                    return {listed, deleted, none, redis.call('randomkey')}"""));
+        }
+    }
+
+    @Test
+    void messagesOfScriptsAndTransactionsArriveInTheOrderOfTheirWrites() throws Exception {
+        moveLeadershipTo(WITHOUT_PORT);
+        int rounds = 100;
+        try (var scripts = connect(0);
+                var transactions = connect(1);
+                var first = connect(0);
+                var second = connect(1)) {
+            first.say("SUBSCRIBE order");
+            second.say("SUBSCRIBE order");
+            for (int i = 0; i < rounds; i++) {
+                scripts.send("EVAL", "redis.call('rpush', 'order', ARGV[1])"
+                        + " redis.call('publish', 'order', ARGV[1])", "0", "s" + i);
+                transactions.line("MULTI").line("PUBLISH order t" + i).line("RPUSH order t" + i)
+                        .line("EXEC");
+                scripts.read();
+                for (int queued = 0; queued < 3; queued++)
+                    transactions.read();
+                assertEquals(1L, ((List<?>) transactions.read()).getFirst());
+            }
+            for (var written : (List<?>) scripts.say("LRANGE order 0 -1")) {
+                assertEquals(List.of("message", "order", written), first.read());
+                assertEquals(List.of("message", "order", written), second.read());
+            }
+            assertEquals(2L * rounds, scripts.say("LLEN order"));
+        }
     }
 
     @Test

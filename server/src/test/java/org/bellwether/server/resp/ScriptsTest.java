@@ -1,5 +1,6 @@
 package org.bellwether.server.resp;
 
+import java.nio.ByteBuffer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.bellwether.server.resp.UsersTest.ADMIN;
 import static org.bellwether.server.resp.UsersTest.ANNE;
@@ -275,6 +276,35 @@ class ScriptsTest extends FakeNodeFixture {
         node.awaitHeld(3);
         node.letGo();
         for (var expected : List.of("3", "3", "3", "+PONG"))
+            assertEquals(expected, client.read());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 200", "30, 3", "5000, 1"})
+    void pipelineHasATenthOfASecondOfScriptsInTheStore(int scriptMillis, int atOnce)
+            throws Exception {
+        node.store(store -> {
+            store.claimsVersion5 = true;
+            var runner = store.programs;
+            store.programs = (code, draft) -> {
+                // The time follows the version and the kind of the output.
+                var output = ByteBuffer.wrap(runner.run(code, draft).toArray());
+                return Bytes.wrap(output.putLong(2, scriptMillis * 1_000_000L).array());
+            };
+            return store;
+        });
+        assertEquals(0L, inScript(client, "exists k"));
+        node.hold();
+        var request = RespClient.request("EVAL", CALL, "0", "incr", "k");
+        client.raw(request.repeat(200));
+        node.awaitHeld(atOnce);
+        try (var other = node.connect()) {
+            other.line("GET k");
+            node.awaitHeld(atOnce + 1);
+            node.letGo();
+            assertEquals(Integer.toString(atOnce), other.read());
+        }
+        for (long expected = 1; expected <= 200; expected++)
             assertEquals(expected, client.read());
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.server.resp.commands;
 
+import org.bellwether.api.Limits;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.redis.command.CommandTable;
@@ -19,14 +20,14 @@ public final class AllCommands {
 
     /// Returns a table that belongs to no node.
     public static CommandTable<ServedCommand> table() {
-        return table(new NodeScripts());
+        return table(new NodeScripts(Limits.PROGRAM_TIME));
     }
 
     public static CommandTable<ServedCommand> table(NodeScripts scripts) {
         return new CommandTable<>(Stream.of(
                 StoreCommands.rows(), ConnectionCommands.rows(), ClientCommands.rows(),
                 ScanCommands.rows(), TransactionCommands.rows(scripts), PubSubCommands.rows(),
-                ServerCommands.rows(), CommandCommand.rows(), ConfigCommand.rows(),
+                ServerCommands.rows(), CommandCommand.rows(), ConfigCommand.rows(scripts),
                 InfoCommand.rows(scripts), LeadershipCommands.rows(), WaitCommands.rows(),
                 ClusterCommands.rows(), SentinelCommands.rows(), AclCommands.rows(),
                 ScriptCommands.rows(scripts), FunctionCommands.rows(scripts))

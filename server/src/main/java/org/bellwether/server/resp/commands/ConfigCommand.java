@@ -1,5 +1,6 @@
 package org.bellwether.server.resp.commands;
 
+import org.bellwether.server.resp.scripts.NodeScripts;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
@@ -46,19 +47,24 @@ final class ConfigCommand {
             "set-max-intset-entries", "512", "stream-node-max-entries", "100",
             "stream-node-max-bytes", "4096", "hll-sparse-max-bytes", "3000");
 
-    private ConfigCommand() {}
+    private final Duration scriptTime;
 
-    static List<ServedCommand> rows() {
+    private ConfigCommand(Duration scriptTime) {
+        this.scriptTime = scriptTime;
+    }
+
+    static List<ServedCommand> rows(NodeScripts scripts) {
+        var command = new ConfigCommand(scripts.timeMax());
         return List.of(SERVER.command("config", -2).subcommands(List.of(
                 subcommand("get", -3).cost("O(N) where N is the number of parameters.")
-                        .immediate(ConfigCommand::get)
+                        .immediate(command::get)
                         .since("2.0.0", "Returns parameters."),
                 subcommand("resetstat", 2).immediate(ConfigCommand::resetStat)
                         .since("2.0.0", "Resets the counters of `INFO`."),
                 subcommand("set", -4)
                         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                         .cost("O(N) where N is the number of parameters.")
-                        .immediate(ConfigCommand::set)
+                        .immediate(command::set)
                         .since("2.0.0", "Sets parameters.")))
                 .since("2.0.0", "Commands about parameters."));
     }
@@ -68,12 +74,14 @@ final class ConfigCommand {
                 .needs(Permission.ADMIN);
     }
 
-    private static Map<String, String> all(ServerState server) {
+    private Map<String, String> all(ServerState server) {
         var all = new TreeMap<>(ENCODING_LIMITS);
         all.put("appendfsync", "always");
         all.put("appendonly", "yes");
+        all.put("busy-reply-threshold", Long.toString(scriptTime.toMillis()));
         all.put("cluster-enabled", server.config().cluster() ? "yes" : "no");
         all.put("databases", server.config().cluster() ? "1" : Integer.toString(Limits.DATABASES));
+        all.put("lua-time-limit", Long.toString(scriptTime.toMillis()));
         all.put("maxclients", Integer.toString(server.clientPort().connectionsMax()));
         all.put("maxmemory", "0");
         all.put("maxmemory-policy", "noeviction");
@@ -99,7 +107,7 @@ final class ConfigCommand {
         return all;
     }
 
-    private static void get(Session session, Arguments arguments, ReplyWriter out) {
+    private void get(Session session, Arguments arguments, ReplyWriter out) {
         var patterns = new ArrayList<Glob>();
         for (int i = 2; i < arguments.count(); i++) {
             var pattern = Glob.compileIgnoringCase(arguments.raw(i));
@@ -124,7 +132,7 @@ final class ConfigCommand {
     }
 
     /// Sets all of the parameters, or none.
-    private static void set(Session session, Arguments arguments, ReplyWriter out) {
+    private void set(Session session, Arguments arguments, ReplyWriter out) {
         if (arguments.count() % 2 != 0) throw CommandError.wrongNumber("config|set");
         var all = all(session.server());
         var idleTimeout = session.server().idleTimeout();

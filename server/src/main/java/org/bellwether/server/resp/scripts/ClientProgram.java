@@ -119,11 +119,19 @@ public final class ClientProgram {
             }
             case ProgramOutput.WatchFailed() -> out.nullArray();
             case ProgramOutput.Stopped(var error) -> {
-                scripts.logStopped(error);
+                report(error.replaceAll("[^ -~]", "?"));
                 out.error(hasScript || executesOnLeader ? error : error + NO_SCRIPT);
             }
         }
         return false;
+    }
+
+    /// Some libraries repeat a script for ever, and show its error nowhere.
+    private void report(String error) {
+        if (error.startsWith(ScriptStoppedException.OVER_LIMIT))
+            session.server().clientPort().refusedWrites().add(error.substring("ERR ".length()));
+        else
+            scripts.logStopped(error);
     }
 
     /// Whether the program has met a limit, or an error that Redis does not have.

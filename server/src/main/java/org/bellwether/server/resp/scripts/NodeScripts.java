@@ -1,5 +1,6 @@
 package org.bellwether.server.resp.scripts;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
@@ -18,11 +19,21 @@ public final class NodeScripts {
     private final RateLimitedLogger stopLog = new RateLimitedLogger(log);
     private final ShaCache<Script> local = new ShaCache<>();
     private final ScriptChanges changes = new ScriptChanges(this);
+    private final Duration timeMax;
     private LoadedScripts loaded = new LoadedScripts();
     private long version;
     private boolean isReadable = true;
     private final ShaCache<ScriptEngine.Compiled> compiled = new ShaCache<>();
     private final AtomicReference<@Nullable ScriptEngine> idleEngine = new AtomicReference<>();
+
+    /// @param timeMax for which this node runs a script when it leads
+    public NodeScripts(Duration timeMax) {
+        this.timeMax = timeMax;
+    }
+
+    public Duration timeMax() {
+        return timeMax;
+    }
 
     /// @param bytes of the texts
     public record Counts(int scripts, int functions, int libraries, long bytes) {}
@@ -85,9 +96,8 @@ public final class NodeScripts {
         compiled.clear();
     }
 
-    /// Some libraries repeat a script for ever, and show its error nowhere.
     void logStopped(String error) {
-        stopLog.warn("stopped a script: {}", error.replaceAll("[^ -~]", "?"));
+        stopLog.warn("stopped a script: {}", error);
     }
 
     ScriptChanges changes() {

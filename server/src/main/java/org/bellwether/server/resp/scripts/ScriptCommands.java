@@ -1,5 +1,7 @@
 package org.bellwether.server.resp.scripts;
 
+import org.bellwether.api.Result;
+import org.bellwether.api.Command;
 import static org.bellwether.redis.command.CommandFlag.ALLOW_BUSY;
 import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
 import static org.bellwether.redis.command.CommandFlag.NO_MANDATORY_KEYS;
@@ -33,6 +35,7 @@ public final class ScriptCommands {
     static final String ALL_SHARDS = "request_policy:all_shards";
     static final String ALL_SUCCEEDED = "response_policy:all_succeeded";
     static final String PER_BYTE = "O(N) where N is the length of the code.";
+    private static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
     private static final String ALL_NODES = "request_policy:all_nodes";
     private static final String UNKNOWN_USE = "We cannot tell how the keys will be used so we"
             + " assume the worst, ";
@@ -96,12 +99,24 @@ public final class ScriptCommands {
                         .cost(PER_BYTE).since("2.6.0", "Stores a script on all nodes."));
     }
 
-    /// A script never runs while another command does, so there is none to stop.
+    /// A transaction is a write, so it runs when no script does.
     static ServedCommand kill(String name, String since) {
         return SCRIPTING.command(name, 2, NOSCRIPT, ALLOW_BUSY)
                 .tips(ALL_SHARDS, "response_policy:one_succeeded").needs(Permission.LOGIN)
-                .immediate((_, _, out) -> out.error("NOTBUSY No scripts in execution right now."))
-                .since(since, "Returns an error; the limits of a script stop it.");
+                .exclusive(ScriptCommands::kill, (_, _, out) -> out.error(NOT_BUSY))
+                .since(since, "Stops the script that the leader is running, and drops its writes.");
+    }
+
+    /// An older leader does nothing else while it runs a script.
+    private static void kill(RespRequest request) {
+        if (!request.session().server().store().executesOnLeader())
+            throw new CommandError(NOT_BUSY);
+        request.write(new Command.StopProgram(), (result, out) -> {
+            if (result instanceof Result.Absent)
+                out.error(NOT_BUSY);
+            else
+                out.ok();
+        });
     }
 
     /// Lets a command see the changes that were acknowledged by other nodes, as a read does.

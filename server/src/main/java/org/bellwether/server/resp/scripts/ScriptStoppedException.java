@@ -9,6 +9,8 @@ import org.bellwether.api.Refusal.OverLimit.Subject;
 /// A script for Redis expects only the errors that Redis has. If another one ended it halfway, the writes so far would be a
 /// state that its author has never planned for, such as a job that has left one list and reached no other.
 final class ScriptStoppedException extends RuntimeException {
+    static final String OVER_LIMIT = "ERR the script exceeded the limit of ";
+
     @Serial
     private static final long serialVersionUID = 1;
 
@@ -19,7 +21,7 @@ final class ScriptStoppedException extends RuntimeException {
 
     /// @param limit completes "the limit of"
     static ScriptStoppedException limit(String limit) {
-        return new ScriptStoppedException("ERR the script exceeded the limit of " + limit);
+        return new ScriptStoppedException(OVER_LIMIT + limit);
     }
 
     /// @param command that has exceeded the limit
