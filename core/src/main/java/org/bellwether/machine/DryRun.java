@@ -17,6 +17,7 @@ import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
+import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,7 @@ public final class DryRun {
     /// A transaction needs a step.
     private static final Step NOTHING = new Read.Count(List.of(Bytes.utf8("-")));
 
+    private final ChangedKeyspace keyspace;
     private final EntryExecution execution;
     private final CallTable calls;
     private final Limits limits;
@@ -46,6 +48,7 @@ public final class DryRun {
 
     /// @param heldBytesMax for each command of a program
     DryRun(ChangedKeyspace keyspace, CallTable calls, Limits limits, long heldBytesMax) {
+        this.keyspace = keyspace;
         this.execution = new EntryExecution(keyspace, calls, limits, budget);
         this.calls = calls;
         this.limits = limits;
@@ -75,6 +78,39 @@ public final class DryRun {
             isSpoiled = true;
             return null;
         }
+    }
+
+    /// Performs a transaction to find out whether a limit would refuse only some of its steps, or
+    /// whether it changes more than a node can hold.
+    ///
+    /// @return that limit, and then this [#isSpoiled]; otherwise null
+    public @Nullable Refusal tryOut(Command.Transaction transaction) {
+        budget.setStepsMax(Long.MAX_VALUE);
+        execution.setHeldBytesMax(heldBytesMax);
+        keyspace.limitChanges(Integer.MAX_VALUE,
+                keyspace.changedBytes() + Limits.CHANGED_BYTES_MAX);
+        Refusal refusal;
+        try {
+            refusal = limitIn(execution.perform(transaction));
+        } catch (WorkLimitException tooMuch) {
+            refusal = tooMuch.refusal();
+        }
+        keyspace.limitChanges(Integer.MAX_VALUE, Long.MAX_VALUE);
+        isSpoiled |= refusal != null;
+        return refusal;
+    }
+
+    /// Returns the work of all calls so far.
+    public long steps() {
+        return budget.steps();
+    }
+
+    private static @Nullable Refusal limitIn(Outcome outcome) {
+        if (!(outcome instanceof Outcome.Applied(Result.Steps(var steps), var _))) return null;
+        for (var step : steps) {
+            if (step instanceof Outcome.Refused(Refusal.OverLimit over)) return over;
+        }
+        return null;
     }
 
     /// @throws StorageException if the tables cannot be read

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
@@ -12,16 +14,24 @@ import org.bellwether.api.Result;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.DryRun;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.call.Growth;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.request.RequestDescription;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the programs among the writes that the leader appends in one turn, and replaces each by its effects (ADR 15).
+/// Runs the programs among the writes that the leader appends in one turn, and replaces each by its effects.
 ///
 /// A program must see everything that stands before it in the log. So it waits until the tables have all entries, and then
 /// runs in a [DryRun] behind the earlier writes of the same turn. Its entry has the time of that dry run, so every node that
 /// applies the effects gets the state that the program has seen.
+///
+/// A transaction that might exceed a limit is tried in the same way. Version 4 would refuse only some
+/// of its steps, so the leader refuses it whole.
 final class ProgramTurn {
+    /// So many of the longest values fit into any reply.
+    private static final int VALUES_IN_ANSWER = 4;
+
     private final Machine machine;
     private final ProgramRunner runner;
     private final AppendTurn turn;
@@ -53,23 +63,60 @@ final class ProgramTurn {
         if (isFull) return false;
         var code = write.program;
         // A program that is too new for the rules is refused like any other such write.
-        if (code == null || write.version > machine.version()) {
+        var transaction = code == null ? unboundedTransaction(write) : null;
+        if (code == null && transaction == null || write.version > machine.version()) {
             isFull = !turn.accepts(write);
             if (!isFull) accepted.add(write);
         } else {
             isFull = !turn.isAllApplied() || turn.refusal() != null
-                    || steps >= Limits.TURN_PROGRAM_STEPS || !run(write, code);
+                    || steps >= Limits.TURN_PROGRAM_STEPS || !(code == null
+                            ? tryOut(write, Objects.requireNonNull(transaction))
+                            : run(write, code));
         }
         return !isFull;
     }
 
-    private boolean run(PendingWrite write, Bytes code) {
+    /// Returns the command if it is a transaction whose work or reply depends on the stored data.
+    private Command.@Nullable Transaction unboundedTransaction(PendingWrite write) {
+        if (!(write.decode(machine.calls()) instanceof Command.Transaction transaction)
+                || transaction.steps().size() < 2)
+            return null;
+        var description = RequestDescription.of(transaction);
+        boolean isUnbounded = description.returnedValuesMax() > VALUES_IN_ANSWER
+                || CallUse.of(description, machine.calls()).stream().map(CallUse::cost)
+                        .anyMatch(cost -> !cost.isBounded() || cost.multiplies()
+                                || cost.growth() instanceof Growth.Extends);
+        return isUnbounded ? transaction : null;
+    }
+
+    private boolean tryOut(PendingWrite write, Command.Transaction transaction) {
+        var state = stateAfterAccepted();
+        if (state.isSpoiled()) return false;
+        long before = state.steps();
+        var refusal = state.tryOut(transaction);
+        steps += state.steps() - before;
+        if (refusal != null) {
+            refused.put(write, new Outcome.Refused(refusal));
+            return true;
+        }
+        if (!turn.accepts(write)) return false;
+        accepted.add(write);
+        performed++;
+        return true;
+    }
+
+    private DryRun stateAfterAccepted() {
         var state = dryRun == null ? machine.dryRun(stamp) : dryRun;
         dryRun = state;
         for (; performed < accepted.size(); performed++) {
             var earlier = accepted.get(performed);
             if (earlier.program == null) state.perform(earlier.command);
         }
+        return state;
+    }
+
+    private boolean run(PendingWrite write, Bytes code) {
+        var state = stateAfterAccepted();
         if (state.isSpoiled()) return false;
         var run = state.run(runner, code, true);
         steps += run.steps();

@@ -1,0 +1,190 @@
+package org.bellwether.node;
+
+import static org.bellwether.node.LocalCluster.TIMEOUT;
+import static org.bellwether.node.LocalCluster.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Condition;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Step;
+import org.bellwether.machine.MutationPayload;
+import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.raft.Message;
+import org.bellwether.redis.Calls;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.transport.PeerMessage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The leader executes each write once, and the log carries its mutations.
+class LeaderExecutionTest {
+    private static final Bytes KEY = Bytes.utf8("lock");
+    private static final Command.Plain TRY_LOCK = new Command.Put(KEY, KEY, Condition.ABSENT);
+    private static final int MIB = 1 << 20;
+
+    private LocalCluster cluster;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        cluster = new LocalCluster(folder, RedisCommands.ALL, 3, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ZERO), RulesVersion.NEWEST);
+        cluster.awaitReady();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        cluster.close();
+    }
+
+    private static Command.Plain call(String command, String... arguments) {
+        return new Command.DefinedCall(Calls.of(command, arguments));
+    }
+
+    private static Read.Plain query(String command, String... arguments) {
+        return new Read.DefinedQuery(Calls.of(command, arguments), 0, 0);
+    }
+
+    private Outcome write(Command command) {
+        return cluster.leader().store.write(command, TIMEOUT).join();
+    }
+
+    private static Outcome read(RunningNode node, Read read) {
+        return node.store.read(read, Consistency.LINEARIZABLE, TIMEOUT).join();
+    }
+
+    private static String reply(Outcome outcome) {
+        return ((Result.Output) outcome.orThrow().result()).bytes().toUtf8().strip();
+    }
+
+    private void assertEqualTables() {
+        await("all nodes have the same tables", () -> cluster.nodes().stream()
+                .map(RunningNode::metadata).distinct().count() == 1);
+    }
+
+    private static boolean hasFailed(Outcome outcome) {
+        return outcome instanceof Outcome.Refused(Refusal.ConditionFailed _);
+    }
+
+    @Test
+    void aWriteWithoutChangesTakesNoEntry_andNeedsAMajority() {
+        write(TRY_LOCK).orThrow();
+        var leader = cluster.leader();
+        long applied = leader.metadata().appliedIndex();
+
+        for (var node : cluster.nodes())
+            assertTrue(hasFailed(node.store.write(TRY_LOCK, TIMEOUT).join()));
+        assertEquals(":0", reply(write(call("SREM", "absent", "member"))));
+        assertEquals(applied, leader.metadata().appliedIndex());
+
+        leader.transport.sendFilter = _ -> Optional.empty();
+        var unconfirmed = leader.store.write(TRY_LOCK, TIMEOUT).join();
+        assertInstanceOf(Outcome.Overloaded.class, unconfirmed);
+    }
+
+    @Test
+    void writesWithoutChangesGetTheirOutcome_whileLeadershipMoves() {
+        write(TRY_LOCK).orThrow();
+        for (int round = 0; round < 5; round++) {
+            var leader = cluster.leader();
+            var attempts = new ArrayList<CompletableFuture<Outcome>>();
+            var moved = new CompletableFuture<Boolean>();
+            attempts.add(leader.store.write(TRY_LOCK, TIMEOUT));
+            leader.loop.execute(() -> leader.node.transfer(null, TIMEOUT, moved::complete));
+            while (!moved.isDone()) {
+                attempts.add(leader.store.write(TRY_LOCK, TIMEOUT));
+                attempts.getLast().join();
+            }
+            for (var attempt : attempts)
+                assertTrue(hasFailed(attempt.join()), attempt.join()::toString);
+            cluster.awaitReady();
+        }
+    }
+
+    @Test
+    void aLargeWriteReachesAllNodes_andOneOverTheLimitLeavesNothing() {
+        var element = "e".repeat(MIB / 2);
+        var pushes = Collections.<Step>nCopies(24, call("RPUSH", "list", element));
+        write(new Command.Transaction(List.of(), pushes)).orThrow();
+        assertEqualTables();
+        var revision = cluster.leader().metadata().revision();
+
+        // The replies would have 144 MiB.
+        var steps = new ArrayList<Step>(List.of(call("SADD", "set", "first"), TRY_LOCK));
+        steps.addAll(Collections.nCopies(12, query("LRANGE", "list", "0", "-1")));
+        steps.add(new Command.Delete(Bytes.utf8("list")));
+        var leader = cluster.leader();
+        var before = leader.store.write(call("SADD", "set", "before"), TIMEOUT);
+        var refused = leader.store.write(new Command.Transaction(List.of(), steps), TIMEOUT);
+        var after = leader.store.write(call("SADD", "set", "after", "first"), TIMEOUT);
+
+        assertTrue(refused.join() instanceof Outcome.Refused(Refusal.OverLimit _));
+        assertEquals(":1", reply(before.join()));
+        assertEquals(":2", reply(after.join()));
+        assertEquals(revision.next().next(), after.join().orThrow().at());
+        assertEquals(":24", reply(read(cluster.replica(), query("LLEN", "list"))));
+        assertEquals(Result.Absent.ABSENT, read(leader, new Read.Get(KEY)).orThrow().result());
+        assertEqualTables();
+    }
+
+    @Test
+    void thePiecesOfALeaderThatIsReplacedAreRemoved() {
+        var leader = cluster.leader();
+        var pieces = new AtomicInteger();
+        leader.transport.sendFilter = message -> {
+            if (message instanceof PeerMessage.Consensus(Message.Append append)) {
+                pieces.addAndGet((int) append.entries().stream()
+                        .filter(entry -> MutationPayload.isPiece(entry.payload())).count());
+            }
+            return pieces.get() > 6 ? Optional.empty() : Optional.of(message);
+        };
+        var pushes = Collections.<Step>nCopies(16, call("RPUSH", "list", "e".repeat(MIB / 2)));
+        var outcome = leader.store.write(new Command.Transaction(List.of(), pushes), TIMEOUT);
+
+        assertInstanceOf(Outcome.Unknown.class, outcome.join());
+        var other = cluster.nodes().stream().filter(node -> !node.equals(leader)).findFirst()
+                .orElseThrow();
+        assertEquals(":0", reply(read(other, query("LLEN", "list"))));
+        // The catalog stays.
+        await("the pieces have gone", () -> other.metadata().keys() == 1);
+        leader.transport.sendFilter = Optional::of;
+        assertEqualTables();
+    }
+
+    @Test
+    void underVersion4_aTransactionOverALimitIsRefusedWhole(@TempDir Path folder) throws Exception {
+        cluster.close();
+        cluster = new LocalCluster(folder, RedisCommands.ALL, 1, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT, RulesVersion.V4);
+        cluster.awaitReady();
+        var take = new Command.Transaction(List.of(), List.of(query("LRANGE", "list", "0", "-1"),
+                new Command.Delete(Bytes.utf8("list"))));
+        for (int i = 0; i < 10; i++)
+            write(call("RPUSH", "list", "e".repeat(MIB / 2))).orThrow();
+
+        assertTrue(write(take) instanceof Outcome.Refused(Refusal.OverLimit _));
+        assertEquals("+OK", reply(write(call("LTRIM", "list", "8", "-1"))));
+        assertTrue(write(take).valueBytes() > MIB);
+        assertEquals(":0", reply(read(cluster.leader(), query("LLEN", "list"))));
+    }
+}
