@@ -80,13 +80,22 @@ public final class CommandCodec {
     private static final int OVERWRITE = 3;
 
     private static final int SMALL = 64;
+    /// A larger command is measured first, because a growing array would need three times its size.
+    private static final int MEASURED_BYTES_MIN = 64 * 1024;
 
     private CommandCodec() {}
 
     public static byte[] encode(Command command) {
-        var into = new FieldWriter(command instanceof Command.Put put ? plainPutBytes(put) : SMALL);
+        var into = new FieldWriter(command instanceof Command.Put put
+                ? plainPutBytes(put)
+                : command.bytes() > MEASURED_BYTES_MIN ? bytesOf(command) : SMALL);
         write(command, into);
         return into.toBytes();
+    }
+
+    /// Returns the size of the encoded command. It copies no arrays.
+    public static int bytesOf(Command command) {
+        return Math.toIntExact(FieldWriter.measure(into -> write(command, into)));
     }
 
     /// Returns the exact size of a plain put, the most frequent command.

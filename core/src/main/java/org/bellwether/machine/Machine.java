@@ -276,8 +276,8 @@ public final class Machine implements ChangeFeed {
             int replyBytesMax) {
         var runner = new CallRunner(calls, limits, stepsMax, replyBytesMax, TurnBudget.unlimited());
         runner.setHeldBytesMax(heldBytesLeft());
-        // The read has passed the limit of its caller on the event loop.
-        return () -> new KeyReader(new ViewKeyspace(view), runner, true, Long.MAX_VALUE)
+        return () -> new KeyReader(new ViewKeyspace(view), runner, true,
+                Math.max(replyBytesMax, Limits.WRITE_BYTES_MIN))
                 .answer(0, read);
     }
 

@@ -313,15 +313,10 @@ public final class Node {
         return parts.state().machine().version() >= RulesVersion.V5;
     }
 
-    /// Whether the leader must execute no write, because there is no memory for another large reply.
-    private boolean awaitsReplies() {
-        return executesOnLeader() && (sender.isCongested() || areClientsBehind.getAsBoolean());
-    }
-
     /// Whether this node's writes wait for large messages or replies at this moment.
     private boolean awaitsTransfer() {
         var leader = raft().leader();
-        if (raft().leads()) return awaitsReplies();
+        if (raft().leads()) return executesOnLeader() && context.awaitsReplies();
         return leader != null
                 && (sender.sendsPiecesTo(leader) || assembler.awaitsPiecesFrom(leader));
     }
@@ -377,6 +372,11 @@ public final class Node {
         @Override
         public Limits writeLimits() {
             return executesOnLeader() ? heaps.writeLimits() : limits;
+        }
+
+        @Override
+        public boolean awaitsReplies() {
+            return sender.isCongested() || areClientsBehind.getAsBoolean();
         }
 
         @Override
@@ -476,7 +476,7 @@ public final class Node {
         terms.onTick(raft());
         waits.onTick();
         assembler.acceptOffers();
-        if (delays.onTick(awaitsTransfer())) context.scheduleTurn();
+        if (awaitsTransfer()) delays.onWaitingTick();
         if (++ticks % settings.cluster().ticks(settings.cluster().heartbeat()) == 0) heartbeat();
     }
 
@@ -495,7 +495,7 @@ public final class Node {
         }
         if (executesOnLeader()) {
             heaps.onHeartbeat(raft());
-            delays.onHeartbeat(raft(), 0);
+            delays.onHeartbeat(raft(), writes.takeBusyNanos());
         }
         assembler.onHeartbeat(now);
         writes.onHeartbeat(raft(), now);

@@ -32,7 +32,6 @@ final class WriteDelays {
     private final LongConsumer postpone;
     /// Ticks since the last heartbeat in which writes have waited for a transfer.
     private int waitingTicks;
-    private boolean wasWaiting;
     private long totalNanos;
     /// The time before this one is counted. Delays that overlap count once.
     private long countedUntilNanos;
@@ -53,13 +52,9 @@ final class WriteDelays {
         return totalNanos;
     }
 
-    /// @param isWaiting whether writes wait for large messages or replies
-    /// @return whether such a wait has just ended
-    boolean onTick(boolean isWaiting) {
-        boolean hasEnded = wasWaiting && !isWaiting;
-        wasWaiting = isWaiting;
-        if (isWaiting) waitingTicks++;
-        return hasEnded;
+    /// Called for each tick at which writes wait for large messages or replies.
+    void onWaitingTick() {
+        waitingTicks++;
     }
 
     /// Called before overdue writes are answered.

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.request.RulesVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,7 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Outcomes of forwarded writes that exceed a frame, or together the buffer of a link.
+/// Outcomes of forwarded writes that exceed a frame, or together the buffer of a link, under
+/// version 4 of the rules.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LargeRepliesTest {
     private static final int MIB = 1 << 20;
@@ -51,7 +55,8 @@ class LargeRepliesTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 2);
+        cluster = new LocalCluster(folder, RedisCommands.ALL, 2, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT, RulesVersion.V4);
         cluster.awaitReady();
         replica = cluster.replica();
     }

@@ -48,6 +48,9 @@ public interface NodeContext {
     /// See [org.bellwether.api.KeyValueStore#writeLimits].
     Limits writeLimits();
 
+    /// Whether the leader must execute no write, because earlier large replies have not left yet.
+    boolean awaitsReplies();
+
     ProgramRunner programRunner();
 
     /// The outcome for callers while the node cannot answer from its tables.

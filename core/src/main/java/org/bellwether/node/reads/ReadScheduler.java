@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 final class ReadScheduler {
     /// Rows to prefetch at once: enough to hide the memory latency, and few enough to stay in the caches.
     private static final int PREFETCH_MAX = 32;
+    /// A read of more keys runs in the background.
+    private static final int LOOP_KEYS_MAX = Limits.RESP_ARGUMENTS_MAX;
 
     private final RowStorage storage;
     private final Limits limits;
@@ -87,8 +89,8 @@ final class ReadScheduler {
     boolean answeredAtOnce(Read.Plain read, Duration timeout, Consumer<? super Outcome> reply) {
         var caller = reply instanceof ReadCaller it ? it : null;
         boolean joins = caller != null && caller.joins();
-        if (size > 0 || isTurnUsedUp() && !joins || !context.tablesAreTrusted()
-                || storage.isSlow()) {
+        if (size > 0 || isTurnUsedUp() && !joins || !context.tablesAreTrusted() || storage.isSlow()
+                || read.parts() > LOOP_KEYS_MAX) {
             return false;
         }
         if (caller != null && (readAhead.holdsBack(caller) || awaitingMemory.holdsBack(caller)))
@@ -253,6 +255,8 @@ final class ReadScheduler {
         } else if (!read.rowsLoaded && caller != null && readAhead.holdsBack(caller)) {
             usedBytes += Limits.TURN_READ_BYTES_MIN;
             readAhead.addBehindEarlier(read, plain);
+        } else if (plain.parts() > LOOP_KEYS_MAX) {
+            background.readLong.accept(plain, read);
         } else {
             var found = read.rowsLoaded || readAhead.isInMemory(plain) ? lookUp(read, plain) : null;
             if (found != null && isTooLongForLoop(plain, found)) {

@@ -1,5 +1,6 @@
 package org.bellwether.node.requests;
 
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
@@ -14,11 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A write that waits for its outcome.
 public final class PendingWrite extends PendingCall {
-    /// A larger command is kept only in its encoded form.
+    /// A larger command is kept only in its encoded form, which has no object for each key, …
     private static final int KEPT_BYTES_MAX = 64 * 1024;
+    /// … and one above this size only in its decoded form, whose arrays its client holds anyway.
+    private static final int ENCODED_BYTES_MAX = 4 * 1024 * 1024;
 
-    /// Encoded as in messages.
-    public final byte[] command;
+    /// Size of the [encoded][#encoded] command.
+    public final int bytes;
+    private final byte @Nullable [] encoded;
     /// The command if it changes the membership or the leader; null if it changes the tables.
     public final Command.@Nullable Change change;
     /// The code if the command is a program; otherwise null.
@@ -44,19 +48,25 @@ public final class PendingWrite extends PendingCall {
     /// Whether the leader is reading its rows from a slow disk.
     public boolean isLoading;
 
+    /// @param encoded null unless the command has arrived in this form
     /// @throws IllegalArgumentException if the command has a call that is not in the table
-    public PendingWrite(byte[] encoded, Command command, CallTable table, Ack ack, int hops,
+    public PendingWrite(byte @Nullable [] encoded, Command command, CallTable table, Ack ack,
+            int hops,
             long deadlineNanos,
             Consumer<? super Outcome> reply) {
         super(deadlineNanos, reply);
-        this.command = encoded;
+        var known = encoded == null && command.bytes() <= ENCODED_BYTES_MAX
+                ? CommandCodec.encode(command)
+                : encoded;
+        this.bytes = known == null ? CommandCodec.bytesOf(command) : known.length;
+        this.encoded = bytes <= ENCODED_BYTES_MAX ? known : null;
         this.change = command instanceof Command.Change it ? it : null;
         this.program = command instanceof Command.Program(var code) ? code : null;
         this.ack = ack;
         var description = RequestDescription.of(command);
         this.version = description.rulesVersion();
         this.onlyRemoves = command.onlyRemoves();
-        this.decoded = encoded.length <= KEPT_BYTES_MAX ? command : null;
+        this.decoded = bytes <= KEPT_BYTES_MAX || this.encoded == null ? command : null;
         for (var part : description.parts()) {
             var call = part.call();
             if (call != null) table.definitionOf(call);
@@ -67,7 +77,8 @@ public final class PendingWrite extends PendingCall {
 
     private PendingWrite(PendingWrite refused, long forwardId, Consumer<? super Outcome> reply) {
         super(refused.deadlineNanos, reply);
-        this.command = refused.command;
+        this.bytes = refused.bytes;
+        this.encoded = refused.encoded;
         this.change = refused.change;
         this.program = refused.program;
         this.ack = refused.ack;
@@ -79,12 +90,17 @@ public final class PendingWrite extends PendingCall {
     }
 
     public Command decode(CallTable table) {
-        return decoded == null ? CommandCodec.decode(command, table) : decoded;
+        return decoded == null ? CommandCodec.decode(encoded(), table) : decoded;
+    }
+
+    /// Returns the command as messages contain it.
+    public byte[] encoded() {
+        return encoded == null ? CommandCodec.encode(Objects.requireNonNull(decoded)) : encoded;
     }
 
     /// Returns the command unless it is large.
     public @Nullable Command ifSmall() {
-        return decoded;
+        return bytes <= KEPT_BYTES_MAX ? decoded : null;
     }
 
     /// Moves the caller to a new object, to send the write again. Returns null if the caller has its outcome already.

@@ -191,6 +191,11 @@ final class AppendedWrites {
         answerAwaitingAllVoters();
     }
 
+    void postpone(long nanos) {
+        for (var batch : batches)
+            PendingCall.postpone(batch.writes, nanos);
+    }
+
     /// The batches stay, because other callers of the same entry may still have time.
     void expire(long nowNanos) {
         for (var batch : batches) {

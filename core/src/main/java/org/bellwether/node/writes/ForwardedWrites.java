@@ -106,13 +106,13 @@ final class ForwardedWrites {
         long bytes = 0;
         for (var write : writes) {
             if (!part.isEmpty() && (!canShare(part.getLast(), write)
-                    || bytes + write.command.length > limits.entryBytesMax())) {
+                    || bytes + write.bytes > limits.entryBytesMax())) {
                 send(core, part, nowNanos);
                 part = new ArrayList<>();
                 bytes = 0;
             }
             part.add(write);
-            bytes += write.command.length;
+            bytes += write.bytes;
         }
         if (!part.isEmpty()) send(core, part, nowNanos);
     }
@@ -132,8 +132,8 @@ final class ForwardedWrites {
         var commands = new ArrayList<byte[]>(writes.size());
         for (var write : writes) {
             timeoutNanos = Math.max(timeoutNanos, write.deadlineNanos - nowNanos);
-            commands.add(write.command);
-            bytes += write.command.length;
+            commands.add(write.encoded());
+            bytes += write.bytes;
         }
         // The leader answers at its deadline, and the reply must arrive before the caller's.
         if (ack == Ack.ALL) timeoutNanos -= timeoutNanos / 4;

@@ -53,12 +53,12 @@ final class Inbox {
     /// It holds one of this node's clients and one of another node at least.
     private boolean fits(PendingWrite write) {
         return largeBytesOf(write) == 0
-                ? bytes - largeBytes + write.command.length <= limits.inboxBytesMax()
+                ? bytes - largeBytes + write.bytes <= limits.inboxBytesMax()
                 : largeBytes < Math.max(limits.inboxBytesMax(), 2 * Limits.WRITE_BYTES_MIN);
     }
 
     private long largeBytesOf(PendingWrite write) {
-        return write.command.length > limits.entryBytesMax() ? write.command.length : 0;
+        return write.bytes > limits.entryBytesMax() ? write.bytes : 0;
     }
 
     private void enqueue(PendingWrite write) {
@@ -69,7 +69,7 @@ final class Inbox {
     private void count(PendingWrite write) {
         if (write.change != null) membershipChanges++;
         largeBytes += largeBytesOf(write);
-        bytes += write.command.length;
+        bytes += write.bytes;
     }
 
     /// Takes the first writes, in their order.
@@ -81,7 +81,7 @@ final class Inbox {
         long takenBytes = 0;
         boolean isFull = false;
         for (var write : takeAll()) {
-            takenBytes += write.command.length;
+            takenBytes += write.bytes;
             isFull |= !taken.isEmpty() && (taken.size() >= countMax || takenBytes > bytesMax);
             if (isFull) {
                 enqueue(write);
@@ -131,7 +131,7 @@ final class Inbox {
         taken.addAll(first);
         for (var write : first) {
             if (write.change != null) membershipChanges--;
-            bytes -= write.command.length;
+            bytes -= write.bytes;
             largeBytes -= largeBytesOf(write);
         }
         first.clear();

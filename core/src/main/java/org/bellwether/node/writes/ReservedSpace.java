@@ -42,7 +42,7 @@ final class ReservedSpace implements CommandEntries.Reserve {
         if (!write.onlyRemoves) return NO_DATA;
         // Counted as if each write became an entry of its own.
         long more = LogStore.recordBytes(
-                Payload.HEADER_BYTES + Payload.COMMAND_HEADER_BYTES + write.command.length);
+                Payload.HEADER_BYTES + Payload.COMMAND_HEADER_BYTES + write.bytes);
         if (!context.logHasRoomFor(bytes + more)) return NO_LOG;
         bytes += more;
         return null;

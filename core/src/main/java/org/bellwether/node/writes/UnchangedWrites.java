@@ -120,6 +120,11 @@ final class UnchangedWrites {
             batch.writes.forEach(action);
     }
 
+    void postpone(long nanos) {
+        for (var batch : batches)
+            PendingCall.postpone(batch.writes, nanos);
+    }
+
     void expire(long nowNanos) {
         for (var batch : List.copyOf(batches))
             PendingCall.expire(batch.writes, nowNanos, NOT_CONFIRMED);

@@ -82,6 +82,7 @@ final class WriteExecutor {
         this.leading = leading;
         this.log = new LayeredLog(parts.state, context, core);
         this.space = new SpaceCheck(context, storage);
+        this.busySinceNanos = loop.nanoTime();
     }
 
     /// Whether a long or a large write is under way.
@@ -157,7 +158,7 @@ final class WriteExecutor {
     }
 
     private boolean isLong(PendingWrite write) {
-        return write.isLong || write.command.length > LOOP_COMMAND_BYTES_MAX
+        return write.isLong || write.bytes > LOOP_COMMAND_BYTES_MAX
                 || expectsLong && write.program != null;
     }
 
@@ -294,7 +295,8 @@ final class WriteExecutor {
     void proceed(Raft core) {
         if (isResting) return;
         countBusyTime();
-        if (running != null) proceed(core, running);
+        if (running != null)
+            proceed(core, running);
         else if (pieces != null) proceed(core, pieces);
     }
 
@@ -410,7 +412,8 @@ final class WriteExecutor {
 
     private void countBusyTime() {
         long now = loop.nanoTime();
-        if (isBusy()) busyNanos += now - busySinceNanos;
+        // The last piece must be committed and replayed before the next write.
+        if (!isReady() && !storage.isCongested()) busyNanos += now - busySinceNanos;
         busySinceNanos = now;
     }
 

@@ -1,5 +1,7 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.api.PatientCaller;
+import org.bellwether.node.requests.PendingCall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,7 +142,7 @@ public final class Writes {
         PendingWrite write;
         try {
             var known = machine.inCurrentRules(command);
-            write = new PendingWrite(CommandCodec.encode(known), known, machine.calls(), ack, 0,
+            write = new PendingWrite(null, known, machine.calls(), ack, 0,
                     deadlineNanos, reply);
         } catch (IllegalArgumentException malformed) {
             reply.accept(notACommand(malformed));
@@ -169,6 +171,10 @@ public final class Writes {
         int millis = Math.clamp(forward.timeoutMillis(), 0, limits.timeoutMillisMax());
         long deadline = loop.nanoTime() + Duration.ofMillis(millis).toNanos();
         boolean isOutdated = isOutdated(forward);
+        // The sender answers impatient callers itself. With `Ack.ALL`, they need a reply in time.
+        long patienceNanos = forward.ack() == Ack.ALL
+                ? 0
+                : deadlines.patienceNanos(Duration.ofMillis(millis));
         for (int i = 0; i < forward.commands().size(); i++) {
             int index = i;
             Consumer<Outcome> reply = outcome -> {
@@ -178,7 +184,8 @@ public final class Writes {
             if (isOutdated)
                 reply.accept(new Outcome.NotLeader(null));
             else
-                received(forward, forward.commands().get(i), deadline, reply);
+                received(forward, forward.commands().get(i), deadline,
+                        PatientCaller.of(patienceNanos, reply));
         }
         context.scheduleTurn();
     }
@@ -285,9 +292,12 @@ public final class Writes {
         var executing = executorOf(core, leading);
         if (executing == null) {
             appendCommands(core, leading, onlyForwarded, reserve);
-        } else if (executing.execute(core, onlyForwarded)) {
-            lastBatchNanos = loop.nanoTime();
+            return;
         }
+        // The replies of this turn count too.
+        forwarded.sendReplies();
+        if (!context.awaitsReplies() && executing.execute(core, onlyForwarded))
+            lastBatchNanos = loop.nanoTime();
     }
 
     /// Returns null until version 5 of the rules is in effect.
@@ -359,7 +369,7 @@ public final class Writes {
     }
 
     /// Returns for how long this leader has executed writes since the last call.
-    long takeBusyNanos() {
+    public long takeBusyNanos() {
         return executor == null ? 0 : executor.takeBusyNanos();
     }
 
@@ -471,6 +481,9 @@ public final class Writes {
     /// See [PendingCall#postpone].
     public void postpone(long nanos) {
         inbox.postpone(nanos);
+        if (executor != null) PendingCall.postpone(executor.busyWrites(), nanos);
+        appended.postpone(nanos);
+        unchanged.postpone(nanos);
         forwarded.postpone(nanos);
     }
 

@@ -73,6 +73,11 @@ public class PartContext implements NodeContext {
     }
 
     @Override
+    public final boolean awaitsReplies() {
+        return false;
+    }
+
+    @Override
     public final ProgramRunner programRunner() {
         throw new AssertionError("unexpected program");
     }

@@ -46,14 +46,13 @@ class LongValueRespTest {
     }
 
     @Test
-    void writesReturnALongValue_butNotInATransaction() throws Exception {
+    void writesAndTransactionsReturnALongValue() throws Exception {
         assertEquals("+OK", client.call("SET", "g", VALUE));
         assertEquals(VALUE, client.say("SET g other NX GET"));
         client.say("MULTI");
         client.say("GET g");
         client.say("STRLEN g");
-        assertEquals(List.of("-ERR returned value of 2170000 bytes is over the limit of 1048576",
-                (long) VALUE.length()), client.say("EXEC"));
+        assertEquals(List.of(VALUE, (long) VALUE.length()), client.say("EXEC"));
         assertEquals(VALUE, client.say("GETDEL g"));
         assertEquals(0L, client.say("EXISTS g"));
     }

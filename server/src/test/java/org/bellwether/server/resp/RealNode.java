@@ -96,6 +96,12 @@ final class RealNode implements AutoCloseable {
         });
     }
 
+    long refusedWrites() {
+        return CompletableFuture
+                .supplyAsync(() -> server.port().refusedWrites().count(), loops.next())
+                .join();
+    }
+
     RespClient connect() throws IOException {
         return new RespClient(address);
     }

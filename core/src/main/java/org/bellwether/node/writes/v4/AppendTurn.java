@@ -47,10 +47,10 @@ final class AppendTurn {
     /// Sets [PendingWrite#entry] and [PendingWrite#work] if the write is accepted.
     boolean accepts(PendingWrite write) {
         boolean isFirst = bytes == 0;
-        isFull |= !isFirst && (bytes + write.command.length > entryBytesMax
+        isFull |= !isFirst && (bytes + write.bytes > entryBytesMax
                 || work >= Limits.TURN_WORK_BYTES);
         if (isFull) return false;
-        int writeBytes = Payload.COMMAND_HEADER_BYTES + write.command.length;
+        int writeBytes = Payload.COMMAND_HEADER_BYTES + write.bytes;
         if (entryWork >= Limits.ENTRY_WORK_BYTES || entryBytes + writeBytes > entryBytesMax)
             beginEntry();
         var description = RequestDescription.of(write.decode(estimator.calls()));
@@ -67,17 +67,17 @@ final class AppendTurn {
         long callWork = calls.isEmpty() ? 0 : estimator.callWork(calls);
         long storedBytes = calls.isEmpty() ? 0 : estimator.storedBytes(calls);
         write.entry = entry;
-        write.work = (long) Limits.COMMAND_WORK_BYTES_MIN * description.weight() + write.command.length
+        write.work = (long) Limits.COMMAND_WORK_BYTES_MIN * description.weight() + write.bytes
                 + changedBytes + Math.max(callWork, storedBytes);
         if (!write.onlyRemoves && HEAP_PER_BYTE * (appendedWork + work + write.work) > roomBytes) {
             isFull = true;
             if (!isFirst || appendedWork > 0) return false;
-            if (refusal == null && write.command.length + changedBytes + storedBytes > roomBytes) {
+            if (refusal == null && write.bytes + changedBytes + storedBytes > roomBytes) {
                 refusal = new Refusal.StorageFull("the leader has no memory for a result that may"
                         + " be so large; deletes and reads still work");
             }
         }
-        bytes += write.command.length;
+        bytes += write.bytes;
         work += write.work;
         entryBytes += writeBytes;
         entryWork += write.work;

@@ -73,7 +73,7 @@ public final class CommandEntries {
             var group = writes.subList(start, end);
             var commands = new ArrayList<byte[]>(group.size());
             for (var write : group)
-                commands.add(write.command);
+                commands.add(write.encoded());
             entries.add(new Planned(Payload.of(stamp, commands), group));
         }
         return entries;

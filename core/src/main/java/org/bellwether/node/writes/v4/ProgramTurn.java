@@ -110,7 +110,7 @@ final class ProgramTurn {
         dryRun = state;
         for (; performed < accepted.size(); performed++) {
             var earlier = accepted.get(performed);
-            if (earlier.program == null) state.perform(earlier.command);
+            if (earlier.program == null) state.perform(earlier.encoded());
         }
         return state;
     }

@@ -191,10 +191,13 @@ public final class RespRequest implements ReadCaller {
     }
 
     public void write(Command command, ReplyFormat format) {
-        var limits = session().limits();
-        boolean isLong = limits.hasLongValue(command) || bytes > limits.batchBytesMax()
-                || isExec && reservation != null;
-        write(command, isLong ? LONG_VALUE_TIMEOUT : TIMEOUT, format);
+        boolean isLong = session().limits().hasLongValue(command);
+        write(command, isLong ? LONG_VALUE_TIMEOUT : timeout(), format);
+    }
+
+    /// A request that has reserved memory is a large one.
+    private Duration timeout() {
+        return reservation == null ? TIMEOUT : LONG_VALUE_TIMEOUT;
     }
 
     public void write(Command command, Duration timeout, ReplyFormat format) {
@@ -242,7 +245,7 @@ public final class RespRequest implements ReadCaller {
         if (isLeaderless(consistency)) {
             callback.accept(NO_LEADER);
         } else {
-            session().server().store().read(read, consistency, TIMEOUT, callback);
+            session().server().store().read(read, consistency, timeout(), callback);
         }
     }
 
@@ -297,10 +300,10 @@ public final class RespRequest implements ReadCaller {
         if (isLeaderless(consistency)) {
             accept(NO_LEADER);
         } else if (database == 0) {
-            session().server().store().readAll(keys, consistency, TIMEOUT, this);
+            session().server().store().readAll(keys, consistency, timeout(), this);
         } else {
             session().server().store().readAll(
-                    new Read.InDatabase(database, new Read.GetMany(keys)), consistency, TIMEOUT,
+                    new Read.InDatabase(database, new Read.GetMany(keys)), consistency, timeout(),
                     this);
         }
     }
