@@ -58,7 +58,7 @@ final class RowProbe implements Keyspace {
         var key = keyed.key();
         if (isMissing(key.database(), key.key()) || !(mutation instanceof Mutation.OfCollection))
             return;
-        var row = stored(key.database(), key.key());
+        var row = applied.stored(key.database(), key.key());
         if (row == null || !CollectionRow.isIn(row)) return;
         var tree = new StagedBlocks(this, new Work(Long.MAX_VALUE))
                 .tree(CollectionRow.decode(row.value()).root());
