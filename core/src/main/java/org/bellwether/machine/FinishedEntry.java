@@ -5,6 +5,7 @@ import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.RowChanges;
 import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.RowStorage;
 
 /// The changes of one entry, ready for [Machine#commit].
 ///
@@ -18,5 +19,12 @@ public record FinishedEntry(CommitMetadata before, RowChanges rows, Catalog cata
         var rows = keyspace.finish(before.appliedIndex() + 1, nextVersion, isTick);
         return new FinishedEntry(before, rows, keyspace.catalog(), keyspace.notifier(),
                 keyspace.expiredKeys());
+    }
+
+    /// See [RowStorage#prepare].
+    FinishedEntry preparedFor(RowStorage storage) {
+        var prepared = new RowChanges(storage.prepare(rows.changes()), rows.metadata(),
+                rows.deletesAll());
+        return new FinishedEntry(before, prepared, catalog, notifier, expiredKeys);
     }
 }

@@ -15,12 +15,15 @@ import org.bellwether.machine.tree.Work;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
+import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
 /// A running entry with a [MutationPayload].
 final class MutationEntry implements RunningEntry {
     /// Steps between two questions whether to pause, each of which reads the clock.
     private static final int PAUSE_STEPS = 128;
+    /// A commit of so many rows takes some milliseconds.
+    private static final int LARGE_ROWS = 4_096;
 
     private final CommitMetadata before;
     private final ChangedKeyspace keyspace;
@@ -81,6 +84,12 @@ final class MutationEntry implements RunningEntry {
     @Override
     public FinishedEntry finished() {
         return Objects.requireNonNull(finished, "the entry is not finished");
+    }
+
+    @Override
+    public void prepareCommit(RowStorage storage) {
+        if (finished().rows().changes().size() > LARGE_ROWS)
+            finished = finished().preparedFor(storage);
     }
 
     @Override

@@ -9,6 +9,7 @@ import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
+import org.bellwether.storage.RowStorage;
 
 /// One committed entry with its changes so far, before [Machine#commit] puts them into the tables.
 public sealed interface RunningEntry permits CommandEntry, MutationEntry {
@@ -26,6 +27,9 @@ public sealed interface RunningEntry permits CommandEntry, MutationEntry {
     boolean proceed(LongPredicate mustPause);
 
     FinishedEntry finished();
+
+    /// Lets the tables [prepare][RowStorage#prepare] the commit of a finished entry, if it is large.
+    default void prepareCommit(RowStorage storage) {}
 
     /// Returns one outcome for each command. An entry with mutations has none.
     List<Outcome> outcomes();

@@ -87,6 +87,7 @@ final class EntrySlicer {
         thread.start(() -> {
             var running = begun.get();
             running.proceed(_ -> false);
+            running.prepareCommit(state.storage());
             return running;
         });
         return thread;
