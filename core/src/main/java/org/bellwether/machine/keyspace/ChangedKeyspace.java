@@ -35,6 +35,7 @@ public final class ChangedKeyspace implements Keyspace {
     private Revision revision;
     private int expiredKeys;
     private boolean hasSeenTime;
+    private @Nullable KeyNote note;
 
     /// A value as its row holds it.
     ///
@@ -112,6 +113,20 @@ public final class ChangedKeyspace implements Keyspace {
     @Override
     public void timeSeen() {
         hasSeenTime = true;
+    }
+
+    /// Keeps one [KeyNote], in place of the one before. An absent key gets none.
+    public void keepNote(Location key, Object content) {
+        var row = stored(key.database(), key.key());
+        if (row != null) note = new KeyNote(key, row, content);
+    }
+
+    @Override
+    public @Nullable Object takeNote(Location key, Versioned row) {
+        var taken = note;
+        if (taken == null || !taken.key().equals(key)) return null;
+        note = null;
+        return taken.row().equals(row) ? taken.content() : null;
     }
 
     /// Returns the keys in their order. The result is valid until the next change.

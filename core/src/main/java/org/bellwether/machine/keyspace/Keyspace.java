@@ -43,6 +43,12 @@ public interface Keyspace {
                 : row);
     }
 
+    /// Removes the note of an earlier command and returns its content, if it is about this row of
+    /// this key; otherwise null.
+    default @Nullable Object takeNote(ChangedKeyspace.Location key, Versioned row) {
+        return null;
+    }
+
     /// Returns the bytes of a block, or of a row of [Garbage].
     default byte[] block(long id) {
         var row = row(RowKeys.ofBlock(id));

@@ -4,6 +4,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.KeyNote;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.mutation.Mutation;
@@ -177,6 +178,18 @@ public final class StagedDatabase {
         slot.string = source.string;
         slot.deadline = source.deadline;
         return slot;
+    }
+
+    /// Leaves a [KeyNote] about the key as it is when the command ends.
+    public void leaveNote(Bytes key, Object content) {
+        slot(key).note = content;
+    }
+
+    /// Returns what an earlier command has [left][#leaveNote], unless the key has changed before
+    /// this command; otherwise null. Later commands get the note only if this one leaves it again.
+    public @Nullable Object takeNote(Bytes key) {
+        var slot = slot(key);
+        return slot.before == null ? null : staged.keyspace.takeNote(slot.key, slot.before);
     }
 
     // Events. Each change needs one: clients that cache keys or wait for elements depend on it.

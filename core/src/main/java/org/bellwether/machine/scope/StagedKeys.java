@@ -12,6 +12,7 @@ import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.KeyNote;
 import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.StagedBlocks;
@@ -47,6 +48,9 @@ final class StagedKeys {
         long deadline;
         /// Whether one of the fields above was set.
         boolean isChanged;
+        /// The content of a [KeyNote] for later commands.
+        @Nullable
+        Object note;
 
         Slot(Location key, @Nullable Versioned before) {
             this.key = key;
@@ -150,6 +154,9 @@ final class StagedKeys {
         boolean isChanged = false;
         for (var each : slots.entrySet())
             isChanged |= commit(each.getKey(), each.getValue(), to);
+        for (var slot : slots.values()) {
+            if (slot.note != null) to.keepNote(slot.key, slot.note);
+        }
         if (!isChanged) return;
         for (var event : events)
             to.notifier().addEvent(event);

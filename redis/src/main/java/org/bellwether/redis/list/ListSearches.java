@@ -7,11 +7,16 @@ import org.bellwether.machine.tree.TreeCursor;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.request.RulesVersion;
 
 /// The commands that walk through a list to find an element by its value.
 final class ListSearches {
     private static final String ZERO_RANK = "ERR RANK can't be zero: use 1 to start from the first"
             + " match, 2 from the second ... or use negative to start from the end of the list";
+
+    // About the work of an index.
+    private static final long SEARCH_STEPS_MIN = 10_000;
+    private static final long STEPS_PER_INDEXED = 16;
 
     private ListSearches() {}
 
@@ -70,8 +75,35 @@ final class ListSearches {
             return;
         }
         long wanted = count == 0 || count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
-        var matches = new Matches(call, list, count < 0 ? ListEnd.RIGHT : ListEnd.LEFT,
-                call.raw(3));
+        var start = count < 0 ? ListEnd.RIGHT : ListEnd.LEFT;
+        long removed = call.rulesVersion() >= RulesVersion.V5
+                ? removeWithNotes(call, list, start, wanted)
+                : searchAndRemove(call, list, start, wanted);
+        if (removed > 0) call.keys().announce(call.key(1), "lrem");
+        call.reply().integer(removed);
+    }
+
+    /// The work of the `LREM`s before this one, in the same entry and the same list.
+    private record Searched(long steps) {}
+
+    /// Builds a [ListIndex] when searches have cost as much as that, and uses it from then on.
+    private static long removeWithNotes(Invocation call, Tree list, ListEnd start, long wanted) {
+        var note = call.keys().takeNote(call.key(1));
+        long steps = note instanceof Searched(long before) ? before : 0;
+        if (steps > SEARCH_STEPS_MIN + STEPS_PER_INDEXED * list.size()
+                && list.size() <= ListIndex.ELEMENTS_MAX)
+            note = new ListIndex(list, call.work());
+        if (note instanceof ListIndex index) {
+            call.keys().leaveNote(call.key(1), index);
+            return index.remove(list, call.raw(3), start, wanted);
+        }
+        long removed = searchAndRemove(call, list, start, wanted);
+        call.keys().leaveNote(call.key(1), new Searched(steps + call.work().steps()));
+        return removed;
+    }
+
+    private static long searchAndRemove(Invocation call, Tree list, ListEnd start, long wanted) {
+        var matches = new Matches(call, list, start, call.raw(3));
         var positions = new ArrayList<Long>();
         while (positions.size() < wanted) {
             long position = matches.next();
@@ -79,9 +111,8 @@ final class ListSearches {
             call.work().hold(1, 0);
             positions.add(position);
         }
-        remove(list, count < 0 ? positions : positions.reversed());
-        if (!positions.isEmpty()) call.keys().announce(call.key(1), "lrem");
-        call.reply().integer(positions.size());
+        remove(list, start == ListEnd.RIGHT ? positions : positions.reversed());
+        return positions.size();
     }
 
     /// Removes neighbours together.
