@@ -127,7 +127,8 @@ public final class Node {
         this.cluster = new ClusterMonitor(settings, loop, storage, transport, context, events,
                 logWriter, maintenance);
         this.writes = new Writes(settings, platform, local, transport, replaceable.writeOrder(),
-                context, events, cluster, replaceable.slicing(), new ReadsOfWrites());
+                context, events, cluster, replaceable.slicing(), new ReadsOfWrites(),
+                replaceable.safeguards());
         this.longWrites = new LongWrites(limits, loop, platform.random(), local, this::store,
                 writes);
         this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),

@@ -4,6 +4,7 @@ import org.bellwether.node.config.Slicing;
 import org.bellwether.node.reads.Lease;
 import org.bellwether.node.state.ChecksumQuorum;
 import org.bellwether.node.writes.WriteOrder;
+import org.bellwether.node.writes.WriteSafeguards;
 
 /// Parts that tests replace, to plant a bug or to reach a rare case. Everything else uses [#standard].
 ///
@@ -11,11 +12,12 @@ import org.bellwether.node.writes.WriteOrder;
 /// @param checksumQuorum finds the correct checksum of the tables
 /// @param lease          decides whether the leader may serve reads by itself
 /// @param writeOrder     keeps writes in order while leadership moves
+/// @param safeguards     keep what is not committed from clients
 /// @param slicing        divides long entries
 public record ReplaceableParts(CoreFactory coreFactory, ChecksumQuorum checksumQuorum, Lease lease,
-        WriteOrder writeOrder, Slicing slicing) {
+        WriteOrder writeOrder, WriteSafeguards safeguards, Slicing slicing) {
     public static ReplaceableParts standard() {
         return new ReplaceableParts(CoreFactory.STANDARD, new ChecksumQuorum(), new Lease(),
-                new WriteOrder(), Slicing.STANDARD);
+                new WriteOrder(), new WriteSafeguards(), Slicing.STANDARD);
     }
 }

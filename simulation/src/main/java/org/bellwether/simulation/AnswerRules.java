@@ -40,7 +40,7 @@ final class AnswerRules {
         syncedSomewhere.addAll(entries);
     }
 
-    /// A client's write was acknowledged. Checked at the end of the turn.
+    /// A client's write was acknowledged, or refused for the state at this revision. Checked at the end of the turn.
     void acknowledged(Revision revision) {
         acknowledged.add(revision);
     }

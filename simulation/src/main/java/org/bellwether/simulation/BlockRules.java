@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class BlockRules {
     private static final byte BLOCK_ROW = 'b';
     private static final byte UPLOAD_ROW = 'u';
+    private static final byte ENTRY_PIECE_ROW = 'p';
     private static final int KIND_AT = RowKeys.PREFIX.length();
 
     private BlockRules() {}
@@ -34,6 +35,11 @@ final class BlockRules {
         return isKind(rowKey, UPLOAD_ROW);
     }
 
+    /// Whether the row holds a piece of a large write that has not taken effect yet.
+    static boolean isEntryPiece(Bytes rowKey) {
+        return isKind(rowKey, ENTRY_PIECE_ROW);
+    }
+
     private static boolean isKind(Bytes rowKey, byte kind) {
         return rowKey.startsWith(RowKeys.PREFIX) && rowKey.array()[KIND_AT] == kind;
     }
@@ -45,6 +51,7 @@ final class BlockRules {
 
     /// Counts a row that a node has found on its disk or in a snapshot.
     static void countLoaded(Bytes rowKey, Versioned row, FaultCounts counts) {
+        if (isEntryPiece(rowKey)) counts.count(FaultCounts.Kind.LOADED_ENTRY_PIECES);
         if (!hasRoot(rowKey, row)) return;
         var collection = CollectionRow.decode(row.value());
         if (collection.root().level() >= 2) counts.count(FaultCounts.Kind.LOADED_DEEP_TREES);

@@ -4,11 +4,15 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
 import org.bellwether.raft.Message;
 import org.bellwether.raft.Raft;
 import org.bellwether.transport.PeerMessage;
@@ -16,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A sequence of events that random faults almost never produce. Each step waits until the cluster
 /// is in the required state. If this takes too long, the scenario ends without an error. There are
-/// no other faults meanwhile, and the clients continue.
+/// no other faults meanwhile. Unless a scenario says otherwise, the clients continue.
 final class Scenario {
     private static final long POLL = 200 * World.MICRO;
     private static final long STEP_MAX = 6 * World.SECOND;
@@ -35,7 +39,10 @@ final class Scenario {
         /// A node that receives no messages requests votes after an election has failed.
         CANDIDATE_WITHOUT_REPLIES(3),
         /// A node with wrong tables copies the state of a node that is behind.
-        REPAIR_FROM_BEHIND(5);
+        REPAIR_FROM_BEHIND(5),
+        /// A leader executes writes after it was replaced, and later leads again. The clients begin
+        /// afterwards, because their writes would end its log with entries that cannot commit.
+        RETURNING_LEADER(3);
 
         /// The required number of nodes; 0 for any number.
         final int nodes;
@@ -83,6 +90,7 @@ final class Scenario {
                 case SNAPSHOT_OVERTAKEN -> overtakeSnapshot(leader, first, second);
                 case LATE_SYNC_REPORT -> reportSyncLate(leader, first);
                 case CANDIDATE_WITHOUT_REPLIES -> isolateIncoming(leader);
+                case RETURNING_LEADER -> returnAsLeader(leader);
                 case REPAIR_FROM_BEHIND -> repairFromBehind(leader, first, second);
             }
         });
@@ -281,6 +289,53 @@ final class Scenario {
         when(() -> raft(wrong).base().index() > installed[0],
                 () -> victim.disks().tables().hangUntil(0));
         pause(World.SECOND / 2);
+    }
+
+    private void returnAsLeader(int old) {
+        var stored = ask(() -> old, new Command.Put(KEY, VALUE));
+        when(() -> stored.getNow(null) instanceof Outcome.Applied, () -> {
+        });
+        pause(World.SECOND / 2);
+        long[] resumes = new long[1];
+        when(() -> invariants.appliedBy(old) == raft(old).last().index(), () -> {
+            network.connectOnly(node -> node != old);
+            nodes.get(old).stopFor(STEP_MAX / 2);
+            resumes[0] = world.now() + STEP_MAX / 2;
+        });
+        when(() -> leaderBut(old) >= 0, () -> {
+        });
+        var deleted = ask(this::leader, new Command.Delete(KEY, Condition.ALWAYS));
+        when(() -> deleted.getNow(null) instanceof Outcome.Applied, () -> {
+        });
+        requireAbsent(old, "has answered a write from its own tables after it was replaced");
+        // This write gets a layer, and its entry is truncated.
+        when(() -> world.now() > resumes[0] + 25 * World.MILLI, () -> {
+        });
+        var lost = ask(() -> old, new Command.Put(KEY, VALUE));
+        when(lost::isDone, network::unblockAll);
+        when(() -> leaderBut(old) >= 0 && raft(old).last().equals(raft(leader()).last()),
+                () -> nodes.get(leader()).transfer(nodes.get(old).id()));
+        when(() -> leader() == old, () -> {
+        });
+        requireAbsent(old, "leads again, and has answered a write from a state that never existed");
+        pause(World.SECOND / 2);
+    }
+
+    /// Adds a step that sends a write which is refused if the key exists, and otherwise changes
+    /// nothing.
+    private void requireAbsent(int node, String otherwise) {
+        var _ = ask(() -> node, new Command.Delete(KEY, Condition.ABSENT)).thenAccept(outcome -> {
+            if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _))
+                world.violated("n" + (node + 1) + " " + otherwise);
+        });
+    }
+
+    /// Adds a step that sends a write, and does not wait for its outcome.
+    private CompletableFuture<Outcome> ask(IntSupplier node, Command command) {
+        var outcome = new CompletableFuture<Outcome>();
+        when(() -> true, () -> nodes.get(node.getAsInt())
+                .onLoop(it -> it.store().write(command, Duration.ofSeconds(1), outcome::complete)));
+        return outcome;
     }
 
     // The steps.

@@ -24,7 +24,6 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -55,13 +54,7 @@ final class SimulatedNode {
     /// Shared by all nodes of a run.
     record Environment(World world, SimulatedNetwork network, Invariants invariants, Wiring wiring,
             ClusterConfig config, MaintenanceConfig maintenance, Limits limits, LogConfig logConfig,
-            Supplier<NodeId> ids) {
-        /// Whether the rules are upgraded in this run.
-        boolean upgrades() {
-            var standard = MaintenanceConfig.DEFAULT.upgradeAfter();
-            return maintenance.upgradeAfter().compareTo(standard) < 0;
-        }
-    }
+            ProgramVersions versions, Supplier<NodeId> ids) {}
 
     /// A copy of a machine's disks, with the state that the invariants knew at that moment.
     record Copy(NodeId node, Map<String, byte[]> log, Map<String, byte[]> tables,
@@ -232,8 +225,8 @@ final class SimulatedNode {
 
     /// In some runs, founding nodes start with the previous program, and get the new one at their first restart.
     private int machineVersion() {
-        boolean isOld = environment.upgrades() && isFounder && starts == 1;
-        return isOld ? RulesVersion.NEWEST - 1 : RulesVersion.NEWEST;
+        var versions = environment.versions();
+        return isFounder && starts == 1 ? versions.first() : versions.last();
     }
 
     /// Makes the node apply its next entry wrongly.

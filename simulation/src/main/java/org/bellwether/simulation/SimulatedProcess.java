@@ -87,8 +87,8 @@ final class SimulatedProcess {
                         storage),
                 transport, listeners.onHalt, (_, _) -> "nowhere",
                 new ReplaceableParts(wiring.cores(), wiring.checksumQuorums().get(),
-                        wiring.leases().get(), wiring.orders().get(),
-                        SimulationPlan.slicingOf(index))));
+                        wiring.leases().get(), wiring.orders().get(), wiring.safeguards().get(),
+                        SimulationPlan.slicing(dice))));
     }
 
     void start() {
@@ -119,9 +119,10 @@ final class SimulatedProcess {
     private FaultCounts.@Nullable Kind countedAs(ClusterEvent event) {
         return switch (event.kind()) {
             case STATE_MACHINE_RAISED ->
-                environment.upgrades() && event.text().endsWith("version " + RulesVersion.NEWEST)
-                        ? FaultCounts.Kind.UPGRADES
-                        : null;
+                environment.versions().upgrades()
+                        && event.text().endsWith("version " + RulesVersion.NEWEST)
+                                ? FaultCounts.Kind.UPGRADES
+                                : null;
             case NODE_TROUBLED -> event.text().endsWith(Trouble.SLOW_PROCESSOR.text())
                     ? FaultCounts.Kind.SLOW_PROCESSORS
                     : null;

@@ -91,7 +91,8 @@ public final class Simulation {
         var newcomers = chance.split();
         long[] made = {plan.nodes()};
         var site = new SimulatedNode.Environment(world, network, invariants, wiring, plan.config(),
-                plan.maintenance(), plan.limits(), plan.logConfig(), () -> new NodeId(
+                plan.maintenance(), plan.limits(), plan.logConfig(), plan.versions(),
+                () -> new NodeId(
                         new UUID(0x0190_0000_0000_7000L + made[0]++, newcomers.number())));
         var clocks = new ArrayList<SimulatedLoop.Clock>();
         for (int i = 0; i < ids.length; i++) {
@@ -133,21 +134,16 @@ public final class Simulation {
     private Report run() {
         for (var node : nodes)
             world.after(node.index() * World.MILLI, node::start);
-        workload.start();
-        if (collectionClients == null) {
-            accounts.start();
-            pipelines.start();
-        } else {
-            collectionClients.start(faultInjector::largeWriteBegins);
-        }
-        if (programClients != null) programClients.start();
-        world.runUntil(World.SECOND);
+        boolean playsFirst = plan.scenario() == Scenario.Kind.RETURNING_LEADER;
+        if (playsFirst) play(plan.scenario());
+        startClients();
+        world.runUntil(world.now() + World.SECOND);
         if (plan.scenario() == Scenario.Kind.NONE) {
             faultInjector.start();
             // Runs with collections are shorter, so that they take no more processor time.
             int thirds = collectionClients == null ? 3 : 2;
             world.runUntil(World.SECOND + plan.faultNanos() * thirds / 3);
-        } else {
+        } else if (!playsFirst) {
             play(plan.scenario());
         }
         faultInjector.stop();
@@ -166,6 +162,17 @@ public final class Simulation {
         long applied = world.counts().get(FaultCounts.Kind.WRITES_APPLIED);
         return new Report(seed, plan.toString(), world.violation(), applied < APPLIED_MIN,
                 trace.digest(), world.events(), world.now(), world.counts(), trace.lines());
+    }
+
+    private void startClients() {
+        workload.start();
+        if (collectionClients == null) {
+            accounts.start();
+            pipelines.start();
+        } else {
+            collectionClients.start(faultInjector::largeWriteBegins);
+        }
+        if (programClients != null) programClients.start();
     }
 
     private void play(Scenario.Kind kind) {

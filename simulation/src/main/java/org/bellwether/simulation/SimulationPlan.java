@@ -20,7 +20,7 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
         ClusterConfig config, MaintenanceConfig maintenance,
         Limits limits, LogConfig logConfig, SimulatedNetwork.Weather weather, Workload.Mix mix,
         int diskMicros, int clockDriftPerMille, boolean leaseReads,
-        Scenario.Kind scenario) {
+        ProgramVersions versions, Scenario.Kind scenario) {
     private static final int KIB = 1024;
     private static final int VALUE_BYTES_MAX = 2 * KIB;
     private static final int FAR_MICROS = 35_000;
@@ -37,30 +37,27 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
         int slowness = weather.delayMicrosMax() < FAR_MICROS ? 1 : 4;
         long harm = (long) slowness * chance.between(3, 9) * World.SECOND;
         long between = (long) slowness * chance.between(60, 900) * World.MILLI;
-        var plan = new SimulationPlan(nodes,
+        var versions = plays ? ProgramVersions.NEWEST : ProgramVersions.of(chance);
+        var maintenance = plays ? maintenanceOf(scenario) : maintenance(chance);
+        if (versions.upgrades()) {
+            maintenance = maintenance
+                    .withUpgradeAfter(Duration.ofMillis(chance.between(100, 1_000)));
+        }
+        return new SimulationPlan(nodes,
                 plays || chance.percent(50) ? 0 : chance.between(1, 3), harm,
                 between, config(chance, scenario),
-                plays ? maintenanceOf(scenario) : maintenance(chance),
-                limits(chance), logConfig(chance), weather, mix(chance),
+                maintenance, limits(chance), logConfig(chance), weather, mix(chance),
                 chance.between(50, 1_500), chance.percent(30) ? chance.between(-60, 60) : 0,
-                chance.percent(50), scenario);
-        return !plays && chance.percent(20)
-                ? plan.withUpgradeAfter(Duration.ofMillis(chance.between(100, 1_000)))
-                : plan;
+                chance.percent(50), versions, scenario);
     }
 
-    /// Every second node divides nearly all entries on collections, so checksums compare both ways. Slices end by their rows,
-    /// because the real clock would make a run depend on more than its seed.
-    static Slicing slicingOf(int node) {
-        return node % 2 == 0
+    /// Half of the processes run nearly all work on collections off the loop, and send writes of some
+    /// hundred bytes in pieces, so checksums compare both ways. Slices end by their rows, because the
+    /// real clock would make a run depend on more than its seed.
+    static Slicing slicing(Chance chance) {
+        return chance.percent(50)
                 ? new Slicing(Limits.TURN_CALL_STEPS, 1_000, Duration.ofMinutes(1), 16 * KIB)
                 : new Slicing(150, 3, Duration.ofMinutes(1), 96);
-    }
-
-    private SimulationPlan withUpgradeAfter(Duration delay) {
-        return new SimulationPlan(nodes, outsiders, faultNanos, meanNanosBetweenFaults, config,
-                maintenance.withUpgradeAfter(delay), limits, logConfig, weather, mix, diskMicros,
-                clockDriftPerMille, leaseReads, scenario);
     }
 
     private static int nodes(Chance chance) {

@@ -204,6 +204,8 @@ final class TableRules {
         for (var change : changes) {
             tablesSum -= sumOf(change.key(), tables.get(change.key()));
             tablesSum += sumOf(change.key(), change.value());
+            if (change.value() != null && BlockRules.isEntryPiece(change.key()))
+                counts.count(FaultCounts.Kind.ENTRY_PIECES);
             if (change.value() == null)
                 tables.remove(change.key());
             else

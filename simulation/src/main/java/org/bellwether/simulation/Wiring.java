@@ -9,6 +9,7 @@ import org.bellwether.node.CoreFactory;
 import org.bellwether.node.reads.Lease;
 import org.bellwether.node.state.ChecksumQuorum;
 import org.bellwether.node.writes.WriteOrder;
+import org.bellwether.node.writes.WriteSafeguards;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param checksumQuorums creates the parts that find nodes with wrong tables
 /// @param leases   creates the leases of leaders
 /// @param orders   creates the parts that keep writes in order while leadership moves
+/// @param safeguards creates the parts that keep what is not committed from clients
 /// @param logs     wraps a node's log
 /// @param storages wraps a node's tables
 /// @param scenario played by every run instead of random faults; with NONE the seed decides
@@ -26,11 +28,13 @@ import org.jspecify.annotations.Nullable;
 /// @param language of the programs that additional clients send in every run; null for no such clients
 public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums,
         Supplier<Lease> leases,
-        Supplier<WriteOrder> orders, PerNode<LogStore> logs, PerNode<Storage> storages,
+        Supplier<WriteOrder> orders, Supplier<WriteSafeguards> safeguards, PerNode<LogStore> logs,
+        PerNode<Storage> storages,
         Scenario.Kind scenario, boolean blind, @Nullable ProgramLanguage language) {
     public static final Wiring REAL = new Wiring(CoreFactory.STANDARD, ChecksumQuorum::new,
             Lease::new,
-            WriteOrder::new, (_, log) -> log, (_, storage) -> storage, Scenario.Kind.NONE, false,
+            WriteOrder::new, WriteSafeguards::new, (_, log) -> log, (_, storage) -> storage,
+            Scenario.Kind.NONE, false,
             null);
 
     /// Wraps a part of one node, which is counted from 0.
@@ -44,47 +48,61 @@ public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums
     }
 
     public Wiring withCores(CoreFactory cores) {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind,
+        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+                scenario, blind,
                 language);
     }
 
     public Wiring withChecksumQuorums(Supplier<ChecksumQuorum> juries) {
-        return new Wiring(cores, juries, leases, orders, logs, storages, scenario, blind,
+        return new Wiring(cores, juries, leases, orders, safeguards, logs, storages, scenario,
+                blind,
                 language);
     }
 
     public Wiring withLeases(Supplier<Lease> leases) {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind,
+        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+                scenario, blind,
                 language);
     }
 
     public Wiring withOrders(Supplier<WriteOrder> orders) {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind,
+        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+                scenario, blind,
                 language);
     }
 
+    public Wiring withSafeguards(Supplier<WriteSafeguards> safeguards) {
+        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+                scenario, blind, language);
+    }
+
     public Wiring withLogs(PerNode<LogStore> logs) {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind,
+        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+                scenario, blind,
                 language);
     }
 
     public Wiring withStorages(PerNode<Storage> storages) {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind,
+        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+                scenario, blind,
                 language);
     }
 
     Wiring withScenario(Scenario.Kind scenario) {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind,
+        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+                scenario, blind,
                 language);
     }
 
     public Wiring withBlindInvariants() {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, true,
+        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+                scenario, true,
                 language);
     }
 
     public Wiring withLanguage(ProgramLanguage language) {
-        return new Wiring(cores, checksumQuorums, leases, orders, logs, storages, scenario, blind,
+        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+                scenario, blind,
                 language);
     }
 

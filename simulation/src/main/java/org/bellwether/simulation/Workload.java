@@ -424,6 +424,7 @@ final class Workload {
             }
             case Outcome.Refused(Refusal.ConditionFailed(var current, var at)) -> {
                 world.counts().count(FaultCounts.Kind.WRITES_REFUSED);
+                invariants.answers().acknowledged(at);
                 var part = asked.parts().getFirst();
                 int was = current == null ? Operation.ABSENT : nameOf(current.value());
                 record(part.key(), operation(asked, part, new Answer.Refused(was)));

@@ -3,8 +3,11 @@ package org.bellwether.simulation;
 import java.util.List;
 import org.bellwether.node.BiasedQuorum;
 import org.bellwether.node.CoreFactory;
+import org.bellwether.node.EarlyRefusals;
 import org.bellwether.node.LateLease;
 import org.bellwether.node.MovingWrites;
+import org.bellwether.node.SurvivingLayers;
+import org.bellwether.node.UnconfirmedLeader;
 import org.bellwether.raft.BuggyCore;
 
 /// A bug that the simulation must find, with a seed that finds it. `mvn -P convict verify` searches
@@ -115,6 +118,26 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "took effect in another order",
                         Wiring.REAL.withOrders(MovingWrites::new)),
 
+                new PlantedBug("reply from a layer that is not committed", 1,
+                        "which is not committed|is not linearizable",
+                        Wiring.REAL.withSafeguards(EarlyRefusals::new)),
+                new PlantedBug("layer survives its term", 1, "from a state that never existed",
+                        Wiring.REAL.withSafeguards(SurvivingLayers::new)
+                                .withScenario(Scenario.Kind.RETURNING_LEADER)),
+                new PlantedBug("deposed leader answers a write without changes", 1,
+                        "after it was replaced",
+                        Wiring.REAL.withSafeguards(UnconfirmedLeader::new)
+                                .withScenario(Scenario.Kind.RETURNING_LEADER)),
+                new PlantedBug("half of a large write after a crash", 2,
+                        "elsewhere it was|reports wrong tables",
+                        Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))),
+                new PlantedBug("half of a large write after a snapshot", 9,
+                        "elsewhere it was|reports wrong tables",
+                        Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))
+                                .withScenario(Scenario.Kind.SNAPSHOT_OVERTAKEN)),
+                new PlantedBug("half of a large write after a change of leader", 1,
+                        "is not linearizable|stopped without a reason|all expired keys are gone|checksum",
+                        Wiring.REAL.withStorages(Wiring.PerNode.each(PieceKeepingStorage::new))),
                 new PlantedBug("tail applied at restart", 1,
                         "for committed|was committed before|no node has committed|elsewhere it was",
                         Wiring.REAL.withLogs(Wiring.PerNode.each(BuggyLog::appliesTail))));

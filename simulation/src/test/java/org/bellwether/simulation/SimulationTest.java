@@ -32,6 +32,7 @@ class SimulationTest {
             FaultCounts.Kind.LONG_COMMANDS, FaultCounts.Kind.LOADED_DEEP_TREES,
             FaultCounts.Kind.LOADED_FIELD_TIMERS, FaultCounts.Kind.LOADED_LONG_STRINGS,
             FaultCounts.Kind.LOADED_UPLOADS, FaultCounts.Kind.ABANDONED_UPLOADS,
+            FaultCounts.Kind.ENTRY_PIECES, FaultCounts.Kind.LOADED_ENTRY_PIECES,
             FaultCounts.Kind.PARTITIONS, FaultCounts.Kind.ONE_WAY_PARTITIONS,
             FaultCounts.Kind.REPLACED_LINKS,
             FaultCounts.Kind.LOST_MESSAGES, FaultCounts.Kind.DUPLICATED_MESSAGES,

@@ -27,11 +27,11 @@ final class LayeredLog {
     private final Deque<Long> indexes = new ArrayDeque<>();
     private long lastWithoutLayer;
 
-    LayeredLog(LocalState state, NodeContext context, Raft core) {
+    LayeredLog(LocalState state, NodeContext context, Raft core, WriteSafeguards safeguards) {
         this.machine = state.machine();
         this.storage = state.storage();
         this.context = context;
-        this.layers = new Layers(machine, storage);
+        this.layers = safeguards.firstLayers(machine, storage);
         this.lastWithoutLayer = core.last().index();
     }
 

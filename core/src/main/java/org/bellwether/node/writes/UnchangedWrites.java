@@ -31,6 +31,7 @@ final class UnchangedWrites {
     private final NodeContext context;
     private final AppliedState tables;
     private final LeaderReads reads;
+    private final WriteSafeguards safeguards;
     private final Deque<Batch> batches = new ArrayDeque<>();
     private long bytes;
 
@@ -48,10 +49,12 @@ final class UnchangedWrites {
         }
     }
 
-    UnchangedWrites(NodeContext context, AppliedState tables, LeaderReads reads) {
+    UnchangedWrites(NodeContext context, AppliedState tables, LeaderReads reads,
+            WriteSafeguards safeguards) {
         this.context = context;
         this.tables = tables;
         this.reads = reads;
+        this.safeguards = safeguards;
     }
 
     boolean isWaiting() {
@@ -72,7 +75,7 @@ final class UnchangedWrites {
         var batch = new Batch(core.last(), writes, heldBytes);
         batches.addLast(batch);
         bytes += heldBytes;
-        reads.confirm(outcome -> confirmed(batch, outcome));
+        safeguards.confirmLeadership(reads, outcome -> confirmed(batch, outcome));
     }
 
     private void confirmed(Batch batch, Outcome outcome) {

@@ -71,7 +71,8 @@ final class WriteExecutor {
 
     /// What outlives a term.
     record Parts(NodeSettings settings, Slicing slicing, Loop loop, LocalState state,
-            NodeContext context, Inbox inbox, AppendedWrites appended, UnchangedWrites unchanged) {}
+            NodeContext context, Inbox inbox, AppendedWrites appended, UnchangedWrites unchanged,
+            WriteSafeguards safeguards) {}
 
     WriteExecutor(Parts parts, Raft core, LeaderTerm leading) {
         this.parts = parts;
@@ -80,7 +81,7 @@ final class WriteExecutor {
         this.context = parts.context;
         this.loop = parts.loop;
         this.leading = leading;
-        this.log = new LayeredLog(parts.state, context, core);
+        this.log = new LayeredLog(parts.state, context, core, parts.safeguards);
         this.space = new SpaceCheck(context, storage);
         this.busySinceNanos = loop.nanoTime();
     }
@@ -198,9 +199,10 @@ final class WriteExecutor {
         return true;
     }
 
-    private static void executed(PendingWrite write, Outcome outcome, List<PendingWrite> callers) {
-        if (write.ack == Ack.LEADER && outcome instanceof Outcome.Refused) {
-            // Otherwise it would count as accepted.
+    private void executed(PendingWrite write, Outcome outcome, List<PendingWrite> callers) {
+        // Such a refusal would count as accepted if it waited for its entry.
+        boolean isNotAccepted = write.ack == Ack.LEADER && outcome instanceof Outcome.Refused;
+        if (isNotAccepted || !parts.safeguards.awaitsCommit(outcome)) {
             write.answer(outcome);
         } else {
             write.outcome = outcome;

@@ -83,7 +83,7 @@ public final class Writes {
 
     public Writes(NodeSettings settings, Platform platform, LocalState state, Transport transport,
             WriteOrder order, NodeContext context, EventLog events, ClusterMonitor cluster,
-            Slicing slicing, LeaderReads reads) {
+            Slicing slicing, LeaderReads reads, WriteSafeguards safeguards) {
         this.limits = settings.limits();
         this.self = settings.self();
         this.electionTimeout = settings.cluster().electionTimeout();
@@ -99,10 +99,10 @@ public final class Writes {
         this.appended = new AppendedWrites(leaderOnly);
         this.order = order;
         this.reads = reads;
-        this.unchanged = new UnchangedWrites(context, storage, reads);
+        this.unchanged = new UnchangedWrites(context, storage, reads, safeguards);
         this.commandEntries = new CommandEntries(state, limits, context);
         this.executorParts = new WriteExecutor.Parts(settings, slicing, loop, state, context, inbox,
-                appended, unchanged);
+                appended, unchanged, safeguards);
         this.forwarded = new ForwardedWrites(limits,
                 platform.firstRequestId(), order, context::send);
     }

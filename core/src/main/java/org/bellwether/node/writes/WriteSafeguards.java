@@ -1,0 +1,28 @@
+package org.bellwether.node.writes;
+
+import java.util.function.Consumer;
+import org.bellwether.api.Outcome;
+import org.bellwether.machine.Layers;
+import org.bellwether.machine.Machine;
+import org.bellwether.storage.Storage;
+
+/// The rules that keep clients from seeing a leader's [Layers] unless they are committed. It is not
+/// final, so that the simulation can plant a bug in each.
+public class WriteSafeguards {
+    /// Returns the layers with which a leader begins its term. Those of an earlier term may belong
+    /// to entries that another leader has truncated.
+    public Layers firstLayers(Machine machine, Storage tables) {
+        return new Layers(machine, tables);
+    }
+
+    /// Whether the caller gets this outcome only after all that the write has seen is committed. A
+    /// refusal shows the layers too.
+    public boolean awaitsCommit(Outcome outcome) {
+        return true;
+    }
+
+    /// Proves that this node still led after it executed writes that have changed nothing.
+    public void confirmLeadership(LeaderReads reads, Consumer<Outcome> done) {
+        reads.confirm(done);
+    }
+}

@@ -1,0 +1,27 @@
+package org.bellwether.simulation;
+
+import org.bellwether.request.RulesVersion;
+
+/// The newest versions of the rules that the programs of a run know.
+///
+/// @param first that of a founder's first process
+/// @param last  that of all other processes
+record ProgramVersions(int first, int last) {
+    static final ProgramVersions NEWEST = new ProgramVersions(RulesVersion.NEWEST,
+            RulesVersion.NEWEST);
+
+    /// A fifth of the runs upgrade from a released version, and a tenth stay on version 4.
+    static ProgramVersions of(Chance chance) {
+        return switch (chance.below(20)) {
+            case 0 -> new ProgramVersions(RulesVersion.V3, RulesVersion.NEWEST);
+            case 1, 2, 3 -> new ProgramVersions(RulesVersion.V4, RulesVersion.NEWEST);
+            case 4, 5 -> new ProgramVersions(RulesVersion.V4, RulesVersion.V4);
+            default -> NEWEST;
+        };
+    }
+
+    /// Whether the rules are upgraded once all founders have restarted.
+    boolean upgrades() {
+        return first < last;
+    }
+}
