@@ -20,6 +20,9 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Small changes of large values: each of them writes the whole value.
+/// Small changes of large values under version 4 of the rules, where the leader estimates their work.
 class LargeEditsTest {
     private static final Bytes KEY = Bytes.utf8("large");
     private static final int VALUE_BYTES = 1 << 20;
@@ -44,7 +47,8 @@ class LargeEditsTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new LocalCluster(folder, 1);
+        cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, MaintenanceConfig.DEFAULT,
+                RulesVersion.V4);
         cluster.awaitReady();
         node = cluster.leader();
     }

@@ -54,7 +54,7 @@ class ProgramsTest {
             case "fail" -> throw new IllegalArgumentException("as it was told");
             case "work" -> draft.addSteps(Limits.PROGRAM_STEPS_MAX);
             case "flood" -> {
-                return Bytes.wrap(new byte[Limits.ANSWER_BYTES_MAX + 1]);
+                return Bytes.wrap(new byte[draft.bytesMax() + 1]);
             }
             case "fill" -> {
                 var value = Bytes.wrap(new byte[Limits.DEFAULT.valueBytesMax()]);
@@ -134,8 +134,19 @@ class ProgramsTest {
     }
 
     @Test
-    void writesHaveTheLimitsOfATransaction_andAReadHasNone() throws Exception {
+    void programThatChangesTooMuchIsRefusedWhole() throws Exception {
         try (var cluster = new LocalCluster(folder, 1)) {
+            cluster.awaitReady();
+            var node = cluster.leader();
+            assertTrue(send(node, "fill").join() instanceof Outcome.Refused(Refusal.OverLimit _));
+            assertEquals(0, numberIn(read(node, new Read.Size())));
+        }
+    }
+
+    @Test
+    void underVersion4_writesHaveTheLimitsOfATransaction_andAReadHasNone() throws Exception {
+        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT, RulesVersion.V4)) {
             cluster.awaitReady();
             var node = cluster.leader();
             var refusal = textIn(send(node, "fill").join());
@@ -210,9 +221,9 @@ class ProgramsTest {
     }
 
     @Test
-    void programsAndScriptsNeedTheNewestRules() throws Exception {
+    void programsAndScriptsNeedVersion4() throws Exception {
         try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.NEWEST - 1)) {
+                MaintenanceConfig.DEFAULT, RulesVersion.V3)) {
             cluster.awaitReady();
             for (var command : List.of(new Command.Program(Bytes.utf8("add")),
                     new Command.SetScripts(ScriptRecord.NONE.next(KEY)))) {

@@ -84,9 +84,9 @@ class SecurityRecordTest {
 
     /// Nodes of the first release could not read the settings in the log.
     @Test
-    void settingsNeedTheNewestRules() throws Exception {
+    void settingsNeedVersion4() throws Exception {
         try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.NEWEST - 1)) {
+                MaintenanceConfig.DEFAULT, RulesVersion.V3)) {
             cluster.awaitReady();
             var why = assertInstanceOf(Refusal.Conflict.class,
                     refusal(set(cluster.leader(), FIRST)));

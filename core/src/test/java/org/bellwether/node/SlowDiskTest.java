@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
@@ -42,7 +44,7 @@ class SlowDiskTest {
         cluster = new LocalCluster(folder, 1);
         cluster.awaitReady();
         node = cluster.leader();
-        write("1");
+        write("1", ON_DISK, IN_MEMORY);
         node.storage.evict(ON_DISK);
     }
 
@@ -51,9 +53,9 @@ class SlowDiskTest {
         cluster.close();
     }
 
-    private void write(String value) {
-        var put = new Command.Batch(List.of(new Command.Put(ON_DISK, Bytes.utf8(value)),
-                new Command.Put(IN_MEMORY, Bytes.utf8(value))));
+    private void write(String value, Bytes... keys) {
+        var put = new Command.Batch(Stream.of(keys)
+                .<Command.Single>map(key -> new Command.Put(key, Bytes.utf8(value))).toList());
         assertInstanceOf(Outcome.Applied.class, node.store.write(put, TIMEOUT).join());
     }
 
@@ -105,9 +107,19 @@ class SlowDiskTest {
         read("d", one, consistency, TIMEOUT, IN_MEMORY);
         read("other", new Object(), consistency, TIMEOUT, IN_MEMORY);
         awaitAnswers("other 1");
-        write("2");
+        write("2", IN_MEMORY);
         node.storage.finishLoads();
-        awaitAnswers("other 1", "a 2", "b 2", "c 22", "d 2");
+        awaitAnswers("other 1", "a 1", "b 2", "c 12", "d 2");
+    }
+
+    @Test
+    void writeWaitsForItsRow_andTheLoopGoesOn() {
+        var written = node.store.write(new Command.Put(ON_DISK, Bytes.utf8("2")), TIMEOUT);
+        read("meanwhile", new Object(), Consistency.LINEARIZABLE, TIMEOUT, IN_MEMORY);
+        awaitAnswers("meanwhile 1");
+        assertFalse(written.isDone());
+        node.storage.finishLoads();
+        written.join().orThrow();
     }
 
     @Test

@@ -22,6 +22,8 @@ import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.WaitForm;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
@@ -99,7 +101,13 @@ class CallSignaturesTest {
     }
 
     @Test
-    void optionOfLaterRulesWorksAsARead_andStaysOutOfTheLog() {
+    void optionOfVersion5WorksAsARead_andStaysOutOfTheLogOfVersion4(@TempDir Path other)
+            throws Exception {
+        cluster.close();
+        cluster = new LocalCluster(other, RedisCommands.ALL, 1, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT, RulesVersion.V4);
+        cluster.awaitReady();
+        replica = cluster.leader();
         var add = new Command.DefinedCall(Calls.of("ZADD", "k", "1", "m"));
         var rank = Calls.of("ZRANK", "k", "m", "WITHSCORE");
         var outcome = write(

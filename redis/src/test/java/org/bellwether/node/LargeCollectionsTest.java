@@ -21,8 +21,11 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.machine.keyspace.RowKeys;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A list of 6 MB on a real node.
+/// A list of 6 MB on a real node, under version 4 of the rules, where the leader estimates the work.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LargeCollectionsTest {
     private static final int PUSHES = 6;
@@ -42,7 +45,8 @@ class LargeCollectionsTest {
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 1);
+        cluster = new LocalCluster(folder, RedisCommands.ALL, 1, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT, RulesVersion.V4);
         cluster.awaitReady();
         node = cluster.leader();
     }

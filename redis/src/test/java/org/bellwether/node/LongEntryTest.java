@@ -30,16 +30,22 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.node.LocalCluster.RunningNode;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.StorageDamagedException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Commands that take longer than one turn of the loop, because each row comes from a slow disk.
 class LongEntryTest {
+    private static final String VERSION_4 = "version-4";
     private static final int ELEMENTS = 400;
     /// All blocks together take many times as long as a turn may.
     private static final long READ_NANOS = 300_000;
@@ -49,9 +55,12 @@ class LongEntryTest {
     private LocalCluster cluster;
     private RunningNode node;
 
+    /// Under version 4, the work is done when the entry is applied, as on a replica.
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
-        cluster = new LocalCluster(folder, RedisCommands.ALL, 1);
+    void start(@TempDir Path folder, TestInfo test) throws Exception {
+        cluster = new LocalCluster(folder, RedisCommands.ALL, 1, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT,
+                test.getTags().contains(VERSION_4) ? RulesVersion.V4 : RulesVersion.NEWEST);
         cluster.awaitReady();
         node = cluster.leader();
         var arguments = new ArrayList<>(List.of("list", "last"));
@@ -125,6 +134,7 @@ class LongEntryTest {
     }
 
     @Test
+    @Tag(VERSION_4)
     void anEntryOfManyShortCommandsPausesBetweenThem_andStaysAtomic() {
         var lengths = new ConcurrentLinkedQueue<Outcome>();
         var length = new Read.DefinedQuery(Calls.of("LLEN", "list"), 0, 0);
@@ -175,11 +185,12 @@ class LongEntryTest {
     void aRowThatCannotBeReadStopsTheNode() {
         var broken = new StorageDamagedException("a block is damaged");
         var _ = betweenSlices(() -> node.storage.readFailure = broken);
-        assertInstanceOf(Outcome.Unknown.class, write(REMOVE_ALL).join());
+        assertInstanceOf(Outcome.Overloaded.class, write(REMOVE_ALL).join());
         assertSame(broken, node.halted.join());
     }
 
     @Test
+    @Tag(VERSION_4)
     void aNodeThatStopsMeanwhileAppliesTheEntryAtItsNextStart() throws Exception {
         var closed = new CompletableFuture<Void>();
         var _ = betweenSlices(() -> {
