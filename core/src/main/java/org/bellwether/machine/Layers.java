@@ -113,7 +113,8 @@ public final class Layers implements RowReader {
         }
         for (var key : unchangedExpiredKeys(deadline, keysMax))
             found.add(new Due(Objects.requireNonNull(tables.get(key)).expires(), key));
-        return found.stream().sorted(Comparator.comparingLong(Due::deadline).thenComparing(Due::key))
+        return found.stream()
+                .sorted(Comparator.comparingLong(Due::deadline).thenComparing(Due::key))
                 .limit(keysMax).map(Due::key).toList();
     }
 

@@ -54,8 +54,9 @@ class SlowDiskTest {
     }
 
     private void write(String value, Bytes... keys) {
-        var put = new Command.Batch(Stream.of(keys)
-                .<Command.Single>map(key -> new Command.Put(key, Bytes.utf8(value))).toList());
+        var put = new Command.Batch(
+                Stream.of(keys).<Command.Single>map(key -> new Command.Put(key, Bytes.utf8(value)))
+                        .toList());
         assertInstanceOf(Outcome.Applied.class, node.store.write(put, TIMEOUT).join());
     }
 

@@ -12,7 +12,9 @@ public record RowChanges(List<RowStorage.Change> changes, CommitMetadata metadat
     /// Applies the changes as the next entry; see [RowStorage#commit].
     public void commitTo(RowStorage storage) {
         var next = metadata.withAppliedIndex(storage.appliedIndex() + 1);
-        if (deletesAll) storage.replace(changes, next);
-        else storage.commit(changes, next);
+        if (deletesAll)
+            storage.replace(changes, next);
+        else
+            storage.commit(changes, next);
     }
 }

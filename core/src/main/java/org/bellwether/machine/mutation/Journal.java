@@ -81,15 +81,18 @@ public final class Journal {
                     .number(put.deadline()).bytes(put.value());
             case Mutation.Advance _ -> out.u8(MutationCodes.ADVANCE);
             case Mutation.Edit edit ->
-                write(edit.patch(), out.u8(MutationCodes.EDIT).u8(MutationCodes.EDITS.indexOf(edit.kind())));
+                write(edit.patch(),
+                        out.u8(MutationCodes.EDIT).u8(MutationCodes.EDITS.indexOf(edit.kind())));
             case Mutation.Delete _ -> out.u8(MutationCodes.DELETE);
             case Mutation.Expire expire -> out.u8(MutationCodes.EXPIRE).number(expire.deadline());
             case Mutation.Rename rename -> out.u8(MutationCodes.RENAME).bytes(rename.to());
             case Mutation.Copy copy -> out.u8(MutationCodes.COPY).bytes(copy.to());
-            case Mutation.AddToUpload(var piece) -> write(piece.id(), out.u8(MutationCodes.ADD_TO_UPLOAD))
-                    .number(piece.offset()).bytes(piece.content());
-            case Mutation.FinishUpload finish -> write(finish.id(), out.u8(MutationCodes.FINISH_UPLOAD))
-                    .number(finish.deadline()).u8(finish.setsExpiry() ? 1 : 0);
+            case Mutation.AddToUpload(var piece) ->
+                write(piece.id(), out.u8(MutationCodes.ADD_TO_UPLOAD))
+                        .number(piece.offset()).bytes(piece.content());
+            case Mutation.FinishUpload finish ->
+                write(finish.id(), out.u8(MutationCodes.FINISH_UPLOAD))
+                        .number(finish.deadline()).u8(finish.setsExpiry() ? 1 : 0);
             case Mutation.DropUpload(var id) -> write(id, out.u8(MutationCodes.DROP_UPLOAD));
             case Mutation.Clear _ -> out.u8(MutationCodes.CLEAR);
             case Mutation.Flush(int database) -> out.u8(MutationCodes.FLUSH).u8(database);
@@ -107,11 +110,13 @@ public final class Journal {
     private void writeElements(Mutation.OfCollection mutation) {
         int type = MutationCodes.TYPES.indexOf(mutation.type());
         switch (mutation) {
-            case Mutation.PutElement put -> write(put.element(), out.u8(MutationCodes.PUT_ELEMENT).u8(type));
+            case Mutation.PutElement put ->
+                write(put.element(), out.u8(MutationCodes.PUT_ELEMENT).u8(type));
             case Mutation.RemoveElement remove ->
                 out.u8(MutationCodes.REMOVE_ELEMENT).u8(type).bytes(remove.element());
             case Mutation.InsertAt insert ->
-                out.u8(MutationCodes.INSERT_AT).u8(type).number(insert.position()).bytes(insert.value());
+                out.u8(MutationCodes.INSERT_AT).u8(type).number(insert.position())
+                        .bytes(insert.value());
             case Mutation.SetAt set ->
                 out.u8(MutationCodes.SET_AT).u8(type).number(set.position()).bytes(set.value());
             case Mutation.RemoveRange range ->
@@ -140,7 +145,8 @@ public final class Journal {
             case Mutation.Commit(boolean changesContents) ->
                 out.u8(MutationCodes.COMMIT).u8(changesContents ? 1 : 0);
             case Mutation.Discard _ -> out.u8(MutationCodes.DISCARD);
-            case Mutation.Create create -> out.u8(MutationCodes.CREATE).u8(MutationCodes.TYPES.indexOf(create.type()));
+            case Mutation.Create create ->
+                out.u8(MutationCodes.CREATE).u8(MutationCodes.TYPES.indexOf(create.type()));
             case Mutation.Move move -> out.u8(MutationCodes.MOVE).u8(move.database());
             case Mutation.Duplicate copy -> write(copy.target(), out.u8(MutationCodes.DUPLICATE));
             case Mutation.StoreString store ->

@@ -37,10 +37,12 @@ public final class JournalReader {
             case MutationCodes.PUT -> {
                 long flags = in.upTo(MutationCodes.SETS_EXPIRY | MutationCodes.IN_PIECES);
                 long deadline = in.number();
-                yield new Mutation.Put(key(), string(), deadline, (flags & MutationCodes.SETS_EXPIRY) != 0,
+                yield new Mutation.Put(key(), string(), deadline,
+                        (flags & MutationCodes.SETS_EXPIRY) != 0,
                         (flags & MutationCodes.IN_PIECES) != 0);
             }
-            case MutationCodes.EDIT -> new Mutation.Edit(key(), oneOf(MutationCodes.EDITS), patch());
+            case MutationCodes.EDIT ->
+                new Mutation.Edit(key(), oneOf(MutationCodes.EDITS), patch());
             case MutationCodes.DELETE -> new Mutation.Delete(key());
             case MutationCodes.EXPIRE -> new Mutation.Expire(key(), in.number());
             case MutationCodes.RENAME -> new Mutation.Rename(key(), name());
@@ -50,7 +52,8 @@ public final class JournalReader {
                 var place = new Patch(Limits.STRING_BYTES_MAX, offset(), in.bytes());
                 yield new Mutation.AddToUpload(new Upload.Piece(id, place.offset(), place.bytes()));
             }
-            case MutationCodes.FINISH_UPLOAD -> new Mutation.FinishUpload(key(), uuid(), in.number(), bool());
+            case MutationCodes.FINISH_UPLOAD ->
+                new Mutation.FinishUpload(key(), uuid(), in.number(), bool());
             case MutationCodes.DROP_UPLOAD -> new Mutation.DropUpload(uuid());
             case MutationCodes.ADVANCE -> new Mutation.Advance();
             case MutationCodes.CLEAR -> new Mutation.Clear();
@@ -69,16 +72,22 @@ public final class JournalReader {
             case MutationCodes.MOVE -> new Mutation.Move(key(), database());
             case MutationCodes.DUPLICATE -> new Mutation.Duplicate(key(), location());
             case MutationCodes.PUT_ELEMENT -> new Mutation.PutElement(key(), type(), element());
-            case MutationCodes.REMOVE_ELEMENT -> new Mutation.RemoveElement(key(), type(), in.bytes());
-            case MutationCodes.INSERT_AT -> new Mutation.InsertAt(key(), type(), position(), in.bytes());
+            case MutationCodes.REMOVE_ELEMENT ->
+                new Mutation.RemoveElement(key(), type(), in.bytes());
+            case MutationCodes.INSERT_AT ->
+                new Mutation.InsertAt(key(), type(), position(), in.bytes());
             case MutationCodes.SET_AT -> new Mutation.SetAt(key(), type(), position(), in.bytes());
-            case MutationCodes.REMOVE_RANGE -> new Mutation.RemoveRange(key(), type(), position(), position());
+            case MutationCodes.REMOVE_RANGE ->
+                new Mutation.RemoveRange(key(), type(), position(), position());
             case MutationCodes.LOAD -> new Mutation.Load(key(), type(), list(this::element));
-            case MutationCodes.STORE_STRING -> new Mutation.StoreString(key(), patch(), in.number());
-            case MutationCodes.STORE_COLLECTION -> new Mutation.StoreCollection(key(), type(), bool(),
-                    in.number(), numbers(), in.number());
+            case MutationCodes.STORE_STRING ->
+                new Mutation.StoreString(key(), patch(), in.number());
+            case MutationCodes.STORE_COLLECTION ->
+                new Mutation.StoreCollection(key(), type(), bool(),
+                        in.number(), numbers(), in.number());
             case MutationCodes.STORE_NOTHING -> new Mutation.StoreNothing(key());
-            case MutationCodes.ANNOUNCE -> new Mutation.Announce(key(), (char) in.u8(), in.bytes().toUtf8());
+            case MutationCodes.ANNOUNCE ->
+                new Mutation.Announce(key(), (char) in.u8(), in.bytes().toUtf8());
             case MutationCodes.COMMIT -> new Mutation.Commit(bool());
             default -> throw new IllegalArgumentException("no mutation has code " + code);
         };

@@ -85,6 +85,7 @@ public final class PieceReader {
         at = 0;
         later -= piece.length;
         if (piece.length == 0 || later < 0)
-            throw new IllegalArgumentException("a piece of " + piece.length + " bytes does not fit");
+            throw new IllegalArgumentException(
+                    "a piece of " + piece.length + " bytes does not fit");
     }
 }

@@ -29,7 +29,8 @@ public class CommandScope {
 
     public CommandScope(Keyspace keyspace, Setting setting) {
         this.setting = setting;
-        this.staged = new StagedKeys(keyspace, setting.work, setting.blockBytesMax, setting.journal);
+        this.staged = new StagedKeys(keyspace, setting.work, setting.blockBytesMax,
+                setting.journal);
         this.database = new StagedDatabase(staged, setting.database);
     }
 
@@ -43,7 +44,8 @@ public class CommandScope {
     /// Returns a scope that counts no work. It sees none of the changes in this one.
     public final CommandScope uncounted() {
         return new CommandScope(staged.keyspace, new Setting(setting.database, setting.nowMillis,
-                setting.seed, new Work(Long.MAX_VALUE), setting.replyBytesMax, setting.limits, setting.blockBytesMax, null));
+                setting.seed, new Work(Long.MAX_VALUE), setting.replyBytesMax, setting.limits,
+                setting.blockBytesMax, null));
     }
 
     /// Makes the changes of a command that has ended.

@@ -31,8 +31,10 @@ public final class StagedReplay {
             case Mutation.Announce(var key, char group, var name) ->
                 staged.announce(key.database(), key.key(), group, name);
             case Mutation.Commit(boolean changesContents) -> {
-                if (changesContents) staged.commit(keyspace);
-                else staged.commitSameContents(keyspace);
+                if (changesContents)
+                    staged.commit(keyspace);
+                else
+                    staged.commitSameContents(keyspace);
             }
             case Mutation.Discard(var key) -> databaseOf(key).emptied(slot(key));
             case Mutation.Create(var key, var type) -> databaseOf(key).replace(key.key(), type);

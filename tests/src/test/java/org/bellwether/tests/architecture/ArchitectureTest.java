@@ -80,7 +80,8 @@ class ArchitectureTest {
                     .outside(JDK),
             module("machine")
                     .uses("machine.call", "machine.scope", "machine.keyspace", "machine.tree",
-                            "machine.mutation", "machine.number", "request", "fields", "storage", "api")
+                            "machine.mutation", "machine.number", "request", "fields", "storage",
+                            "api")
                     .outside(JDK),
             module("redis.glob").uses("api").outside(JDK),
             module("redis.rdb").outside(JDK),
