@@ -3,7 +3,6 @@ package org.bellwether.node.requests;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.Ack;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
@@ -25,8 +24,7 @@ public final class PendingWrite extends PendingCall {
     private final byte @Nullable [] encoded;
     /// The command if it changes the membership or the leader; null if it changes the tables.
     public final Command.@Nullable Change change;
-    /// The code if the command is a program; otherwise null.
-    public final @Nullable Bytes program;
+    public final boolean isProgram;
     public final Ack ack;
     /// The first version of the state machine that supports the command.
     public final int version;
@@ -61,7 +59,7 @@ public final class PendingWrite extends PendingCall {
         this.bytes = known == null ? CommandCodec.bytesOf(command) : known.length;
         this.encoded = bytes <= ENCODED_BYTES_MAX ? known : null;
         this.change = command instanceof Command.Change it ? it : null;
-        this.program = command instanceof Command.Program(var code) ? code : null;
+        this.isProgram = command instanceof Command.Program;
         this.ack = ack;
         var description = RequestDescription.of(command);
         this.version = description.rulesVersion();
@@ -80,7 +78,7 @@ public final class PendingWrite extends PendingCall {
         this.bytes = refused.bytes;
         this.encoded = refused.encoded;
         this.change = refused.change;
-        this.program = refused.program;
+        this.isProgram = refused.isProgram;
         this.ack = refused.ack;
         this.version = refused.version;
         this.onlyRemoves = refused.onlyRemoves;

@@ -28,7 +28,7 @@ final class ReservedSpace implements CommandEntries.Reserve {
     /// Refuses the waiting writes that cannot be admitted. Programs stay, because only their effects tell what they do.
     void filter(Inbox inbox) {
         for (var write : inbox.takeAll()) {
-            var refusal = write.program == null ? admit(write) : null;
+            var refusal = !write.isProgram ? admit(write) : null;
             if (refusal == null) {
                 inbox.add(write);
             } else {

@@ -160,7 +160,7 @@ final class WriteExecutor {
 
     private boolean isLong(PendingWrite write) {
         return write.isLong || write.bytes > LOOP_COMMAND_BYTES_MAX
-                || expectsLong && write.program != null;
+                || expectsLong && write.isProgram;
     }
 
     private OpenEntry openOnLoop(Stamp stamp, TurnBudget budget) {
@@ -321,7 +321,7 @@ final class WriteExecutor {
     }
 
     private void checkTime(LongExecution execution) {
-        boolean isProgram = execution.write.program != null;
+        boolean isProgram = execution.write.isProgram;
         long millisMax = isProgram
                 ? parts.settings.maintenance().programTime().toMillis()
                 : parts.settings.limits().timeoutMillisMax();
@@ -343,7 +343,7 @@ final class WriteExecutor {
     ///
     /// @return false if there is none
     boolean stopProgram() {
-        if (running == null || running.write.program == null) return false;
+        if (running == null || !running.write.isProgram) return false;
         stop(running, KILLED);
         return true;
     }
@@ -352,7 +352,7 @@ final class WriteExecutor {
         if (pendingBytes() > 0 && space.isTight(done.entry(), parts.appended.work())) return;
         running = null;
         execution.cancel();
-        expectsLong = execution.wasLong() && execution.write.program != null;
+        expectsLong = execution.wasLong() && execution.write.isProgram;
         var noSpace = space.refusal(done.entry(), space.hasRoom());
         if (noSpace != null) {
             execution.write.answer(noSpace);

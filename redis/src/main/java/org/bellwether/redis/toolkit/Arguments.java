@@ -1,5 +1,6 @@
 package org.bellwether.redis.toolkit;
 
+import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.List;
@@ -30,6 +31,13 @@ public interface Arguments {
 
     default Bytes bytes(int index) {
         return Bytes.wrap(raw(index));
+    }
+
+    /// Returns at most this many of the first arguments, and does not refer to the others.
+    default Arguments head(int countMax) {
+        var first = new byte[Math.min(countMax, count())][];
+        Arrays.setAll(first, this::raw);
+        return of(first);
     }
 
     /// Returns all arguments without the command's name.

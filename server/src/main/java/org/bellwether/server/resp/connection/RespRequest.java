@@ -53,7 +53,7 @@ public final class RespRequest implements ReadCaller {
     private static final String WATCH = "watch";
 
     private final RespConnection connection;
-    private final Arguments arguments;
+    private Arguments arguments;
     /// Null if the request names no command, or has the wrong number of arguments.
     private final @Nullable ServedCommand command;
     private final Action action;
@@ -152,6 +152,11 @@ public final class RespRequest implements ReadCaller {
 
     public Arguments arguments() {
         return arguments;
+    }
+
+    /// Frees all but the first arguments, when the store has a copy of them.
+    public void keepArguments(int count) {
+        arguments = arguments.head(count);
     }
 
     /// Returns null if the request is invalid.

@@ -88,12 +88,17 @@ public final class ClientProgram {
         return new ProgramCode.Call(session.database(), arguments, sha, isRepeated ? null : text);
     }
 
+    /// Afterwards this keeps only the arguments that the replies need: a name, and a script or a
+    /// channel. The heap may have no room for another copy of the others.
     public Bytes encode(List<WatchedKey> watches) {
         var options = new ProgramCode.Options(session.connection().isResp3(),
                 session.allowsFlush(), session.isOnClusterPort(),
                 session.tracking().isTrackingReads(), executesOnLeader);
         var user = session.server().security().nameOf(session.login());
-        return new ProgramCode(options, user, watches, calls).encode();
+        var code = new ProgramCode(options, user, watches, calls).encode();
+        calls.replaceAll(call -> new ProgramCode.Call(call.database(), call.arguments().head(2),
+                call.sha(), call.text()));
+        return code;
     }
 
     /// Takes the result of the store.

@@ -77,6 +77,7 @@ record EvalCommand(NodeScripts scripts, Source source,
         var code = program.encode(List.of());
         var format = new ScriptReply(request, program);
         if (!request.onlyReads()) {
+            request.keepArguments(FIRST_KEY);
             request.write(new Command.Program(code), format);
         } else if (mayBecomeWrite(request.session())) {
             request.setFormat(format);
