@@ -36,6 +36,15 @@ public interface Draft {
         return Limits.ANSWER_BYTES_MAX;
     }
 
+    /// Estimates the memory of the changes so far.
+    default long heldBytes() {
+        return 0;
+    }
+
+    /// Lowers the memory that each further step may use while it runs, to what the program can spare.
+    /// A step that needs more is refused as [Refusal.OverLimit].
+    default void limitStepMemory(long bytes) {}
+
     /// Runs a task that uses what belongs to the event loop. If the program runs on another thread,
     /// the loop waits meanwhile. The task must be short, and must not use this draft.
     default <T extends @Nullable Object> T withLoop(Supplier<T> task) {

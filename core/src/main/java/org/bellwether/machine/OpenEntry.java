@@ -35,6 +35,7 @@ public final class OpenEntry {
     private final WriteLimits limits;
     private final WriteHost host;
     private final Journal journal;
+    private final long commandBytesMax;
     private final ChangedKeyspace keyspace;
     private final EntryExecution execution;
     private final Work work;
@@ -67,7 +68,7 @@ public final class OpenEntry {
         this.keyspace = newKeyspace(new MeteredRows(start.rows(), work));
         var calls = CallRunner.forLeader(start.calls(), start.limits(), limits, journal,
                 host.budget());
-        calls.setHeldBytesMax(Math.max(heldBytesMax, limits.rowBytesMax()));
+        this.commandBytesMax = Math.max(heldBytesMax, limits.rowBytesMax());
         this.execution = new EntryExecution(keyspace, calls, journal, limits.bytesMax());
     }
 
@@ -82,7 +83,7 @@ public final class OpenEntry {
     public Outcome perform(Command command, ProgramRunner runner) {
         begin();
         journal.beginWrite(limits.bytesMax(), limits.rowsMax());
-        var write = new WholeWrite(execution, keyspace, limits, host, work);
+        var write = new WholeWrite(this, execution, keyspace, limits, host, work);
         try {
             var outcome = write.perform(command, runner);
             if (write.isDiscarded()) takeBack();
@@ -112,6 +113,12 @@ public final class OpenEntry {
         rowWritesBefore = writes();
         hasOnlyRemoved = true;
         host.budget().renew();
+        execution.setHeldBytesMax(commandBytesMax);
+    }
+
+    /// Lowers the memory that one command may hold, until the write ends.
+    void limitCommandMemory(long bytes) {
+        execution.setHeldBytesMax(Math.min(bytes, commandBytesMax));
     }
 
     private long writes() {

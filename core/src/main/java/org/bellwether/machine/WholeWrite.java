@@ -27,6 +27,7 @@ final class WholeWrite implements Draft {
     /// Sending a message to the subscribers, and the memory that it takes until then.
     private static final int MESSAGE_STEPS = 100;
 
+    private final OpenEntry entry;
     private final EntryExecution execution;
     private final ChangedKeyspace keyspace;
     private final WriteLimits limits;
@@ -40,8 +41,10 @@ final class WholeWrite implements Draft {
     /// What has ended a program. Its runner may have caught or wrapped it.
     private @Nullable RuntimeException interruption;
 
-    WholeWrite(EntryExecution execution, ChangedKeyspace keyspace, WriteLimits limits,
+    WholeWrite(OpenEntry entry, EntryExecution execution, ChangedKeyspace keyspace,
+            WriteLimits limits,
             WriteHost host, Work work) {
+        this.entry = entry;
         this.execution = execution;
         this.keyspace = keyspace;
         this.limits = limits;
@@ -192,6 +195,16 @@ final class WholeWrite implements Draft {
     @Override
     public int bytesMax() {
         return limits.bytesMax();
+    }
+
+    @Override
+    public long heldBytes() {
+        return entry.heldBytes() + entry.bytes();
+    }
+
+    @Override
+    public void limitStepMemory(long bytes) {
+        entry.limitCommandMemory(bytes);
     }
 
     @Override

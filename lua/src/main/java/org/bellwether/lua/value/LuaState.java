@@ -12,7 +12,6 @@ public final class LuaState {
     /// and the innermost Java function needs some more.
     private static final int STACK_BYTES_MAX = 660 * 1024;
     private static final int JAVA_CALL_STACK_BYTES = 1800;
-    private static final int STRING_BYTES = MemoryCount.STRING_BYTES;
     /// Includes the Java objects that only the function refers to.
     private static final int JAVA_FUNCTION_BYTES = 256;
     /// Shorter copies of a text are not charged.
@@ -79,24 +78,24 @@ public final class LuaState {
 
     /// Charges for a string, then allocates its bytes. [LuaString#wrap] makes the string.
     public byte[] newBytes(long length) {
-        chargeMemory(STRING_BYTES + length);
+        chargeMemory(MemoryCount.bytesOfString(length));
         return new byte[(int) length];
     }
 
     /// Copies the bytes from `start` to before `end` into a string.
     public LuaString newString(byte[] bytes, int start, int end) {
-        chargeMemory((long) STRING_BYTES + end - start);
+        chargeMemory(MemoryCount.bytesOfString(end - start));
         return LuaString.wrap(Arrays.copyOfRange(bytes, start, end));
     }
 
     /// Makes a string without a copy, so the caller must not change the bytes.
     public LuaString adoptString(byte[] bytes) {
-        chargeMemory((long) STRING_BYTES + bytes.length);
+        chargeMemory(MemoryCount.bytesOfString(bytes.length));
         return LuaString.wrap(bytes);
     }
 
     public LuaString newString(String text) {
-        chargeMemory((long) STRING_BYTES + text.length());
+        chargeMemory(MemoryCount.bytesOfString(text.length()));
         return LuaString.of(text);
     }
 
@@ -197,6 +196,11 @@ public final class LuaState {
         frame.javaFunctionBytes = 0;
     }
 
+    /// Changes the limit for the memory within a run.
+    public void limitMemory(int bytesMax) {
+        memory.setBytesMax(bytesMax);
+    }
+
     /// Makes [#memoryBytesUsed] what the run holds at this moment.
     public void countMemory() {
         memory.count();
@@ -260,7 +264,7 @@ public final class LuaState {
         // At this size the JVM's first compiler does not inline the method. Inlined, it would
         // triple the stack frames of its callers.
         String text = position(1) + message;
-        chargeMemory((long) STRING_BYTES + text.length());
+        chargeMemory(MemoryCount.bytesOfString(text.length()));
         return new LuaError(LuaString.of(text), currentChunkName(), currentLine());
     }
 

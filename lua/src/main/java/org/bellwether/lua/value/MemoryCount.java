@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// One count of the memory that a run holds: it visits all values that the run can still reach, as
 /// the marking of a garbage collector does. The sizes are estimates, and equal on every machine.
 public final class MemoryCount {
-    static final int STRING_BYTES = 40;
+    private static final int STRING_BYTES = 40;
+    /// In a small heap, the JVM gives an array above half of this size whole regions of this size.
+    private static final int REGION_BYTES = 1 << 20;
     private static final int NUMBER_BYTES = 24;
     private static final int REFERENCE_BYTES = 4;
 
@@ -21,6 +23,11 @@ public final class MemoryCount {
         this.state = state;
     }
 
+    static long bytesOfString(long length) {
+        long exact = STRING_BYTES + length;
+        return exact <= REGION_BYTES / 2 ? exact : Math.ceilDiv(exact, REGION_BYTES) * REGION_BYTES;
+    }
+
     public void addBytes(long more) {
         bytes += more;
     }
@@ -30,7 +37,7 @@ public final class MemoryCount {
     public void add(@Nullable Object value) {
         if (value instanceof LuaString text && text.mark != mark) {
             text.mark = mark;
-            bytes += STRING_BYTES + text.length();
+            bytes += bytesOfString(text.length());
         } else if (value instanceof LuaObject object && object.mark != mark) {
             object.mark = mark;
             unvisited.push(object);

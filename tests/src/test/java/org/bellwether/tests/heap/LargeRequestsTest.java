@@ -1,5 +1,6 @@
 package org.bellwether.tests.heap;
 
+import org.bellwether.api.Limits;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -122,6 +123,26 @@ class LargeRequestsTest {
             assertEquals(line.startsWith("DEL") ? ":0" : ":1",
                     DiscardingClient.ask(node.resp(), "STRLEN", keys.getLast()));
         }
+    }
+
+    /// Each part of these scripts is within its own limit.
+    @Test
+    @Tag("long")
+    void aNodeSurvivesScriptsThatHoldWriteAndReturnMuchAtOnce() {
+        start(StorageKind.ROCKSDB);
+        var node = nodes.getFirst();
+        var argument = "x".repeat(Limits.STRING_BYTES_MAX);
+        var store = "redis.call('set', 'long', ARGV[1]) redis.call('incr', 'stored') ";
+        assertEquals(":1",
+                DiscardingClient.ask(node.resp(), "EVAL", store + "return 1", "0", argument));
+        var hold = "local t = {} for i = 1, 48 do t[i] = ('y'):rep(2^20 - 99) .. i end"
+                + " for i = 1, 38 do redis.call('rpush', 'list', t[i]) end ";
+        for (var script : List.of(hold + "return #redis.call('lrange', 'list', 0, -1)",
+                hold + "return {unpack(t, 1, 38)}"))
+            expect(nodes, List.of(List.of("EVAL", script, "0")), "bytes of memory");
+        expect(nodes, List.of(List.of("EVAL", store + "return redis.call('get', 'long')", "0",
+                argument.replace('x', 'z'))), "bytes of memory");
+        assertEquals(":0", DiscardingClient.ask(node.resp(), "LLEN", "list"));
     }
 
     private static List<String> repeated(String start, String words, int times) {

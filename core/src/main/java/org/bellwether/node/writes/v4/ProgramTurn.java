@@ -61,7 +61,9 @@ final class ProgramTurn {
     /// Whether this turn takes the write. After the first one that it does not take, it takes none.
     boolean accepts(PendingWrite write) {
         if (isFull) return false;
-        var code = write.isProgram ? ((Command.Program) write.decode(machine.calls())).code() : null;
+        var code = write.isProgram
+                ? ((Command.Program) write.decode(machine.calls())).code()
+                : null;
         // A program that is too new for the rules is refused like any other such write.
         var transaction = code == null ? unboundedTransaction(write) : null;
         if (code == null && transaction == null || write.version > machine.version()) {

@@ -18,16 +18,15 @@ final class LuaToResp {
     private final LuaState state;
     private final boolean isScriptResp3;
     private final ReplyWriter out;
-    private final int bytesMax;
+    private final ProgramRun run;
     private int depth;
 
     /// @param isScriptResp3 whether the script has called `redis.setresp(3)`; the client's protocol is that of `out`
-    /// @param bytesMax      for all that `out` holds
-    LuaToResp(LuaState state, boolean isScriptResp3, ReplyWriter out, int bytesMax) {
+    LuaToResp(LuaState state, boolean isScriptResp3, ReplyWriter out, ProgramRun run) {
         this.state = state;
         this.isScriptResp3 = isScriptResp3;
         this.out = out;
-        this.bytesMax = bytesMax;
+        this.run = run;
     }
 
     static boolean isLineEnd(char character) {
@@ -71,8 +70,7 @@ final class LuaToResp {
     }
 
     private void requireRoom(LuaString text) {
-        if ((long) out.pendingBytes() + text.length() > bytesMax)
-            throw ScriptStoppedException.output(bytesMax);
+        run.requireRoom((long) out.pendingBytes() + text.length());
     }
 
     /// Charges for a string that is written character by character.

@@ -49,12 +49,12 @@ final class ProgramRun implements ScriptContext {
     private static final int MESSAGE_STEPS = 100;
     /// The length fields of a message or a key in the output.
     private static final int FIELD_BYTES = 8;
-    /// The request, the changes and the reply to a command need the rest of the heap.
-    private static final long HEAP_SHARE_BYTES = Runtime.getRuntime().maxMemory() / 5;
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     private final ScriptHost host;
     private final ProgramCode.Options options;
     private final Draft draft;
+    private final ProgramMemory memory;
     private final Access access;
     /// Null unless the client tracks the keys that it reads.
     private final @Nullable Set<Bytes> readKeys;
@@ -69,10 +69,11 @@ final class ProgramRun implements ScriptContext {
     /// Zero until a command needs it. Keys do not expire while a program runs, so their time to live stands still too.
     private long clusterMillis;
 
-    ProgramRun(ScriptHost host, ProgramCode program, Draft draft) {
+    ProgramRun(ScriptHost host, ProgramCode program, int codeBytes, Draft draft) {
         this.host = host;
         this.options = program.options();
         this.draft = draft;
+        this.memory = new ProgramMemory(draft, codeBytes, HEAP_BYTES);
         this.access = draft.withLoop(() -> host.security().accessOf(program.user()));
         this.readKeys = options.tracksReads() ? new LinkedHashSet<>() : null;
     }
@@ -101,10 +102,8 @@ final class ProgramRun implements ScriptContext {
         return draft.bytesMax();
     }
 
-    /// A script can hold the longest reply and two copies of it, unless the heap is small.
-    int memoryBytesMax() {
-        return (int) Math.max(Limits.SCRIPT_MEMORY_BYTES_MAX,
-                Math.min(3L * bytesMax(), HEAP_SHARE_BYTES));
+    ProgramMemory memory() {
+        return memory;
     }
 
     /// Counts work that is done, even beyond the limit.
@@ -128,12 +127,14 @@ final class ProgramRun implements ScriptContext {
 
     void addOutput(long bytes) {
         outputBytes += bytes + FIELD_BYTES;
-        requireRoom(outputBytes);
+        if (outputBytes > bytesMax()) throw ScriptStoppedException.output(bytesMax());
+        memory.setOutputBytes(outputBytes);
     }
 
     @Override
     public void requireRoom(long replyBytes) {
         if (replyBytes > bytesMax()) throw ScriptStoppedException.output(bytesMax());
+        memory.requireRoomForReply(replyBytes);
     }
 
     // Commands.
@@ -258,9 +259,11 @@ final class ProgramRun implements ScriptContext {
     }
 
     private Outcome perform(Step step, ServedCommand command) {
+        memory.beforeCommand(step.bytes());
         var outcome = draft.perform(step);
         charge(0);
         if (outcome instanceof Outcome.Refused(Refusal.OverLimit over)) stopAtLimit(over, command);
+        memory.requireRoomForReply(outcome.valueBytes());
         return outcome;
     }
 
@@ -291,6 +294,8 @@ final class ProgramRun implements ScriptContext {
     }
 
     ProgramOutput finish(List<ProgramOutput.CallReply> replies) {
+        memory.setOutputBytes(0);
+        memory.requireRoomForReply(outputBytes);
         return new ProgramOutput.Finished(replies,
                 readKeys == null ? List.of() : List.copyOf(readKeys), readAt);
     }
@@ -373,6 +378,7 @@ final class ProgramRun implements ScriptContext {
     public int publish(Bytes channel, Bytes message) {
         if (isReadOnly) throw new CommandError(NO_WRITES);
         charge(MESSAGE_STEPS);
+        memory.beforeCommand(message.length());
         if (!draft.publish(channel, message)) {
             addOutput((long) channel.length() + message.length());
             if (messages.isEmpty()) messages = new ArrayList<>();

@@ -28,6 +28,7 @@ final class RedisApi {
     /// A command may hash or parse each byte of an argument.
     private static final int ARGUMENT_BYTES_PER_STEP = 16;
     private static final int SHA_STEPS = 40;
+    private static final int UNCOUNTED_BYTES_MAX = 16 * 1024 * 1024;
     private static final String WRONG_ARGUMENTS = "ERR wrong number or type of arguments";
 
     private final LuaState state;
@@ -38,6 +39,8 @@ final class RedisApi {
     private @Nullable ProgramRun run;
     /// The steps of the Lua state that `run` has counted.
     private long countedSteps;
+    /// What the script held when [#reportMemory] last counted it.
+    private long countedBytes;
 
     RedisApi(LuaState state) {
         this.state = state;
@@ -48,6 +51,7 @@ final class RedisApi {
     void begin(ProgramRun program) {
         run = program;
         countedSteps = 0;
+        countedBytes = 0;
         replies.setResp3(false);
     }
 
@@ -59,8 +63,18 @@ final class RedisApi {
         run.addSteps(more);
     }
 
-    /// Does not use the program, whose draft may have ended the run.
+    /// Tells the program what the script holds. Dropped values are taken out once they may be many.
+    void reportMemory() {
+        if (state.memoryBytesUsed() > 2 * countedBytes + UNCOUNTED_BYTES_MAX) {
+            state.countMemory();
+            countedBytes = state.memoryBytesUsed();
+        }
+        Objects.requireNonNull(run).memory().setScriptBytes(state.memoryBytesUsed());
+    }
+
+    /// Does not use the program's draft, which may have ended the run.
     void end() {
+        if (run != null) run.memory().setScriptBytes(0);
         run = null;
         if (replies.pendingBytes() > 0) replies.takeBytes();
     }
@@ -128,10 +142,12 @@ final class RedisApi {
             return error;
         }
         var program = Objects.requireNonNull(run);
+        reportMemory();
         countSteps();
         long before = program.stepsLeft();
         boolean isSupported = program.call(command, replies);
         chargeState(before - program.stepsLeft());
+        state.limitMemory(program.memory().scriptBytesMax());
         var reply = replies.takeBytes();
         var value = new RespToLua(state, reply).read();
         var error = isSupported ? null : RespToLua.errorIn(value);

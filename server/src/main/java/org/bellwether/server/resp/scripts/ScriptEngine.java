@@ -149,7 +149,7 @@ final class ScriptEngine {
     private static LuaLimits limits(@Nullable ProgramRun run) {
         return run == null
                 ? new LuaLimits(Limits.PROGRAM_STEPS_MAX, Limits.SCRIPT_MEMORY_BYTES_MAX)
-                : new LuaLimits(run.stepsLeft(), run.memoryBytesMax());
+                : new LuaLimits(run.stepsLeft(), run.memory().scriptBytesMax());
     }
 
     private static ScriptStoppedException limitOf(LuaLimitException exceeded,
@@ -223,7 +223,9 @@ final class ScriptEngine {
             var result = body.get();
             var deviation = state.deviation();
             if (deviation != null) stopAtDeviation(deviation, RespToLua.errorIn(result));
-            new LuaToResp(state, api.isResp3(), out, run.bytesMax()).write(result);
+            state.frame().hold(result);
+            api.reportMemory();
+            new LuaToResp(state, api.isResp3(), out, run).write(result);
             api.countSteps();
         } catch (LuaError failed) {
             api.countSteps();

@@ -36,10 +36,11 @@ public final class ScriptRunner implements ProgramRunner {
         UnaryOperator<ProgramOutput> withTime = output -> program.options().isTimed()
                 ? new ProgramOutput.Timed(Duration.ofNanos(System.nanoTime() - startNanos), output)
                 : output;
-        var run = new ProgramRun(host, program, draft);
+        var run = new ProgramRun(host, program, code.length(), draft);
         try {
             var output = withTime.apply(runAll(program, run)).encode();
-            run.requireRoom(output.length());
+            if (output.length() > run.bytesMax())
+                throw ScriptStoppedException.output(run.bytesMax());
             return output;
         } catch (ScriptStoppedException stopped) {
             draft.discard();
