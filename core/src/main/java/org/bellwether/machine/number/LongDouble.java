@@ -74,8 +74,8 @@ public final class LongDouble {
         return digits.substring(start);
     }
 
-    /// A large sum is stored with thousands of digits. The first ones decide its value, unless it is
-    /// almost a tie.
+    /// A large sum is stored with thousands of digits. The first ones decide its value, unless it
+    /// is almost a tie.
     private static LongDouble nearest(String sign, String digits, int powerOfTen) {
         int omitted = digits.length() - LEADING_DIGITS;
         if (omitted > 0) {

@@ -90,8 +90,8 @@ final class InfoCommand {
                 .text(sections);
     }
 
-    /// Describes the node that runs the script. One without a Redis port tells only what scripts use
-    /// to check for features.
+    /// Describes the node that runs the script. One without a Redis port tells only what scripts
+    /// use to check for features.
     private static String forScript(ScriptContext script, List<String> sections,
             NodeScripts scripts) {
         script.charge(SCRIPT_STEPS);

@@ -31,8 +31,9 @@ import org.bellwether.server.resp.scripts.NodeScripts;
 import org.bellwether.server.resp.scripts.ScriptCommands;
 import org.jspecify.annotations.Nullable;
 
-/// Runs `EXEC`. The queued commands become one command of the store, whose result contains a result for each of them.
-/// Commands that do not need the store, such as `PING`, run when the reply is written, in their order.
+/// Runs `EXEC`. The queued commands become one command of the store, whose result contains a result
+/// for each of them. Commands that do not need the store, such as `PING`, run when the reply is
+/// written, in their order.
 ///
 /// If a command [needs that][#needsProgram], all commands that need the store become one program
 /// instead.
@@ -96,8 +97,8 @@ final class Transaction implements ReplyFormat {
                 && queued.stream().noneMatch(each -> each.name().endsWith("subscribe"));
     }
 
-    /// Under version 4, the log gets only the writes of a program. So a read works there even if the
-    /// rules of some nodes do not know its options.
+    /// Under version 4, the log gets only the writes of a program. So a read works there even if
+    /// the rules of some nodes do not know its options.
     private static boolean isNewerRead(RespRequest queued) {
         return queued.action() instanceof Action.Reads(HandledCommand read)
                 && read.firstVersion(queued.arguments().allBytes()) > RulesVersion.V4;

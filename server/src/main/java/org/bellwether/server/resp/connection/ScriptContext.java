@@ -7,8 +7,8 @@ import org.bellwether.api.Result;
 import org.bellwether.server.security.Access;
 import org.jspecify.annotations.Nullable;
 
-/// What a command uses inside a script if it lists keys or describes the node. The script may run on
-/// another thread than the event loop. Each method may stop it with an exception.
+/// What a command uses inside a script if it lists keys or describes the node. The script may run
+/// on another thread than the event loop. Each method may stop it with an exception.
 public interface ScriptContext extends CommandContext {
     Access access();
 

@@ -7,9 +7,9 @@ import java.util.Deque;
 import org.bellwether.redis.toolkit.Arguments;
 
 /// Lets clients take turns. The leader runs writes in the order of their arrival, so a pipeline of
-/// slow scripts would delay all other clients until its end. A connection therefore has only as many
-/// scripts in the store as are expected to run for 100 ms together. A pipeline of fast scripts stays
-/// full, however long the way to the leader is.
+/// slow scripts would delay all other clients until its end. A connection therefore has only as
+/// many scripts in the store as are expected to run for 100 ms together. A pipeline of fast scripts
+/// stays full, however long the way to the leader is.
 ///
 /// The estimates come from the times that the leader has reported to this connection.
 public final class ScriptWindow {

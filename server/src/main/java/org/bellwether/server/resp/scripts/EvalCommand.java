@@ -113,8 +113,8 @@ record EvalCommand(NodeScripts scripts, Source source,
     /// Called when a read has run. It has waited until this node was up to date, so the function may be newer than the one whose
     /// flags made it a read. Later calls of the connection follow it, because they must see its writes.
     ///
-    /// A read has the small limits of the event loop, and cannot list keys. The leader runs it again
-    /// with the limits of a write, and it stays unable to write there.
+    /// A read has the small limits of the event loop, and cannot list keys. The leader runs it
+    /// again with the limits of a write, and it stays unable to write there.
     private boolean mustRepeatAsWrite(RespRequest request, Outcome read) {
         if (ClientProgram.wasStopped(read) && request.session().server().store().executesOnLeader())
             return true;

@@ -20,7 +20,7 @@ record ProgramCode(Options options, String user, List<WatchedKey> watches, List<
     /// The settings of the client and its port.
     ///
     /// @param tracksReads whether the output must name the keys that scripts have read
-    /// @param isTimed     whether it must tell the time of the run; only under version 5 of the rules
+    /// @param isTimed     whether it must tell the time of the run; needs version 5 of the rules
     record Options(boolean isResp3, boolean allowsFlush, boolean isOnClusterPort,
             boolean tracksReads, boolean isTimed) {
         private int bits() {
