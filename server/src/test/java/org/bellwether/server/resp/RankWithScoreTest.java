@@ -1,5 +1,6 @@
 package org.bellwether.server.resp;
 
+import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,7 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `WITHSCORE` is newer than Redis 7.0, with which other tests compare, and newer than the rules.
+/// `WITHSCORE` is newer than Redis 7.0, with which other tests compare, and than version 4 of
+/// the rules.
 @Timeout(120)
 class RankWithScoreTest {
     private RealNode node;
@@ -41,7 +43,6 @@ class RankWithScoreTest {
                 client.say("ZRANK z b WITHSCORE x"));
     }
 
-    /// A node refuses a transaction that its rules do not know, so this one must take another way.
     @Test
     void inATransaction_itSeesTheWritesBeforeIt() throws Exception {
         client.say("MULTI");
@@ -52,16 +53,29 @@ class RankWithScoreTest {
         assertEquals("v", client.say("GET k"));
     }
 
-    @Test
-    void transactionAboveTheLimitsOfAScript_changesNothing_andSaysWhy() throws Exception {
+    private static Object execWithLongString(RespClient client) throws IOException {
         client.call("SET", "long", "v".repeat(2 << 20));
         client.say("MULTI");
         client.say("SET k v");
         client.say("GET long");
         client.say("ZRANK z c WITHSCORE");
-        var error = (String) client.say("EXEC");
-        assertTrue(error.contains("nothing was changed") && error.contains("WITHSCORE"), error);
-        assertEquals(0L, client.say("EXISTS k"));
+        return client.say("EXEC");
+    }
+
+    @Test
+    void transactionHasTheUsualLimits() throws Exception {
+        assertEquals(List.of("+OK", "v".repeat(2 << 20), List.of(2L, "3")),
+                execWithLongString(client));
+    }
+
+    @Test
+    void underVersion4_transactionAboveTheLimitsOfAScriptChangesNothing_andSaysWhy()
+            throws Exception {
+        try (var older = new FakeNode(); var other = older.connect()) {
+            var error = (String) execWithLongString(other);
+            assertTrue(error.contains("nothing was changed") && error.contains("WITHSCORE"), error);
+            assertEquals(0L, other.say("EXISTS k"));
+        }
     }
 
     @Test
