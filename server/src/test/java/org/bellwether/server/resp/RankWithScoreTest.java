@@ -54,7 +54,7 @@ class RankWithScoreTest {
     }
 
     private static Object execWithLongString(RespClient client) throws IOException {
-        client.call("SET", "long", "v".repeat(2 << 20));
+        assertEquals(2L << 20, client.say("SETRANGE long " + ((2 << 20) - 1) + " v"));
         client.say("MULTI");
         client.say("SET k v");
         client.say("GET long");
@@ -64,7 +64,7 @@ class RankWithScoreTest {
 
     @Test
     void transactionHasTheUsualLimits() throws Exception {
-        assertEquals(List.of("+OK", "v".repeat(2 << 20), List.of(2L, "3")),
+        assertEquals(List.of("+OK", "\0".repeat((2 << 20) - 1) + "v", List.of(2L, "3")),
                 execWithLongString(client));
     }
 
