@@ -246,6 +246,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     private static final int QUEUED_COMMAND_BYTES = 512;
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
+    private static final int SMALL_HEAP_VALUE_BYTES = 16 * MIB;
 
     public static final Limits DEFAULT = new Limits(8 * KIB, MIB, 16_384, 2 * MIB,
             60_000, 16_384, 8 * MIB, 65_536,
@@ -298,24 +299,42 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     ///
     /// @param writeBytes see [#writeBytesFor]; it becomes [#batchBytesMax]
     public Limits forWritesOf(int writeBytes) {
-        return forWritesOf(writeBytes, WRITE_PARTS_MAX);
+        return forWritesOf(writeBytes, WRITE_PARTS_MAX, STRING_BYTES_MAX);
     }
 
     /// Like [#forWritesOf], if this is the smallest heap of a member. A small heap also lowers the
-    /// number of parts, because each takes some hundred bytes on its way.
+    /// number of parts, because each takes some hundred bytes on its way. One below
+    /// [#HEAP_BYTES_MIN] lowers [#requestBytesMax] too, because a value that a script stores exists
+    /// seven times for a moment.
     public Limits forHeapOf(long heapBytes) {
+        // Some garbage collectors report less than the heap that they were given.
+        boolean isSmall = heapBytes < HEAP_BYTES_MIN / 8 * 7;
         return forWritesOf(writeBytesFor(heapBytes),
-                Math.clamp(heapBytes / HEAP_PER_PART, WRITE_PARTS_MIN, WRITE_PARTS_MAX));
+                Math.clamp(heapBytes / HEAP_PER_PART, WRITE_PARTS_MIN, WRITE_PARTS_MAX),
+                isSmall ? SMALL_HEAP_VALUE_BYTES : STRING_BYTES_MAX);
     }
 
-    private Limits forWritesOf(int writeBytes, int parts) {
+    private Limits forWritesOf(int writeBytes, int parts, int valueBytes) {
         int entryBytes = writeBytes + 64 * parts;
         int frameBytes = entryBytes + appendBytesMax + 64 * KIB;
-        return new Limits(keyBytesMax, Math.min(STRING_BYTES_MAX, writeBytes - keyBytesMax),
+        return new Limits(keyBytesMax, Math.min(valueBytes, writeBytes - keyBytesMax),
                 parts, writeBytes, timeoutMillisMax, inboxCommandsMax, inboxBytesMax,
                 pendingReadsMax, forwardsMax, forwardHopsMax, entryBytes, 2 * entryBytes,
                 windowBytesMax, appendBytesMax, appendsInFlightMax, frameBytes, 2 * frameBytes,
                 httpPipelineMax, httpConnectionsMax, httpHeaderBytesMax, membersMax);
+    }
+
+    /// Returns the limit for the keys and values that one write brings. It is [#batchBytesMax], but
+    /// only one value and some keys for a [small heap][#forHeapOf].
+    public int requestBytesMax() {
+        return valueBytesMax == SMALL_HEAP_VALUE_BYTES && isForLeader()
+                ? valueBytesMax + 64 * KIB
+                : batchBytesMax;
+    }
+
+    /// Whether these are the limits of writes that the leader executes.
+    boolean isForLeader() {
+        return batchBytesMax >= WRITE_BYTES_MIN;
     }
 
     /// Returns the limit for the arguments of all [calls][StoreCall] in one write: two for each
@@ -435,9 +454,9 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
 
     @Nullable
     Refusal checkBytes(String what, long bytes) {
-        return bytes <= batchBytesMax
+        return bytes <= requestBytesMax()
                 ? null
-                : new Refusal.OverLimit(what, bytes, batchBytesMax, "bytes");
+                : new Refusal.OverLimit(what, bytes, requestBytesMax(), "bytes");
     }
 
     static @Nullable Refusal checkDatabase(int database) {

@@ -123,7 +123,7 @@ final class MessageAssembler {
             boolean isAlone = heldBytes == 0;
             heldBytes += message.offer.bytes();
             if (message.frame != null) continue;
-            if (!isAlone && heldBytes > context.writeLimits().batchBytesMax()) return;
+            if (!isAlone && heldBytes > context.writeLimits().requestBytesMax()) return;
             message.frame = ByteBuffer.allocate(message.offer.bytes());
             message.heardNanos = loop.nanoTime();
             request(entry.getKey(), message);

@@ -186,11 +186,13 @@ public final class Node {
         state = State.RUNNING;
         writes.start(recovered);
         cluster.start(recovered);
+        heaps.update(core);
         // Term 0 is older than any term in which this process may lead.
         time.tablesReplaced(0);
         logWriter.start(space, driver);
         parts.transport().start(new PeerReceiver(self, context, driver, cluster, writes,
-                maintenance, terms, time, broadcast, waits, sender, assembler, heaps, delays));
+                maintenance, terms, time, broadcast, waits, sender, assembler, heaps, delays,
+                parts.state().machine()));
         cluster.follow(core.membership());
         loop.schedule(config.tick(), this::tick);
         started.run();
@@ -477,7 +479,7 @@ public final class Node {
         terms.onTick(raft());
         waits.onTick();
         assembler.acceptOffers();
-        if (awaitsTransfer()) delays.onWaitingTick();
+        delays.onTick(awaitsTransfer());
         if (++ticks % settings.cluster().ticks(settings.cluster().heartbeat()) == 0) heartbeat();
     }
 

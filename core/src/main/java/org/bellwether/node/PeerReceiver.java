@@ -1,5 +1,7 @@
 package org.bellwether.node;
 
+import org.bellwether.machine.Machine;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.DuplicateNodeException;
@@ -19,7 +21,7 @@ import org.bellwether.transport.Transport;
 record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, ClusterMonitor cluster,
         Writes writes, StateMaintenance maintenance, TermChanges terms, ClusterTime time,
         Broadcast broadcast, Waits waits, PeerSender sender, MessageAssembler assembler,
-        MemberHeaps heaps, WriteDelays delays) implements Transport.Receiver {
+        MemberHeaps heaps, WriteDelays delays, Machine machine) implements Transport.Receiver {
     @Override
     public void received(NodeId from, PeerMessage message) {
         context.guard(() -> {
@@ -31,6 +33,9 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                 case PeerMessage.Report report -> {
                     maintenance.divergence().reported(from, report);
                     terms.reported(from, report.versionMax());
+                    if (report.versionMax() >= RulesVersion.V5
+                            && machine.version() >= RulesVersion.V5)
+                        heaps.ask(driver.core(), from);
                 }
                 case PeerMessage.OfNodes status -> {
                     cluster.received(driver.core(), from, status);

@@ -30,8 +30,10 @@ final class WriteDelays {
     private final NodeContext context;
     private final MemberHeaps heaps;
     private final LongConsumer postpone;
-    /// Ticks since the last heartbeat in which writes have waited for a transfer.
-    private int waitingTicks;
+    /// Time since the last heartbeat in which writes have waited for a transfer.
+    private long waitingNanos;
+    private long lastTickNanos;
+    private boolean wasWaiting;
     private long totalNanos;
     /// The time before this one is counted. Delays that overlap count once.
     private long countedUntilNanos;
@@ -52,17 +54,23 @@ final class WriteDelays {
         return totalNanos;
     }
 
-    /// Called for each tick at which writes wait for large messages or replies.
-    void onWaitingTick() {
-        waitingTicks++;
+    /// Reads the clock, because ticks are late while the loop copies large messages.
+    ///
+    /// @param isWaiting whether writes wait for large messages or replies
+    void onTick(boolean isWaiting) {
+        if (!isWaiting && !wasWaiting) return;
+        long now = loop.nanoTime();
+        if (wasWaiting) waitingNanos += now - lastTickNanos;
+        lastTickNanos = now;
+        wasWaiting = isWaiting;
     }
 
     /// Called before overdue writes are answered.
     ///
     /// @param busyNanos that this node has spent on executing writes since the last call
     void onHeartbeat(Raft core, long busyNanos) {
-        long nanos = busyNanos + waitingTicks * config.tick().toNanos();
-        waitingTicks = 0;
+        long nanos = busyNanos + waitingNanos;
+        waitingNanos = 0;
         if (nanos < config.heartbeat().toNanos() / USUAL_SHARE) return;
         add(nanos);
         if (!core.leads()) return;

@@ -2,6 +2,11 @@ package org.bellwether.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Refusal;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Command;
@@ -23,6 +28,18 @@ class WriteLimitTest {
     private static void awaitLimit(LocalCluster cluster, long bytes) {
         LocalCluster.await("a limit of " + bytes + " on all nodes",
                 () -> cluster.nodes().stream().allMatch(node -> limitAt(node) == bytes));
+    }
+
+    @Test
+    void aSmallHeapLimitsTheRequest_butNotWhatAWriteChanges() {
+        var small = Limits.DEFAULT.forHeapOf(GIB / 4);
+        var half = Bytes.wrap(new byte[small.valueBytesMax() / 2 + 64 * 1024]);
+        var batch = new Command.Batch(List.of(new Command.Put(Bytes.utf8("a"), half),
+                new Command.Put(Bytes.utf8("b"), half)));
+
+        assertInstanceOf(Refusal.OverLimit.class, small.check(batch));
+        assertEquals(Limits.WRITE_BYTES_MIN, small.batchBytesMax());
+        assertNull(Limits.DEFAULT.forHeapOf(GIB / 2).check(batch));
     }
 
     @Test

@@ -59,7 +59,7 @@ class MessagesInPiecesTest {
 
     @Test
     void aWriteAndItsReplyExceedAFrame_andKeepTheirPlaces() {
-        var job = "j".repeat(Limits.DEFAULT.frameBytesMax()) + "!";
+        var job = "j".repeat(Limits.DEFAULT.frameBytesMax() - 1) + "!";
         var outcomes = List.of(write(replica, "RPUSH", "jobs", job),
                 write(replica, "RPUSH", "jobs", "next"), write(replica, "LPOP", "jobs"),
                 write(replica, "LPOP", "jobs"));

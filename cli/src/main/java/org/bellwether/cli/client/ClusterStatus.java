@@ -101,17 +101,21 @@ public record ClusterStatus(String cluster, long term, String leader, long voter
     }
 
     /// How large one write may be.
-    public record WriteLimit(long bytes, long keys) {
+    public record WriteLimit(long bytes, long requestBytes, long keys) {
         static @Nullable WriteLimit of(@Nullable Object given) {
             return given instanceof Map<?, ?> fields
                     ? new WriteLimit(NodeJson.number(fields, "bytes"),
+                            NodeJson.number(fields, "request_bytes"),
                             NodeJson.number(fields, "keys"))
                     : null;
         }
 
         @Override
         public String toString() {
-            return (bytes >> 20) + " MiB and " + keys + " keys";
+            return (bytes >> 20) + " MiB and " + keys + " keys"
+                    + (requestBytes < bytes
+                            ? "; its request can have " + (requestBytes >> 20) + " MiB"
+                            : "");
         }
     }
 

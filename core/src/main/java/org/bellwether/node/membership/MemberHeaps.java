@@ -55,6 +55,7 @@ public final class MemberHeaps {
             update(core);
             context.send(from, new PeerMessage.Heaps(new TreeMap<>(heaps)));
         } else if (from.equals(core.leader())) {
+            if (!message.bytes().containsKey(self)) report(from);
             heaps.putAll(message.bytes());
             heaps.put(self, ownBytes);
             update(core);
@@ -68,11 +69,22 @@ public final class MemberHeaps {
         var leader = core.leader();
         if (leader == null || core.leads()) return;
         heartbeatsUntilReport = Math.max(0, heartbeatsUntilReport - 1);
-        if (heartbeatsUntilReport == 0)
-            context.send(leader, new PeerMessage.Heaps(Map.of(self, ownBytes)));
+        if (heartbeatsUntilReport == 0) report(leader);
     }
 
-    private void update(Raft core) {
+    private void report(NodeId leader) {
+        context.send(leader, new PeerMessage.Heaps(Map.of(self, ownBytes)));
+    }
+
+    /// Asks a member for its heap if that is unknown. A new one would report it only after it has
+    /// caught up with version 5.
+    public void ask(Raft core, NodeId member) {
+        if (core.leads() && !isKnown(member) && core.membership().find(member) != null)
+            context.send(member, new PeerMessage.Heaps(new TreeMap<>(heaps)));
+    }
+
+    /// Follows the membership.
+    public void update(Raft core) {
         var membership = core.membership();
         heaps.keySet().removeIf(node -> !node.equals(self) && membership.find(node) == null);
         long smallest = ownBytes;

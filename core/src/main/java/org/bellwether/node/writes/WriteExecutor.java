@@ -414,8 +414,10 @@ final class WriteExecutor {
 
     private void countBusyTime() {
         long now = loop.nanoTime();
-        // The last piece must be committed and replayed before the next write.
-        if (!isReady() && !storage.isCongested()) busyNanos += now - busySinceNanos;
+        // A last piece, or a write with a large reply, must be applied before the next write.
+        boolean holdsBack = !isReady()
+                || pendingBytes() >= parts.settings.limits().uncommittedBytesMax();
+        if (holdsBack && !storage.isCongested()) busyNanos += now - busySinceNanos;
         busySinceNanos = now;
     }
 

@@ -171,6 +171,8 @@ public final class Writes {
         int millis = Math.clamp(forward.timeoutMillis(), 0, limits.timeoutMillisMax());
         long deadline = loop.nanoTime() + Duration.ofMillis(millis).toNanos();
         boolean isOutdated = isOutdated(forward);
+        // The replies must not keep the message, which may be large.
+        long id = forward.id();
         // The sender answers impatient callers itself. With `Ack.ALL`, they need a reply in time.
         long patienceNanos = forward.ack() == Ack.ALL
                 ? 0
@@ -178,7 +180,7 @@ public final class Writes {
         for (int i = 0; i < forward.commands().size(); i++) {
             int index = i;
             Consumer<Outcome> reply = outcome -> {
-                forwarded.addReply(from, forward.id(), index, outcome);
+                forwarded.addReply(from, id, index, outcome);
                 context.scheduleTurn();
             };
             if (isOutdated)

@@ -131,6 +131,7 @@ public final class ClusterRoutes {
     private JsonObject writeLimit() {
         var limits = store.writeLimits();
         return new JsonObject().with("bytes", limits.batchBytesMax())
+                .with("request_bytes", limits.requestBytesMax())
                 .with("keys", limits.batchCommandsMax());
     }
 

@@ -123,7 +123,7 @@ public final class Multi {
         long memoryBytes = server.memory().bytesMax();
         requireAtMost(request, queued.size() + 1, raised.batchCommandsMax(), "commands");
         requireAtMost(request, arguments, raised.argumentsMax(), "arguments");
-        requireAtMost(request, argumentBytes, raised.batchBytesMax(), "bytes");
+        requireAtMost(request, argumentBytes, raised.requestBytesMax(), "bytes");
         requireAtMost(request, heldBytes() + request.bytes(),
                 memoryBytes - memoryBytes / SPARED_SHARE, "bytes of memory");
     }
@@ -153,7 +153,7 @@ public final class Multi {
     /// @return whether the memory is reserved
     boolean reserve(RespConnection connection) {
         if (reservation == null) reservation = connection.longValues().newReservation();
-        return reservation.reserve(server.store().writeLimits().batchBytesMax(),
+        return reservation.reserve(server.store().writeLimits().requestBytesMax(),
                 connection::activate);
     }
 

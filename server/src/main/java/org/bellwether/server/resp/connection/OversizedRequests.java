@@ -29,7 +29,7 @@ final class OversizedRequests {
     /// @param writeLimits see [org.bellwether.api.KeyValueStore#writeLimits]
     static LargeRequests largeRequests(CommandTable<ServedCommand> table, Limits writeLimits) {
         return new LargeRequests(writeLimits.argumentsMax() + 1,
-                writeLimits.batchBytesMax() + NAME_BYTES, names -> mayBeLarge(table.find(names)));
+                writeLimits.requestBytesMax() + NAME_BYTES, names -> mayBeLarge(table.find(names)));
     }
 
     /// `SET` and its variants have an exception for their one long value instead.
@@ -58,9 +58,10 @@ final class OversizedRequests {
             return new Refusal.OverLimit("command", request.count() - 1, limits.argumentsMax(),
                     "arguments");
         }
-        if (request.longArgument() < 0 || !hasOnlyKeysAndValues(command)) {
+        if (length <= limits.valueBytesMax() || request.longArgument() < 0
+                || !hasOnlyKeysAndValues(command)) {
             return new Refusal.OverLimit("command", request.bytes() - request.names().raw(0).length,
-                    limits.batchBytesMax(), "bytes");
+                    limits.requestBytesMax(), "bytes");
         }
         return command.spec().isFixedKey(request.longArgument(), request.count())
                 ? new Refusal.OverLimit(Subject.KEY, length, limits.keyBytesMax(), "bytes")

@@ -260,7 +260,7 @@ public final class RequestParser {
         boolean exceeds = tooLong || bytesAnnounced - longValueBytes > limits.requestBytesMax()
                 || argumentsComplete >= limits.argumentsMax();
         if (exceeds && !skips && acceptsAsLarge(all)) return null;
-        if (tooLong && longArgument < 0 && (largeBytes == 0 || length > Limits.STRING_BYTES_MAX)) {
+        if (tooLong && longArgument < 0) {
             longArgument = argumentsComplete;
             longArgumentBytes = length;
         }
