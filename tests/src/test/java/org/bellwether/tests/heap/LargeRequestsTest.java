@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -84,9 +86,9 @@ class LargeRequestsTest {
         expect(nodes.reversed(), RequestGenerator
                 .transaction(List.of(
                         repeated("SORT_RO list:long BY nosort LIMIT 0 1000", "GET none", 3_400))),
-                "the command was executed");
+                "*3400000");
 
-        sendFamilies(data, 1, List.of(2, 3, 20));
+        sendFamilies(data, 1, new RequestGenerator(random, List.of(2, 3, 20), false));
     }
 
     @Test
@@ -94,14 +96,15 @@ class LargeRequestsTest {
     void nodesOnBothStoragesSurviveEveryCommand() {
         start(StorageKind.MEMORY, StorageKind.ROCKSDB);
         sendFamilies(new StoredData(10, 60_000), Integer.MAX_VALUE,
-                List.of(2, 2, 3, 3, 20, 20, 100));
+                new RequestGenerator(random, List.of(2, 2, 3, 3, 20, 20, 100), true));
     }
 
     @Test
     @Tag("long")
     void aNodeSurvivesCommandsOnCollectionsThatExceedItsHeap() {
         start(StorageKind.ROCKSDB);
-        sendFamilies(new StoredData(270, 400_000), 4, List.of(2, 3, 10));
+        sendFamilies(new StoredData(270, 400_000), 4,
+                new RequestGenerator(random, List.of(2, 3, 10), true));
     }
 
     @Test
@@ -131,7 +134,7 @@ class LargeRequestsTest {
     void aNodeSurvivesScriptsThatHoldWriteAndReturnMuchAtOnce() {
         start(StorageKind.ROCKSDB);
         var node = nodes.getFirst();
-        var argument = "x".repeat(Limits.STRING_BYTES_MAX);
+        var argument = "x".repeat(RequestGenerator.LIMITS.valueBytesMax());
         var store = "redis.call('set', 'long', ARGV[1]) redis.call('incr', 'stored') ";
         assertEquals(":1",
                 DiscardingClient.ask(node.resp(), "EVAL", store + "return 1", "0", argument));
@@ -140,19 +143,42 @@ class LargeRequestsTest {
         for (var script : List.of(hold + "return #redis.call('lrange', 'list', 0, -1)",
                 hold + "return {unpack(t, 1, 38)}"))
             expect(nodes, List.of(List.of("EVAL", script, "0")), "bytes of memory");
-        expect(nodes, List.of(List.of("EVAL", store + "return redis.call('get', 'long')", "0",
+        assertEquals("+OK", DiscardingClient.ask(node.resp(), "SET", "longest",
+                "l".repeat(Limits.STRING_BYTES_MAX)));
+        expect(nodes, List.of(List.of("EVAL", store + "return redis.call('get', 'longest')", "0",
                 argument.replace('x', 'z'))), "bytes of memory");
         assertEquals(":0", DiscardingClient.ask(node.resp(), "LLEN", "list"));
+    }
+
+    @Test
+    @Tag("long")
+    void nodesSurviveSeveralClientsThatSendAndReceiveTheLargestWritesAtOnce() {
+        start(StorageKind.ROCKSDB, StorageKind.ROCKSDB);
+        var value = "v".repeat(RequestGenerator.LIMITS.valueBytesMax());
+        var swap = "local old = redis.call('hget', KEYS[1], 'f')"
+                + " redis.call('hset', KEYS[1], 'f', ARGV[1]) return old";
+        try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            var conversations = IntStream.range(0, 6).mapToObj(i -> CompletableFuture.supplyAsync(
+                    () -> DiscardingClient.exchange(nodes.get(i % 2).resp(), List.of(
+                            List.of("RPUSH", "list:" + i, value), List.of("LPOP", "list:" + i),
+                            List.of("HSET", "hash:" + i, "f", value),
+                            List.of("EVAL", swap, "1", "hash:" + i, value))),
+                    clients)).toList();
+            var whole = "$" + value.length();
+            for (var lines : conversations)
+                assertEquals(List.of(":1", whole, ":1", whole, "+OK"), lines.join());
+        }
+        nodes.forEach(this::expectAnswers);
     }
 
     private static List<String> repeated(String start, String words, int times) {
         return List.of((start + (" " + words).repeat(times)).split(" ", -1));
     }
 
-    /// Waits until one of these nodes answers with the error. On a busy machine, timeouts can come first and the leader can change.
-    private void expect(List<SmallNode> asked, List<List<String>> requests, String error) {
-        Await.until("the error '" + error + "'", () -> asked.stream().anyMatch(
-                node -> send(node, requests).stream().anyMatch(line -> line.contains(error))));
+    /// Waits until one of these nodes answers with the text. On a busy machine, timeouts can come first and the leader can change.
+    private void expect(List<SmallNode> asked, List<List<String>> requests, String text) {
+        Await.until("the reply '" + text + "'", () -> asked.stream().anyMatch(
+                node -> send(node, requests).stream().anyMatch(line -> line.contains(text))));
     }
 
     /// The first node leads.
@@ -169,9 +195,7 @@ class LargeRequestsTest {
     }
 
     /// @param commandsMax of each family in each way
-    /// @param times       the choices for [Shape#times]
-    private void sendFamilies(StoredData data, int commandsMax, List<Integer> times) {
-        var generator = new RequestGenerator(random, data, times);
+    private void sendFamilies(StoredData data, int commandsMax, RequestGenerator generator) {
         for (var commands : families().values()) {
             var restored = new HashSet<String>();
             for (var planned : plan(commands, commandsMax)) {

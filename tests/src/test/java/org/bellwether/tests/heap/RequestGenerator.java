@@ -19,8 +19,13 @@ final class RequestGenerator {
     private static final Set<String> WAITS = Set.of("wait", "waitaof");
     private static final List<String> TYPES = List.of("hash", "list", "set", "zset", "stream",
             "string");
-    /// For the commands of one connection; several times the limit for one request.
+    /// Those of the smallest heap.
+    static final Limits LIMITS = Limits.DEFAULT.forHeapOf(0);
+    /// For the commands of one connection; more than the limit for one request.
     private static final int BYTES_MAX = 20 << 20;
+    private static final String LONGEST_VALUE = "v".repeat(LIMITS.valueBytesMax());
+    /// One connection in so many sends the longest value, and one as many keys as a write takes.
+    private static final int LARGEST_RARITY = 16;
     private static final List<Integer> REPETITIONS = List.of(1, 2, 2, 12, 12, 300, 5_000, 16_000);
     private static final List<String> LONG_VALUES = List.of("v".repeat(9_000),
             "v".repeat(100_000), "\u00ff".repeat(1 << 20));
@@ -47,18 +52,21 @@ final class RequestGenerator {
             return replies""";
 
     private final Random random;
-    private final boolean areWideKeysAboveHeap;
+    private final boolean reachesLimits;
     private final List<Integer> times;
 
     // Of the current connection.
-    private Shape shape = new Shape(Way.ALONE, 1, 1, true);
+    private Shape shape = new Shape(Way.ALONE, 1, 1);
     /// Whether requests may have odd words and values above the limit, for which a node refuses a whole transaction.
     private boolean isOdd;
+    /// Whether the next value is the longest.
+    private boolean sendsLongest;
 
-    /// @param times the choices for [Shape#times]
-    RequestGenerator(Random random, StoredData data, List<Integer> times) {
+    /// @param times         the choices for [Shape#times]
+    /// @param reachesLimits whether some requests are as large as a small node takes them
+    RequestGenerator(Random random, List<Integer> times, boolean reachesLimits) {
         this.random = random;
-        this.areWideKeysAboveHeap = data.areWideKeysAboveHeap();
+        this.reachesLimits = reachesLimits;
         this.times = times;
     }
 
@@ -66,8 +74,10 @@ final class RequestGenerator {
     List<List<String>> conversation(ServedCommand command, Way way) {
         int count = way == Way.ALONE ? 1 : pick(times);
         int repetitions = Math.min(pick(REPETITIONS), REPETITIONS.getLast() / count / count + 1);
-        shape = new Shape(way, count, repetitions, true).withinVersion4(command,
-                areWideKeysAboveHeap);
+        int size = reachesLimits ? random.nextInt(LARGEST_RARITY) : -1;
+        if (size == 0) repetitions = LIMITS.batchCommandsMax() / count;
+        sendsLongest = size == 1;
+        shape = new Shape(way, count, repetitions);
         isOdd = random.nextInt(4) == 0;
         var requests = new ArrayList<List<String>>();
         if (random.nextInt(4) == 0) requests.add(List.of("HELLO", "3"));
@@ -86,7 +96,9 @@ final class RequestGenerator {
 
     private List<List<String>> commands(ServedCommand command) {
         boolean isOneWrite = shape.way() == Way.TRANSACTION || shape.way() == Way.SCRIPT;
-        long bytesLeft = isOneWrite && !isOdd ? Limits.DEFAULT.batchBytesMax() : BYTES_MAX;
+        long bytesLeft = !isOneWrite || isOdd
+                ? BYTES_MAX
+                : (reachesLimits ? LIMITS : Limits.DEFAULT).requestBytesMax();
         var commands = new ArrayList<List<String>>();
         while (commands.size() < shape.times()) {
             var request = request(command);
@@ -158,10 +170,16 @@ final class RequestGenerator {
     }
 
     private String word(String token, boolean isMany) {
+        if (sendsLongest && (token.equals("<value>") || token.equals("<pattern>"))) {
+            sendsLongest = false;
+            return token.equals("<value>")
+                    ? LONGEST_VALUE
+                    : "*v".repeat(LONGEST_VALUE.length() / 2);
+        }
         return switch (token) {
             case "<hash>", "<list>", "<set>", "<zset>", "<stream>" ->
                 token.substring(1, token.length() - 1)
-                        + (shape.usesWideKeys() && random.nextBoolean() ? ":wide" : ":long");
+                        + (random.nextBoolean() ? ":wide" : ":long");
             case "<string>" -> pick(List.of("string:wide", "string:long", numbered("page:")));
             case "<sketch>" -> numbered("sketch:");
             case "<any>" -> word("<" + pick(TYPES) + ">", isMany);

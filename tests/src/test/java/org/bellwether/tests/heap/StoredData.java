@@ -25,7 +25,6 @@ final class StoredData {
     private static final int PARTS = 20;
 
     private final List<Key> keys = new ArrayList<>();
-    private final int wideMegabytes;
 
     /// @param sizeCommand returns `size` while the key is whole
     private record Key(String name, String sizeCommand, int size, List<Fill> fills) {}
@@ -36,7 +35,6 @@ final class StoredData {
     /// @param wideMegabytes of each wide key
     /// @param longElements  of each long key
     StoredData(int wideMegabytes, int longElements) {
-        this.wideMegabytes = wideMegabytes;
         int wide = wideMegabytes * WIDE_PER_REQUEST;
         add("hash:wide", "HLEN", wide, "HSET", i -> List.of("" + i, WIDE));
         add("hash:long", "HLEN", longElements, "HSET", i -> List.of("" + i, "" + i));
@@ -57,10 +55,6 @@ final class StoredData {
             var sketch = request("PFADD", "sketch:" + i, 0, 5_000, n -> List.of("" + n));
             keys.add(new Key("sketch:" + i, "EXISTS", 1, List.of(new Fill(1, _ -> sketch))));
         }
-    }
-
-    boolean areWideKeysAboveHeap() {
-        return wideMegabytes > 256;
     }
 
     private void add(String key, String sizeCommand, int size, String command,
