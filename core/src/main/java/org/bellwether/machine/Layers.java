@@ -107,9 +107,10 @@ public final class Layers implements RowReader {
         var found = new ArrayList<Due>();
         for (var change : rows.values()) {
             var row = change.value();
-            boolean isDue = row != null && row.expires() != Versioned.NEVER
-                    && row.expires() < 0 == deadline < 0 && row.expires() <= deadline;
-            if (isDue) found.add(new Due(row.expires(), change.key()));
+            long expires = row == null ? Versioned.NEVER : row.expires();
+            // Dates are negative, and durations positive.
+            if (Long.signum(expires) == Long.signum(deadline) && expires <= deadline)
+                found.add(new Due(expires, change.key()));
         }
         for (var key : unchangedExpiredKeys(deadline, keysMax))
             found.add(new Due(Objects.requireNonNull(tables.get(key)).expires(), key));

@@ -3,6 +3,7 @@ package org.bellwether.machine;
 import java.util.function.Supplier;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.storage.View;
+import org.jspecify.annotations.Nullable;
 
 /// Executes writes on the test's own thread, without a budget.
 public record DirectHost(Layers rows, TurnBudget budget) implements WriteHost {
@@ -11,7 +12,7 @@ public record DirectHost(Layers rows, TurnBudget budget) implements WriteHost {
     }
 
     @Override
-    public <T> T withLoop(Supplier<T> task) {
+    public <T extends @Nullable Object> T withLoop(Supplier<T> task) {
         return task.get();
     }
 
