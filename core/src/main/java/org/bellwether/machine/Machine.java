@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 /// The time comes from the entries. A key expires, for commands and reads alike, when an entry with a later cluster
 /// time is applied. Its row is deleted when an entry names the key.
 public final class Machine implements ChangeFeed {
+    /// A longer entry reads its other rows when it is applied, off the loop if need be.
+    private static final int PROBED_MUTATIONS_MAX = 4_096;
+
     private final RowStorage storage;
     private final CallTable calls;
     private final int versionMax;
@@ -315,7 +318,8 @@ public final class Machine implements ChangeFeed {
     /// Like [#missingRows(List)], for the mutations in a payload.
     public List<Bytes> missingRows(MutationPayload.Whole entry) {
         var probe = new RowProbe(applied, storage, runner(TurnBudget.unlimited()));
-        for (var journal = entry.reader(); journal.remaining() > 0;)
+        var journal = entry.reader();
+        for (int i = 0; i < PROBED_MUTATIONS_MAX && journal.remaining() > 0; i++)
             probe.add(journal.next());
         return probe.missing();
     }

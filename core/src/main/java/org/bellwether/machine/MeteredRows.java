@@ -29,6 +29,7 @@ record MeteredRows(RowReader rows, Work work) implements RowReader {
 
     @Override
     public List<Bytes> expiredKeys(long deadline, int keysMax) {
+        work.add((long) ROW_STEPS * keysMax);
         return rows.expiredKeys(deadline, keysMax);
     }
 

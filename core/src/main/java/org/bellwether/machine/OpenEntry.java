@@ -6,6 +6,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
+import org.bellwether.api.Refusal;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.mutation.Journal;
@@ -17,6 +18,7 @@ import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.Stamp;
+import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
 /// The entry that the leader is making: it executes writes on the [Layers], one after the other, and
@@ -28,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 public final class OpenEntry {
     /// Memory of a changed row or an event beside its bytes.
     private static final int OBJECT_BYTES = 256;
+    /// The loop commits a layer of so many rows in some milliseconds.
+    private static final int LAYER_ROWS_MAX = 32 * 1024;
 
     private final RunningEntry.Start start;
     private final CommitMetadata before;
@@ -50,8 +54,8 @@ public final class OpenEntry {
     /// The result of an entry.
     ///
     /// @param mutations in pieces of [WriteLimits#pieceBytes]
-    /// @param layer     null if the entry must go into the log in pieces. The leader then applies it
-    ///                  as a replica does, and needs no memory for its rows meanwhile
+    /// @param layer     null if the entry is large. The leader then applies it as a replica does, off
+    ///                  the loop, and needs no memory for its rows meanwhile
     public record Executed(Stamp stamp, List<byte[]> mutations, long bytes,
             @Nullable FinishedEntry layer) {}
 
@@ -93,9 +97,13 @@ public final class OpenEntry {
         } catch (WorkLimitException tooMuch) {
             takeBack();
             return new Outcome.Refused(tooMuch.refusal());
-        } catch (TurnOverException tooLong) {
+        } catch (TurnOverException | StorageException interrupted) {
             takeBack();
-            throw tooLong;
+            throw interrupted;
+        } catch (RuntimeException bug) {
+            takeBack();
+            return new Outcome.Refused(new Refusal.Rejected(
+                    "ERR the write has failed because of a bug, and changed nothing: " + bug));
         }
     }
 
@@ -183,7 +191,8 @@ public final class OpenEntry {
     public Executed finish() {
         if (finished != null) return finished;
         var mutations = journal.pieces();
-        if (needsPieces()) return new Executed(now, mutations, bytes(), null);
+        if (needsPieces() || !isSpoiled && keyspace.changedRows() > LAYER_ROWS_MAX)
+            return new Executed(now, mutations, bytes(), null);
         host.budget().suspend();
         var rows = isSpoiled ? replayed(mutations) : keyspace;
         return new Executed(now, mutations, bytes(),

@@ -3,6 +3,7 @@ package org.bellwether.node;
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.bellwether.node.LocalCluster.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,12 +13,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Draft;
+import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
@@ -53,6 +57,16 @@ class ProgramsTest {
             case "discard" -> draft.discard();
             case "fail" -> throw new IllegalArgumentException("as it was told");
             case "work" -> draft.addSteps(Limits.PROGRAM_STEPS_MAX);
+            case "slow" -> {
+                // Each read takes a slice of its own.
+                for (int i = 0; i < 20; i++) {
+                    draft.addSteps(Limits.PROGRAM_STEPS_MAX);
+                    draft.withLoop(() -> {
+                        LockSupport.parkNanos(Limits.TURN_APPLY_TIME.toNanos());
+                        return true;
+                    });
+                }
+            }
             case "flood" -> {
                 return Bytes.wrap(new byte[draft.bytesMax() + 1]);
             }
@@ -130,6 +144,22 @@ class ProgramsTest {
             assertInstanceOf(Outcome.Refused.class, sent.get(4).join());
             assertEquals(3, numberIn(sent.get(5).join()));
             assertEquals(3, numberIn(read(node, new Read.Get(KEY))));
+        }
+    }
+
+    @Test
+    void expiryCatchesUpBetweenLongPrograms() throws Exception {
+        try (var cluster = new LocalCluster(folder, 1)) {
+            cluster.awaitReady();
+            var node = cluster.leader();
+            var puts = IntStream.range(0, 40 * Limits.DUE_KEYS_MAX).<Command.Single>mapToObj(
+                    i -> new Command.Put(digits(i), KEY, new Expiry.In(1))).toList();
+            var expiring = node.store.write(new Command.Batch(puts), TIMEOUT);
+            var programs = Stream.generate(() -> send(node, "slow")).limit(30).toList();
+            expiring.join().orThrow();
+
+            await("only the counter is left", () -> node.metadata().keys() == 1);
+            assertFalse(programs.getLast().isDone());
         }
     }
 

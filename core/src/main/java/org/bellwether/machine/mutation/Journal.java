@@ -157,6 +157,8 @@ public final class Journal {
     }
 
     private static void write(Location key, PieceWriter to) {
+        // No replica could read it.
+        if (key.key().isEmpty()) throw new IllegalArgumentException("a key is empty");
         to.u8(key.database()).bytes(key.key());
     }
 

@@ -4,6 +4,7 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.machine.CommandCodec;
 
@@ -68,8 +69,8 @@ final class PopChecks {
         if (pop.hasClaim || pop.isChecked) return;
         var outcome = parts.machine().dryRun()
                 .perform(CommandCodec.encode(pop.call.asCommand()));
-        if (outcome == null) {
-            // It has so much work that only its entry can show the outcome.
+        if (outcome == null || outcome instanceof Outcome.Refused(Refusal.OverLimit _)) {
+            // It has so much work, or so long a reply, that only the leader can show the outcome.
             pop.isChecked = true;
         } else if (outcome instanceof Outcome.Applied(var result, var _)) {
             pop.isChecked = true;

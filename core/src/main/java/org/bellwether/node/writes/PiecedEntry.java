@@ -35,4 +35,9 @@ final class PiecedEntry {
                 ? MutationPayload.lastPiece(stamp, appended, bytes)
                 : MutationPayload.piece(appended++, left.removeFirst());
     }
+
+    /// Returns the size of the next piece.
+    int nextBytes() {
+        return isAtEnd() ? 0 : left.getFirst().length;
+    }
 }

@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import org.bellwether.api.Ack;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.log.LogStore;
@@ -31,6 +32,17 @@ final class SpaceCheck {
         return context.logHasRoom() && storage.hasRoom();
     }
 
+    /// Whether the next piece may be appended. Those that remove expired data have no callers, and
+    /// may use the reserved space.
+    boolean hasRoomFor(PiecedEntry entry) {
+        return hasRoom() || entry.callers.isEmpty() && fitsIntoLog(entry.nextBytes());
+    }
+
+    boolean fitsIntoLog(long mutationBytes) {
+        return context.logHasRoomFor(
+                LogStore.recordBytes(MutationPayload.HEADER_BYTES + (int) mutationBytes));
+    }
+
     /// Whether the entry may not fit into tables in memory, beside those that are not applied yet.
     /// An entry that does not fit would block all deletes behind it.
     boolean isTight(OpenEntry entry, long appendedBytes) {
@@ -42,14 +54,14 @@ final class SpaceCheck {
     ///
     /// @param hasRoom see [#hasRoom]
     @Nullable
-    Outcome refusal(OpenEntry entry, boolean hasRoom) {
-        if (!entry.hasChanged()) return null;
+    Outcome refusal(OpenEntry entry, Ack ack, boolean hasRoom) {
         if (!hasRoom) {
-            if (!entry.hasOnlyRemoved()) return ReservedSpace.NO_DATA;
+            if (entry.hasChanged() && !entry.hasOnlyRemoved()) return ReservedSpace.NO_DATA;
             if (entry.needsPieces()) return NO_PIECES;
-            long record = LogStore.recordBytes(MutationPayload.HEADER_BYTES + (int) entry.bytes());
-            if (!context.logHasRoomFor(record)) return ReservedSpace.NO_LOG;
+            if ((entry.isNeeded() || ack != Ack.QUORUM) && !fitsIntoLog(entry.bytes()))
+                return ReservedSpace.NO_LOG;
         }
+        if (!entry.hasChanged()) return null;
         long bytes = (entry.hasOnlyRemoved() ? 0 : entry.rowBytes())
                 + (entry.needsPieces() ? entry.bytes() : 0);
         return bytes > 0 && bytes > storage.roomBytes() ? NO_MEMORY : null;

@@ -12,7 +12,6 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
-import org.bellwether.log.LogStore;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.OpenEntry;
@@ -58,10 +57,9 @@ final class WriteExecutor {
     private final LeaderTerm leading;
     private final LayeredLog log;
     private final SpaceCheck space;
+    private final DeferredEntries deferred = new DeferredEntries();
     private @Nullable LongExecution running;
     private @Nullable PiecedEntry pieces;
-    /// Expired keys that could not be removed during long work.
-    private @Nullable List<Bytes> dueKeys;
     /// Long programs come in series, as in a batch job. A try on the loop would be wasted for each.
     private boolean expectsLong;
     /// Whether the loop must serve its connections before this goes on.
@@ -108,7 +106,7 @@ final class WriteExecutor {
         if (!isReady() || isResting
                 || pendingBytes() >= parts.settings.limits().uncommittedBytesMax())
             return false;
-        if (dueKeys != null) return removeDue(core, leading.stamp(), dueKeys);
+        if (appendDeferred(core)) return false;
         var taken = take(onlyForwarded);
         if (taken.isEmpty()) return false;
         long began = loop.nanoTime();
@@ -141,7 +139,7 @@ final class WriteExecutor {
     private Deque<PendingWrite> take(boolean onlyForwarded) {
         int[] left = {RowReader.PREFETCH_MAX};
         Predicate<PendingWrite> fits = write -> {
-            if (write.isLoading) left[0] = 0;
+            if (write.isLoading || write.change != null) left[0] = 0;
             return left[0]-- > 0;
         };
         var taken = onlyForwarded
@@ -189,7 +187,7 @@ final class WriteExecutor {
             entry.takeBack();
             return false;
         }
-        var noSpace = space.refusal(entry, hasRoom);
+        var noSpace = space.refusal(entry, write.ack, hasRoom);
         if (noSpace == null) {
             executed(write, outcome, callers);
         } else {
@@ -235,7 +233,7 @@ final class WriteExecutor {
 
     private void appendNeeded(Raft core, OpenEntry entry, List<PendingWrite> callers) {
         var executed = entry.finish();
-        if (executed.layer() == null) {
+        if (entry.needsPieces()) {
             pieces = new PiecedEntry(executed, callers);
             busySinceNanos = loop.nanoTime();
             rest();
@@ -257,19 +255,34 @@ final class WriteExecutor {
 
     /// Appends an entry that removes expired keys, or only sets the clocks.
     boolean removeDue(Raft core, Stamp stamp, List<Bytes> rowKeys) {
-        dueKeys = isReady() ? null : rowKeys;
-        if (dueKeys != null) return false;
+        if (!isReady()) {
+            deferred.addRemoval(rowKeys);
+            return false;
+        }
         var entry = openOnLoop(stamp, TurnBudget.unlimited());
         entry.removeDue(rowKeys);
-        long record = LogStore.recordBytes(MutationPayload.HEADER_BYTES + (int) entry.bytes());
-        if (!context.logHasRoomFor(record)) return false;
+        // Full tables may have no space for pieces.
+        if (entry.needsPieces() && rowKeys.size() > 1)
+            return removeDue(core, stamp, rowKeys.subList(0, rowKeys.size() / 2));
+        if (!space.fitsIntoLog(entry.bytes())) return false;
         appendNeeded(core, entry, List.of());
         return true;
     }
 
     boolean appendMarker(Raft core, byte[] marker) {
-        if (isBusy()) return false;
+        if (isBusy()) return deferred.addMarker(marker);
         log.appendMarker(core, marker);
+        return true;
+    }
+
+    /// @return whether this turn is used up
+    private boolean appendDeferred(Raft core) {
+        var marker = deferred.takeMarker();
+        var rowKeys = marker == null ? deferred.takeRemoval(log.layers(), leading::stamp) : null;
+        if (marker == null && rowKeys == null) return false;
+        rest();
+        if (rowKeys != null) removeDue(core, leading.stamp(), rowKeys);
+        if (marker != null && space.hasRoom()) log.appendMarker(core, marker);
         return true;
     }
 
@@ -291,6 +304,11 @@ final class WriteExecutor {
                 machine.calls(), context.programRunner());
         running = execution;
         rest();
+    }
+
+    /// Appends what came due during a long write, if no write follows that one.
+    void onHeartbeat(Raft core) {
+        if (isReady() && core.acceptsProposals() && !storage.isCongested()) appendDeferred(core);
     }
 
     /// Continues a long or a large write, for one turn of the loop.
@@ -353,7 +371,7 @@ final class WriteExecutor {
         running = null;
         execution.cancel();
         expectsLong = execution.wasLong() && execution.write.isProgram;
-        var noSpace = space.refusal(done.entry(), space.hasRoom());
+        var noSpace = space.refusal(done.entry(), execution.write.ack, space.hasRoom());
         if (noSpace != null) {
             execution.write.answer(noSpace);
             return;
@@ -367,9 +385,11 @@ final class WriteExecutor {
         for (int i = 0; i < TURN_PIECES_MAX; i++) {
             // Each commit and each heartbeat starts another turn.
             if (!entry.equals(pieces) || !core.acceptsProposals()) return;
-            if (!space.hasRoom()) {
-                pieces = null;
-                PendingCall.answerAll(entry.callers, SpaceCheck.NO_PIECES);
+            if (!space.hasRoomFor(entry)) {
+                // The earlier writes of the entry are small.
+                var last = entry.callers.isEmpty() ? null : entry.callers.removeLast();
+                putBack();
+                if (last != null) last.answer(SpaceCheck.NO_PIECES);
                 break;
             }
             if (storage.isCongested()) return;

@@ -158,11 +158,14 @@ public final class Writes {
         var command = write.ifSmall();
         if (executor == null || !storage.isSlow() || command == null || write.isAnswered()) return;
         var parts = RequestDescription.of(command).parts();
-        if (machine.missingRows(parts).isEmpty()) return;
-        write.isLoading = true;
-        reads.load(parts, () -> {
-            write.isLoading = false;
-            context.scheduleTurn();
+        // The caller is a front end, which must not get the failure of a read.
+        context.guard(() -> {
+            if (machine.missingRows(parts).isEmpty()) return;
+            write.isLoading = true;
+            reads.load(parts, () -> {
+                write.isLoading = false;
+                context.scheduleTurn();
+            });
         });
     }
 
@@ -492,6 +495,7 @@ public final class Writes {
     public void onHeartbeat(Raft core, long nowNanos) {
         if (inbox.hasOverdue(nowNanos)) inbox.expire(nowNanos, whyNotAccepted(core));
         if (executor != null) executor.expire(nowNanos);
+        if (executor != null && context.tablesAreTrusted()) executor.onHeartbeat(core);
         appended.expire(nowNanos);
         unchanged.expire(nowNanos);
         forwarded.expire(nowNanos);
