@@ -10,10 +10,11 @@ import org.bellwether.node.loop.Loop;
 /// @param loopSteps work that a command or a read may do on the loop, and after which an entry pauses
 /// @param sliceRows rows that a long entry may read in one turn
 /// @param sliceTime how long one turn waits for a long entry, by the real clock
-/// @param pieceBytes the mutations of a large write go into the log in pieces of this size
+/// @param pieceBytes the mutations of a large write go into the log in pieces of this size. From
+///                   512 KiB on, an array takes a whole region of a small G1 heap
 public record Slicing(long loopSteps, int sliceRows, Duration sliceTime, int pieceBytes) {
     public static final Slicing STANDARD = new Slicing(Limits.TURN_CALL_STEPS, Integer.MAX_VALUE,
-            Limits.TURN_APPLY_TIME, 512 * 1024);
+            Limits.TURN_APPLY_TIME, 500 * 1024);
 
     /// Returns the budget for one command or one read.
     public TurnBudget budget(Loop loop) {

@@ -1,5 +1,6 @@
 package org.bellwether.node.membership;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.api.Limits;
@@ -73,7 +74,7 @@ public final class MemberHeaps {
     }
 
     private void report(NodeId leader) {
-        context.send(leader, new PeerMessage.Heaps(Map.of(self, ownBytes)));
+        context.send(leader, new PeerMessage.Heaps(Collections.singletonMap(self, ownBytes)));
     }
 
     /// Asks a member for its heap if that is unknown. A new one would report it only after it has

@@ -72,7 +72,8 @@ class ArchitectureTest {
             module("machine.number").outside(JDK),
             module("machine.keyspace").uses("machine.tree", "request", "fields", "storage", "api")
                     .outside(JDK),
-            module("machine.mutation").uses("machine.keyspace", "machine.tree", "api").outside(JDK),
+            module("machine.mutation").uses("machine.keyspace", "machine.tree", "storage", "api")
+                    .outside(JDK),
             module("machine.scope")
                     .uses("machine.mutation", "machine.keyspace", "machine.tree", "storage", "api")
                     .outside(JDK),
