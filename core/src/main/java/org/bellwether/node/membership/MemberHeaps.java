@@ -51,7 +51,7 @@ public final class MemberHeaps {
     public void received(Raft core, NodeId from, PeerMessage.Heaps message) {
         if (core.leads()) {
             var reported = message.bytes().get(from);
-            if (reported == null) return;
+            if (reported == null || core.membership().find(from) == null) return;
             heaps.put(from, reported);
             update(core);
             context.send(from, new PeerMessage.Heaps(new TreeMap<>(heaps)));
