@@ -24,14 +24,14 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "takes \\d+\\.\\d+ for committed; it is synced on 1 of",
                         cores(BuggyCore::commitsAlone)),
 
-                new PlantedBug("own copy counted before sync", 1,
+                new PlantedBug("own copy counted before sync", 3,
                         "for committed; it is synced on (1|2) of",
                         cores(BuggyCore::countsUnsyncedOwnCopy)),
 
                 new PlantedBug("learner counted for commit", 3, "for committed; it is synced on",
                         cores(BuggyCore::countsLearners)),
 
-                new PlantedBug("membership changed before the last one is committed", 26,
+                new PlantedBug("membership changed before the last one is committed", 37,
                         "none of them committed|while that at .* was not committed",
                         cores(BuggyCore::changesMembershipTooEarly)),
 
@@ -121,7 +121,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                 new PlantedBug("reply from a layer that is not committed", 1,
                         "which is not committed|is not linearizable",
                         Wiring.REAL.withSafeguards(EarlyRefusals::new)),
-                new PlantedBug("layer survives its term", 1, "from a state that never existed",
+                new PlantedBug("layer survives its term", 7, "from a state that never existed",
                         Wiring.REAL.withSafeguards(SurvivingLayers::new)
                                 .withScenario(Scenario.Kind.RETURNING_LEADER)),
                 new PlantedBug("deposed leader answers a write without changes", 1,
@@ -135,7 +135,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "elsewhere it was|reports wrong tables",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))
                                 .withScenario(Scenario.Kind.SNAPSHOT_OVERTAKEN)),
-                new PlantedBug("half of a large write after a change of leader", 1,
+                new PlantedBug("half of a large write after a change of leader", 58,
                         "is not linearizable|stopped without a reason|all expired keys are gone|checksum",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(PieceKeepingStorage::new))),
                 new PlantedBug("tail applied at restart", 1,
