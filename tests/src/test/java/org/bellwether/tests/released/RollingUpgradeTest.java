@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.client.Credentials;
@@ -47,7 +48,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.params.SetParams;
 
-/// Upgrades a cluster of the [FirstRelease] one node at a time, takes that back, and upgrades it for good.
+/// Upgrades clusters of an [OldRelease] one node at a time.
 @Tag("long")
 @Timeout(600)
 class RollingUpgradeTest {
@@ -56,7 +57,7 @@ class RollingUpgradeTest {
     /// Needs version 4 of the rules.
     private static final long FAR_DATE = 9_223_372_036_854_770_000L;
 
-    private static FirstRelease old;
+    private static OldRelease old;
 
     @TempDir
     Path dir;
@@ -68,7 +69,7 @@ class RollingUpgradeTest {
 
     @BeforeAll
     static void compile(@TempDir Path into) throws Exception {
-        old = FirstRelease.compile(into);
+        old = OldRelease.compile(OldRelease.FIRST, into);
     }
 
     @AfterEach
@@ -79,11 +80,7 @@ class RollingUpgradeTest {
     @ParameterizedTest
     @ValueSource(strings = {"rocksdb", "memory"})
     void upgradeCanBeTakenBackUntilTheOperatorConfirmsIt(String storage) {
-        start(1, old::start, "--storage", storage, "--new");
-        for (int node : List.of(2, 3))
-            start(node, old::start, "--storage", storage, "--join", http(1));
-        Await.until("three voters", () -> Typed.run("status", "--json", "--node", http(1))
-                .split("\"voter\":true", -1).length == 1 + NODES.size());
+        create(old, "--storage", storage);
 
         restart(1, BellProcess::start);
         Typed.run(Exit.OK, "transfer", "n1", "--node", http(1));
@@ -104,8 +101,7 @@ class RollingUpgradeTest {
             restart(node, old::start);
         for (int node : NODES)
             restart(node, BellProcess::start);
-        Await.until("the upgrade", () -> Typed.run("upgrade", "--node", http(1))
-                .equals("version 4 of the rules is in effect"));
+        upgrade();
         for (int node : NODES)
             checkKeys(node);
         assertFalse(status().contains("bell upgrade"));
@@ -133,11 +129,7 @@ class RollingUpgradeTest {
 
     @Test
     void upgradedClusterBecomesSecureWhileClientsWrite() throws InterruptedException {
-        start(1, old::start, "--new");
-        for (int node : List.of(2, 3))
-            start(node, old::start, "--join", http(1));
-        Await.until("three voters", () -> Typed.run("status", "--json", "--node", http(1))
-                .split("\"voter\":true", -1).length == 1 + NODES.size());
+        create(old);
         var login = new AtomicReference<>(Credentials.NONE);
         var acknowledged = new ConcurrentSkipListSet<String>();
         var writes = new AtomicBoolean(true);
@@ -153,14 +145,10 @@ class RollingUpgradeTest {
             awaitWrites.run();
         }
         assertTrue(Typed.run(Exit.NO, "secure", "--node", http(1)).contains("bell upgrade"));
-        Await.until("the upgrade", () -> Typed.run("upgrade", "--node", http(1))
-                .equals("version 4 of the rules is in effect"));
+        upgrade();
         Typed.run(Exit.OK, "secure", "--node", http(1), "--timeout", "30s");
-        var password = Typed.run(Exit.OK, "user", "add", "app", "--prefix", "app:", "--node",
-                http(1), "--timeout", "30s").replaceAll("(?s).*password ", "");
-        login.set(Credentials.ofUser(
-                ClientTls.trusting(Typed.run(Exit.OK, "ca", "show", "--node", http(1))), "app",
-                password.getBytes(UTF_8)));
+        var password = addUser();
+        login.set(Credentials.ofUser(trust(), SecureApplication.USER, password.getBytes(UTF_8)));
         awaitWrites.run();
         Typed.run(Exit.OK, "secure", "--require", "--node", http(1), "--timeout", "30s");
         awaitWrites.run();
@@ -177,6 +165,66 @@ class RollingUpgradeTest {
             assertThrows(Failure.class, () -> open.ask(Call.get("/v1/kv/app:0")));
         }
         Typed.run(Exit.OK, "verify", "--node", http(1));
+    }
+
+    @Test
+    void secureClusterKeepsItsScriptsAndWaitingClients(@TempDir Path into) throws Exception {
+        create(OldRelease.compile(OldRelease.VERSION_0_1_0, into));
+        Typed.run(Exit.OK, "secure", "--node", http(1), "--timeout", "30s");
+        var password = addUser();
+        Typed.run(Exit.OK, "secure", "--require", "--node", http(1), "--timeout", "30s");
+        var application = new SecureApplication(node -> address(node, 2), trust(), password);
+
+        // A new replica of an old leader, and then a new leader of old replicas.
+        replace(3, application);
+        application.expectPopsToOutlast(NODES, 2, () -> Await.until("n3 to lead",
+                () -> Typed.run("transfer", "n3", "--node", http(3)).contains("n3 leads")));
+        replace(2, application);
+        replace(1, application);
+        var listKeys = "return redis.call('KEYS', 'app:w*')";
+        try (var client = application.connect(1)) {
+            assertThrows(JedisDataException.class, () -> client.eval(listKeys));
+            application.expectPopsToOutlast(NODES, 1, this::upgrade);
+            assertEquals(List.of("app:writes"), client.eval(listKeys));
+        }
+        // After a restart, a node has only the scripts that are in its tables.
+        for (int node : NODES)
+            replace(node, application);
+        Typed.run(Exit.OK, "verify", "--node", http(1));
+    }
+
+    /// Restarts a node with today's program, while clients wait on the others.
+    private void replace(int node, SecureApplication application) {
+        var others = NODES.stream().filter(other -> other != node).toList();
+        application.expectPopsToOutlast(others, node, () -> {
+            stop(node);
+            start(node, BellProcess::start);
+        });
+    }
+
+    private void create(OldRelease release, String... options) {
+        for (int node : NODES) {
+            var how = node == 1 ? Stream.of("--new") : Stream.of("--join", http(1));
+            start(node, release::start,
+                    Stream.concat(Stream.of(options), how).toArray(String[]::new));
+        }
+        Await.until("three voters", () -> Typed.run("status", "--json", "--node", http(1))
+                .split("\"voter\":true", -1).length == 1 + NODES.size());
+    }
+
+    private void upgrade() {
+        Await.until("the upgrade", () -> Typed.run("upgrade", "--node", http(1))
+                .equals("version 5 of the rules is in effect"));
+    }
+
+    /// Returns the password.
+    private String addUser() {
+        return Typed.run(Exit.OK, "user", "add", SecureApplication.USER, "--prefix", "app:",
+                "--node", http(1), "--timeout", "30s").replaceAll("(?s).*password ", "");
+    }
+
+    private ClientTls trust() {
+        return ClientTls.trusting(Typed.run(Exit.OK, "ca", "show", "--node", http(1)));
     }
 
     /// Writes new keys through all nodes, with the login of the moment.

@@ -18,24 +18,26 @@ import javax.tools.ToolProvider;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.BellProgram;
 
-/// The program of the first release, compiled from the history of this repository against today's libraries.
-public final class FirstRelease {
-    private static final String COMMIT = "0092221";
-    private static final List<String> MODULES = List.of("api", "core", "storage-rocksdb", "server",
-            "simulation", "cli");
+/// The program of a release, compiled from the history of this repository against today's libraries.
+final class OldRelease {
+    static final String FIRST = "0092221";
+    static final String VERSION_0_1_0 = "26c71001";
+    /// A release may lack some of them.
+    private static final List<String> MODULES = List.of("api", "lua", "core", "storage-rocksdb",
+            "server", "simulation", "cli");
 
     private final Path classes;
 
-    private FirstRelease(Path classes) {
+    private OldRelease(Path classes) {
         this.classes = classes;
     }
 
     /// Compiles the program into an empty folder. Skips the test if the checkout lacks the commit.
-    public static FirstRelease compile(Path into) throws IOException, InterruptedException {
+    static OldRelease compile(String commit, Path into) throws IOException, InterruptedException {
         var archive = into.resolve("sources.zip");
         var git = new ProcessBuilder("git", "-C", "..", "archive", "--output",
-                archive.toString(), COMMIT).inheritIO().start();
-        assumeTrue(git.waitFor() == 0, "this checkout lacks commit " + COMMIT);
+                archive.toString(), commit).inheritIO().start();
+        assumeTrue(git.waitFor() == 0, "this checkout lacks commit " + commit);
         var classes = into.resolve("classes");
         var args = new ArrayList<>(List.of("-proc:none", "-nowarn", "-encoding", "UTF-8", "-cp",
                 libraries(), "-d", classes.toString()));
@@ -50,7 +52,7 @@ public final class FirstRelease {
         int code = ToolProvider.getSystemJavaCompiler().run(null, said, said,
                 args.toArray(String[]::new));
         assertEquals(0, code, () -> said.toString(UTF_8));
-        return new FirstRelease(classes);
+        return new OldRelease(classes);
     }
 
     /// Returns the names of the copies.
@@ -78,9 +80,10 @@ public final class FirstRelease {
         return jar.substring(jar.lastIndexOf(File.separatorChar) + 1).startsWith("bellwether-");
     }
 
-    public BellProcess start(String... args) {
+    BellProcess start(String... args) {
         return BellProcess.startAs(List.of(BellProgram.JAVA, "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC", "-Xmx256m", "--enable-native-access=ALL-UNNAMED", "-cp",
+                "-XX:+UseSerialGC", "-Xmx256m", "-Dbellwether.password.rounds=1000",
+                "--enable-native-access=ALL-UNNAMED", "-cp",
                 classes + File.pathSeparator + libraries(), BellProgram.MAIN_CLASS), args);
     }
 }
