@@ -2,11 +2,13 @@
 import os
 import runpy
 import sys
+import time
 
+import kombu.transport.redis
 from celery import Celery, group, signals
 
 BULK = 1000
-role, target = sys.argv[1:]
+role, target, *backlog = sys.argv[1:]
 if target.isdigit():
     app = Celery('jobs', broker=f'redis://127.0.0.1:{target}/5', backend=f'redis://127.0.0.1:{target}/6')
     app.conf.task_acks_late = True
@@ -34,7 +36,23 @@ def add(job):
         work.apply_async([job], countdown=1 if job.startswith('delayed') else None)
 
 
-if role == 'work':
+def fill(state, first, count):
+    """Brings jobs into a state: see BacklogsTest."""
+    # Jobs that were taken a day ago are past the visibility timeout.
+    kombu.transport.redis.time = lambda: time.time() - 86_400
+    channel = app.connection().channel()
+    for number in range(int(first), int(first) + int(count)):
+        work.apply_async([f'job-{number}'], ignore_result=True)
+        if state == 'stalled':
+            assert channel.basic_get('celery')
+        say(f'added job-{number}')
+    # A clean exit would return the jobs to the queue.
+    os._exit(0)
+
+
+if role == 'fill':
+    fill(*backlog)
+elif role == 'work':
     signals.worker_ready.connect(lambda **_: say('ready'), weak=False)
     app.worker_main(['--quiet', 'worker', '--concurrency=2', f'--hostname=worker-{os.getpid()}'])
 else:

@@ -1,6 +1,5 @@
 <?php
 // A producer or a worker of Laravel's queue. See JobQueuesTest for the arguments and the output.
-// The role `backlog` shows that too many due jobs stop a queue, and runs a further file as the way out.
 require 'Illuminate/Queue/autoload.php';
 require 'Illuminate/Events/autoload.php';
 
@@ -11,8 +10,7 @@ use Illuminate\Queue\Capsule\Manager;
 use Illuminate\Queue\Worker;
 use Illuminate\Queue\WorkerOptions;
 use Illuminate\Redis\RedisManager;
-
-const BACKLOG = 2500;
+use Illuminate\Support\Carbon;
 
 class Work
 {
@@ -37,30 +35,35 @@ function app($name)
     return Container::getInstance()->make($name);
 }
 
-function expect($holds, $what)
-{
-    if (!$holds) throw new Exception("expected $what");
-}
-
-[, $role, $settings] = $argv;
-$redis = (require $settings)['redis'];
+[, $role, $target] = $argv;
+$redis = is_numeric($target)
+    ? ['client' => 'phpredis', 'default' => ['host' => '127.0.0.1', 'port' => (int) $target]]
+    : (require $target)['redis'];
 $app = new Container;
 $app->instance('redis', new RedisManager($app, $redis['client'], $redis));
 Container::setInstance($app);
 $queues = new Manager($app);
-$queues->addConnection(['driver' => 'redis', 'queue' => $role == 'backlog' ? 'default' : 'jobs', 'retry_after' => 10]);
+$queues->addConnection(['driver' => 'redis', 'queue' => $role == 'move' ? 'default' : 'jobs', 'retry_after' => 10]);
 $queue = $queues->getConnection();
 
-if ($role == 'backlog') {
-    for ($n = 0; $n < BACKLOG; $n++) {
-        $queue->later(-1, 'Work', ['id' => str_repeat('x', 900)]);
-        if ($n % 100 == 0) echo "added $n\n";
+// Brings jobs into a state: see BacklogsTest.
+if ($role == 'fill') {
+    [, , , $state, $first, $count] = $argv;
+    // On this stopped clock no job becomes due. For a worker, all are.
+    Carbon::setTestNow(Carbon::create(2020));
+    foreach (range($first, $first + $count - 1) as $number) {
+        $data = ['id' => "job-$number"];
+        $state == 'due' ? $queue->later(1, 'Work', $data) : $queue->push('Work', $data);
+        if ($state == 'stalled' && $queue->pop() === null) throw new Exception('no job to take');
+        echo "added job-$number\n";
     }
-    expect($queue->pop() === null, 'a queue that has stopped');
-    require $argv[3];
-    expect(app('redis')->llen('queues:default') == BACKLOG, 'all jobs in the queue');
-    expect($queue->pop() !== null, 'a job');
     exit;
+}
+// Runs a further file, which must move all due jobs to the queue.
+if ($role == 'move') {
+    foreach (range(1, 250) as $number) $queue->later(-1, 'Work', ['id' => $number]);
+    require $argv[3];
+    exit(app('redis')->llen('queues:default') == 250 && $queue->pop() !== null ? 0 : 1);
 }
 echo "ready\n";
 if ($role == 'work') {

@@ -30,8 +30,10 @@ if sys.argv[1] == 'fill':
     client.xadd('stream', {'field': 'value'})
     client.xgroup_create('stream', 'group', 0)
     client.xreadgroup('group', 'consumer', {'stream': '>'})
-    client.rpush('large-list', *(noise(300) for _ in range(10_000)))
-    client.rpush('large-element', noise(1_200_000))
+    client.rpush('long-list', *(noise(300) for _ in range(10_000)))
+    client.rpush('long-element', noise(1_200_000))
+    client.rpush('large-element', noise(33 << 20))
+    client.rpush('large-list', *(noise(1 << 20) for _ in range(41)))
 for key in sorted(client.keys()):
     if not key.startswith(b'large'):
         value = repr(READS[client.type(key)](key)).encode()

@@ -33,14 +33,25 @@ def add(id)
   end
 end
 
-role, target = ARGV
+# Brings jobs into a state: see BacklogsTest.
+def fill(state, first, count)
+  schedule = state == 'due' ? { 'at' => Time.now.to_f - 60 } : {}
+  Array.new(count.to_i) { |n| "job-#{first.to_i + n}" }.each_slice(BULK) do |ids|
+    Sidekiq::Client.push_bulk({ 'class' => Work, 'args' => ids.zip }.merge(schedule))
+    ids.each { |id| say "added #{id}" }
+  end
+end
+
+role, target, *backlog = ARGV
 require 'sidekiq/cli' if role == 'work'
 if target.match?(/\A\d+\z/)
   ENV['REDIS_URL'] = "redis://127.0.0.1:#{target}/7"
 else
   load target
 end
-if role == 'work'
+if role == 'fill'
+  fill(*backlog)
+elsif role == 'work'
   Sidekiq.logger.level = Logger::WARN
   Sidekiq.options[:poll_interval_average] = 1
   Sidekiq.server_middleware { |chain| chain.add NoteRepetition }

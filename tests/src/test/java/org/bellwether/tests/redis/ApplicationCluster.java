@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bellwether.server.config.StartException;
+import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Terminal;
 import org.bellwether.tests.harness.TestCluster;
+import redis.clients.jedis.Jedis;
 
 /// Three nodes, one plain address for each, and the programs that use them. The address of a node that has died leads to
 /// another node.
@@ -24,8 +26,9 @@ final class ApplicationCluster implements AutoCloseable {
     private final List<LoadBalancer> addresses = new ArrayList<>();
     private final List<BellProcess> programs = new ArrayList<>();
 
-    ApplicationCluster(Path dir) throws StartException {
-        cluster = TestCluster.withRedis(dir);
+    /// @param options additional options for every node
+    ApplicationCluster(Path dir, String... options) throws StartException {
+        cluster = TestCluster.withRedis(dir, options);
         cluster.nodes().forEach(cluster::awaitReady);
         for (int node : cluster.nodes()) {
             addresses.add(new LoadBalancer(Stream
@@ -64,6 +67,29 @@ final class ApplicationCluster implements AutoCloseable {
         var program = BellProcess.startAs(command, args);
         programs.add(program);
         return program;
+    }
+
+    /// Returns what the programs have printed behind a word, such as `done`.
+    static Stream<String> reported(List<BellProcess> programs, String word) {
+        var beginning = word + " ";
+        return programs.stream().flatMap(program -> program.lines().stream())
+                .filter(line -> line.startsWith(beginning))
+                .map(line -> line.substring(beginning.length()));
+    }
+
+    /// Connects to a node that runs.
+    Jedis connect(int database) {
+        int node = cluster.nodes().stream().filter(cluster::isRunning).findFirst().orElseThrow();
+        var address = cluster.resp(node);
+        var client = new Jedis(address.host(), address.port(), Await.TIMEOUT_MILLIS);
+        client.select(database);
+        return client;
+    }
+
+    /// Returns whether a node has logged a write over a limit. Some libraries hide that error.
+    boolean hasRefusedWrite() {
+        return cluster.nodes().stream().filter(cluster::isRunning)
+                .anyMatch(node -> cluster.text(node).contains("a limit has refused a write"));
     }
 
     /// Returns when the other nodes have a new leader.

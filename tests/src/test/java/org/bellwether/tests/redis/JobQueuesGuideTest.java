@@ -1,12 +1,8 @@
 package org.bellwether.tests.redis;
 
-import static org.bellwether.tests.redis.ApplicationCluster.PROGRAMS;
-import static org.bellwether.tests.redis.ApplicationCluster.PYTHON;
-import static org.bellwether.tests.redis.ApplicationCluster.succeeds;
 import static org.bellwether.tests.redis.GuideCluster.NODES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,47 +58,51 @@ class JobQueuesGuideTest {
     @ParameterizedTest
     @EnumSource
     void sidekiqSurvivesTheLossOfEachNode(Way way) throws Exception {
-        assumeTrue(succeeds("ruby", "-e", "require 'sidekiq'"), "ruby-sidekiq is not installed");
+        var program = QueueLibrary.SIDEKIQ.program(dir);
         var settings = cluster.block(PAGE, "ruby", "localhost").replaceFirst("(?m)^(?=Sidekiq)",
                 Matcher.quoteReplacement(reach(way, "ruby")));
-        expectJobsDone("sidekiq", program("ruby", "sidekiq_jobs.rb"),
+        expectJobsDone("sidekiq", program,
                 cluster.save("settings.rb", settings));
     }
 
     @Test
     void celerySurvivesTheLossOfEachNode() throws Exception {
-        assumeTrue(succeeds(PYTHON, "-c", "import celery, redis"),
-                "python3-celery or python3-redis is not installed");
+        var program = QueueLibrary.CELERY.program(dir);
         cluster.startHaProxy();
-        expectJobsDone("celery", program(PYTHON, "celery_jobs.py"),
+        expectJobsDone("celery", program,
                 cluster.save("celeryconfig.py", cluster.block(PAGE, "python", "")));
     }
 
     @ParameterizedTest
     @EnumSource
     void bullMqSurvivesTheLossOfEachNode(Way way) throws Exception {
-        expectJobsDone("bullmq", bullMq("bullmq.js"), settingsOfBullMq(way));
-    }
-
-    @Test
-    void bullMqCompletesJobsAgainOnceTheOldOnesAreDeletedInParts() throws Exception {
-        var wayOut = "module.exports = async (queue) => {\n"
-                + cluster.block(PAGE, "js", "queue.clean") + "};";
-        expectSuccess(
-                cluster.start("bullmq", bullMq("bullmq-backlog.js"), settingsOfBullMq(Way.HAPROXY),
-                        cluster.save("way-out.js", wayOut)));
+        expectJobsDone("bullmq", QueueLibrary.BULLMQ.program(dir), settingsOfBullMq(way));
     }
 
     @Test
     void laravelSurvivesTheLossOfEachNode() throws Exception {
-        expectJobsDone("laravel", laravel(), settingsOfLaravel());
+        expectJobsDone("laravel", QueueLibrary.LARAVEL.program(dir), settingsOfLaravel());
     }
 
     @Test
-    void laravelRunsDelayedJobsAgainOnceTheyAreMovedInParts() throws Exception {
+    void bullMqDeletesCompletedJobsInParts() throws Exception {
+        var program = QueueLibrary.BULLMQ.program(dir);
+        var settings = settingsOfBullMq(Way.HAPROXY);
+        var wayOut = cluster.save("way-out.js", "module.exports = async (queue) => {\n"
+                + cluster.block(PAGE, "js", "queue.clean") + "};");
+        expectSuccess(cluster.start("bullmq", program, "clean", settings, wayOut));
+    }
+
+    @Test
+    void laravelMovesDueJobsInParts() throws Exception {
+        var program = QueueLibrary.LARAVEL.program(dir);
         var wayOut = "<?php\n" + cluster.block(PAGE, "php", "zrangebyscore");
-        expectSuccess(cluster.start("laravel", laravel(), "backlog", settingsOfLaravel(),
+        expectSuccess(cluster.start("laravel", program, "move", settingsOfLaravel(),
                 cluster.save("way-out.php", wayOut)));
+    }
+
+    private static void expectSuccess(BellProcess program) {
+        assertEquals(0, program.awaitExit(), program::text);
     }
 
     /// Starts HAProxy, or returns the further lines that make a library use Sentinel.
@@ -112,41 +112,16 @@ class JobQueuesGuideTest {
         return "";
     }
 
-    private static List<String> program(String interpreter, String file) {
-        return List.of(interpreter, PROGRAMS.resolve(file).toString());
-    }
-
-    private List<String> bullMq(String file) throws InterruptedException {
-        return ApplicationCluster.node(dir, file, JobQueuesTest.BULLMQ);
-    }
-
     private String settingsOfBullMq(Way way) throws IOException {
         return cluster.save("settings.js",
                 cluster.block(PAGE, "js", "localhost") + reach(way, "js")
                         + "module.exports = connection;");
     }
 
-    private static List<String> laravel() throws InterruptedException {
-        assumeTrue(succeeds("php", "-r", """
-                require 'Illuminate/Queue/autoload.php'; require 'Illuminate/Events/autoload.php';
-                require_once 'Illuminate/Redis/autoload.php'; new Redis;"""),
-                "php-cli, php-redis or php-illuminate-queue, -redis or -events is not installed");
-        return program("php", "laravel_jobs.php");
-    }
-
     private String settingsOfLaravel() throws IOException {
         cluster.startHaProxy();
         return cluster.save("settings.php",
                 "<?php return [\n" + cluster.block(PAGE, "php", "'phpredis'") + "];");
-    }
-
-    /// On a busy machine, thousands of jobs take longer than one wait. The program reports progress.
-    private static void expectSuccess(BellProcess program) {
-        while (program.isAlive()) {
-            int lines = program.lines().size();
-            Await.until(program::text, () -> !program.isAlive() || program.lines().size() > lines);
-        }
-        assertEquals(0, program.awaitExit(), program::text);
     }
 
     /// The same two processes go on. [JobQueuesTest] checks the jobs that are on their way.

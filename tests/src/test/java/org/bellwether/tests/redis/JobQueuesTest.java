@@ -1,11 +1,8 @@
 package org.bellwether.tests.redis;
 
-import static org.bellwether.tests.redis.ApplicationCluster.PROGRAMS;
-import static org.bellwether.tests.redis.ApplicationCluster.PYTHON;
 import static org.bellwether.tests.redis.ApplicationCluster.node;
-import static org.bellwether.tests.redis.ApplicationCluster.succeeds;
+import static org.bellwether.tests.redis.ApplicationCluster.reported;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @Timeout(600)
 class JobQueuesTest {
-    static final List<String> BULLMQ = List.of("bullmq@6.9.0", "ioredis@5.8.2");
     static final List<String> KINDS = List.of("plain", "delayed", "retried");
     private static final int BULK = 1_000;
     /// The number of jobs of each kind that a producer gets at a time.
@@ -59,12 +55,12 @@ class JobQueuesTest {
 
     @Test
     void bullMqLosesNoJob() throws Exception {
-        expectJobsDone(node(dir, "bullmq.js", BULLMQ), () -> 0);
+        expectJobsDone(QueueLibrary.BULLMQ.program(dir), () -> 0);
     }
 
     @Test
     void scriptsOfBullMqForThousandsOfJobsStayWithinTheLimits() throws Exception {
-        var program = cluster.start(node(dir, "bullmq-bulk.js", BULLMQ),
+        var program = cluster.start(node(dir, "bullmq-bulk.js", QueueLibrary.BULLMQ_PACKAGES),
                 cluster.ports().getFirst());
         assertEquals(0, program.awaitExit(), program.text());
     }
@@ -76,17 +72,12 @@ class JobQueuesTest {
 
     @Test
     void celeryLosesOnlyJobsWhosePopGotNoReply() throws Exception {
-        assumeTrue(succeeds(PYTHON, "-c", "import celery, redis"),
-                "python3-celery or python3-redis is not installed");
-        expectJobsDone(List.of(PYTHON, PROGRAMS.resolve("celery_jobs.py").toString()),
-                cluster::unansweredPops);
+        expectJobsDone(QueueLibrary.CELERY.program(dir), cluster::unansweredPops);
     }
 
     @Test
     void sidekiqLosesOnlyJobsWhosePopGotNoReply() throws Exception {
-        assumeTrue(succeeds("ruby", "-e", "require 'sidekiq'"), "ruby-sidekiq is not installed");
-        expectJobsDone(List.of("ruby", PROGRAMS.resolve("sidekiq_jobs.rb").toString()),
-                cluster::unansweredPops);
+        expectJobsDone(QueueLibrary.SIDEKIQ.program(dir), cluster::unansweredPops);
     }
 
     private void expectJobsDone(List<String> program, IntSupplier lostMax) {
@@ -166,12 +157,5 @@ class JobQueuesTest {
                 .forEach(missing::add);
         reported(workers, "done").forEach(missing::remove);
         return missing;
-    }
-
-    private static Stream<String> reported(List<BellProcess> programs, String word) {
-        var beginning = word + " ";
-        return programs.stream().flatMap(program -> program.lines().stream())
-                .filter(line -> line.startsWith(beginning))
-                .map(line -> line.substring(beginning.length()));
     }
 }

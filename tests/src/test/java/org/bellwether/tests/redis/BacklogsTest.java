@@ -1,0 +1,213 @@
+package org.bellwether.tests.redis;
+
+import static org.bellwether.tests.redis.ApplicationCluster.reported;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.BellProcess;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+
+/// A worker of a published job queue meets a backlog, and the leader dies after its first job.
+///
+/// The worker must go on, but need not finish: in the end each job is done or still in the store.
+/// The programs are those of [JobQueuesTest]. With `fill PORT STATE FIRST COUNT`, a program brings
+/// jobs into a state by means of its library, and prints `added ID` for each one that has to run.
+@Tag("long")
+@Timeout(3_600)
+class BacklogsTest {
+    private static final int JOBS = Integer.getInteger("bellwether.backlog.jobs", 10_000);
+    /// Most libraries wait for each write, so several processes share the filling.
+    private static final int FILLERS = 4;
+    private static final int JOBS_AFTER_FAILOVER = 200;
+    private static final int PAGE = 1_000;
+    private static final Pattern ID = Pattern.compile("job-\\d+");
+
+    /// Where a library keeps the jobs that are not done.
+    private record Keys(int database, List<String> names) {
+        static Keys of(QueueLibrary library) {
+            return switch (library) {
+                case BULLMQ -> new Keys(3,
+                        List.of("bull:jobs:wait", "bull:jobs:active", "bull:jobs:delayed"));
+                case SIDEKIQ -> new Keys(7, List.of("queue:default", "schedule"));
+                case CELERY -> new Keys(5, List.of("celery", "unacked"));
+                case LARAVEL -> new Keys(0,
+                        List.of("queues:jobs", "queues:jobs:delayed", "queues:jobs:reserved"));
+            };
+        }
+    }
+
+    @TempDir
+    Path dir;
+    private ApplicationCluster cluster;
+
+    @BeforeEach
+    void start() throws Exception {
+        // On a busy machine, a script takes many times as long.
+        cluster = new ApplicationCluster(dir, "--script-time", "60s");
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        cluster.close();
+    }
+
+    @Test
+    void bullMqRunsWaitingJobs() throws Exception {
+        assertEquals(Set.of(), lostJobs(QueueLibrary.BULLMQ, "waiting"));
+    }
+
+    @Test
+    void bullMqRecoversStalledJobs() throws Exception {
+        assertEquals(Set.of(), lostJobs(QueueLibrary.BULLMQ, "stalled"));
+    }
+
+    @Test
+    void bullMqRunsJobsThatAreDueTogether() throws Exception {
+        assertEquals(Set.of(), lostJobs(QueueLibrary.BULLMQ, "due"));
+    }
+
+    /// Behind the completed jobs wait others, with `removeOnComplete: {count: 100}`.
+    @Test
+    void bullMqRemovesAllOldJobsWhenItCompletesOne() throws Exception {
+        assertEquals(Set.of(), lostJobs(QueueLibrary.BULLMQ, "completed"));
+        try (var store = cluster.connect(Keys.of(QueueLibrary.BULLMQ).database())) {
+            assertEquals(0, store.zcard("bull:jobs:failed"));
+            assertEquals(100, store.zcard("bull:jobs:completed"));
+            assertEquals(Set.of(), store.keys("bull:jobs:old-*"));
+        }
+    }
+
+    @Test
+    void sidekiqRunsWaitingJobs() throws Exception {
+        expectAtMost(lostJobs(QueueLibrary.SIDEKIQ, "waiting"), cluster.unansweredPops());
+    }
+
+    /// The scheduler pops a job and then pushes it, so it also loses one whose push fails.
+    @Test
+    void sidekiqRunsJobsThatAreDueTogether() throws Exception {
+        expectAtMost(lostJobs(QueueLibrary.SIDEKIQ, "due"), cluster.unansweredPops() + 1);
+    }
+
+    @Test
+    void celeryRunsWaitingJobs() throws Exception {
+        expectAtMost(lostJobs(QueueLibrary.CELERY, "waiting"), cluster.unansweredPops());
+    }
+
+    /// Celery's delayed jobs are in the same keys, because a worker holds them until they are due.
+    @Test
+    void celeryRecoversStalledJobs() throws Exception {
+        expectAtMost(lostJobs(QueueLibrary.CELERY, "stalled"), cluster.unansweredPops());
+    }
+
+    @Test
+    void laravelRunsWaitingJobs() throws Exception {
+        assertEquals(Set.of(), lostJobs(QueueLibrary.LARAVEL, "waiting"));
+    }
+
+    @Test
+    void laravelRecoversStalledJobs() throws Exception {
+        assertEquals(Set.of(), lostJobs(QueueLibrary.LARAVEL, "stalled"));
+    }
+
+    @Test
+    void laravelRunsJobsThatAreDueTogether() throws Exception {
+        assertEquals(Set.of(), lostJobs(QueueLibrary.LARAVEL, "due"));
+    }
+
+    private static void expectAtMost(Set<String> lost, int lostMax) {
+        assertTrue(lost.size() <= lostMax, () -> "more than " + lostMax + " are lost: " + lost);
+    }
+
+    /// Returns the jobs that are neither done nor in the store after the failover.
+    private Set<String> lostJobs(QueueLibrary library, String state) throws Exception {
+        var program = library.program(dir);
+        var keys = Keys.of(library);
+        var jobs = fill(program, state);
+        var worker = cluster.start(program, "work", cluster.ports().getFirst());
+        awaitWhileJobsMove(keys, worker, () -> done(worker) > 0);
+
+        cluster.killLeader();
+        long enough = done(worker) + JOBS_AFTER_FAILOVER;
+        assertTrue(enough < jobs.size(), "the worker has finished before the failover");
+        awaitWhileJobsMove(keys, worker, () -> done(worker) >= enough);
+        worker.signal("TERM");
+        worker.awaitExit();
+
+        assertEquals(List.of(), cluster.refusals());
+        reported(List.of(worker), "done").forEach(jobs::remove);
+        try (var store = cluster.connect(keys.database())) {
+            keys.names().forEach(key -> removeStored(store, key, jobs));
+        }
+        return jobs;
+    }
+
+    /// Returns the IDs of the jobs that have to run.
+    private Set<String> fill(List<String> program, String state) {
+        int share = Math.ceilDiv(JOBS, FILLERS);
+        var fillers = IntStream.range(0, FILLERS).mapToObj(number -> cluster.start(program, "fill",
+                cluster.ports().getFirst(), state, Integer.toString(number * share),
+                Integer.toString(share))).toList();
+        for (var filler : fillers) {
+            while (filler.isAlive()) {
+                int lines = filler.lines().size();
+                Await.until("further jobs",
+                        () -> !filler.isAlive() || filler.lines().size() > lines);
+            }
+            assertEquals(0, filler.awaitExit(), "the exit code of the program that adds jobs");
+        }
+        var jobs = new TreeSet<>(reported(fillers, "added").toList());
+        assertEquals(FILLERS * share, jobs.size());
+        return jobs;
+    }
+
+    private static long done(BellProcess worker) {
+        return reported(List.of(worker), "done").count();
+    }
+
+    /// A library may move the whole backlog, job by job, before it runs one. That can take longer
+    /// than one wait.
+    private void awaitWhileJobsMove(Keys keys, BellProcess worker, BooleanSupplier condition) {
+        var queue = keys.names().getFirst();
+        try (var store = cluster.connect(keys.database())) {
+            while (!condition.getAsBoolean()) {
+                long waiting = store.llen(queue);
+                Await.until("the worker", () -> {
+                    assertTrue(worker.isAlive(), "the worker has ended");
+                    assertFalse(cluster.hasRefusedWrite(), "a limit has refused a write");
+                    return condition.getAsBoolean()
+                            || Math.abs(store.llen(queue) - waiting) >= JOBS_AFTER_FAILOVER;
+                });
+            }
+        }
+    }
+
+    private static void removeStored(Jedis store, String key, Set<String> jobs) {
+        for (int first = 0;; first += PAGE) {
+            List<String> page = switch (store.type(key)) {
+                case "list" -> store.lrange(key, first, first + PAGE - 1);
+                case "zset" -> store.zrange(key, first, first + PAGE - 1);
+                case "hash" -> first == 0 ? store.hvals(key) : List.of();
+                default -> List.of();
+            };
+            if (page.isEmpty()) return;
+            page.stream().flatMap(job -> ID.matcher(job).results()).map(MatchResult::group)
+                    .forEach(jobs::remove);
+        }
+    }
+}
