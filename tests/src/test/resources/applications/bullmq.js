@@ -3,7 +3,7 @@ const assert = require('node:assert/strict');
 const { Queue, Worker } = require('bullmq');
 const { report, serve } = require('./requests');
 
-const PART = 250;
+const PART = 50;
 const [role, target, ...rest] = process.argv.slice(2);
 const connection = Number(target) ? { host: '127.0.0.1', port: Number(target), db: 3 } : require(target);
 

@@ -172,8 +172,9 @@ class RollingUpgradeTest {
         create(OldRelease.compile(OldRelease.VERSION_0_1_0, into));
         Typed.run(Exit.OK, "secure", "--node", http(1), "--timeout", "30s");
         var password = addUser();
+        var tls = trust();
         Typed.run(Exit.OK, "secure", "--require", "--node", http(1), "--timeout", "30s");
-        var application = new SecureApplication(node -> address(node, 2), trust(), password);
+        var application = new SecureApplication(node -> address(node, 2), tls, password);
 
         // A new replica of an old leader, and then a new leader of old replicas.
         replace(3, application);
@@ -224,7 +225,8 @@ class RollingUpgradeTest {
     }
 
     private ClientTls trust() {
-        return ClientTls.trusting(Typed.run(Exit.OK, "ca", "show", "--node", http(1)));
+        return ClientTls.trusting(Typed.run(Exit.OK, "ca", "show", "--node", http(1),
+                "--timeout", "30s"));
     }
 
     /// Writes new keys through all nodes, with the login of the moment.
