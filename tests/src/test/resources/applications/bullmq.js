@@ -28,7 +28,7 @@ async function fill(state, first, count) {
   }
   await inParts(async (numbers) => {
     const ids = numbers.map((n) => `job-${n}`);
-    await add(ids, { delay: state === 'due' ? 1 : 0, removeOnComplete: { count: 100 } });
+    await add(ids, { delay: state === 'due' ? 1 : 0, attempts: 3, removeOnComplete: { count: 100 } });
     if (state === 'stalled') await Promise.all(ids.map(take));
     console.log(ids.map((id) => `added ${id}`).join('\n'));
   });
