@@ -157,9 +157,13 @@ final class Inbox {
     /// Takes back writes that were the first ones here.
     void putFirst(Collection<PendingWrite> first) {
         if (first.isEmpty()) return;
-        var later = takeAll();
-        first.forEach(this::enqueue);
-        later.forEach(this::enqueue);
+        var all = new ArrayList<>(first);
+        all.addAll(takeAll());
+        // Refused writes stay together, so that those refused next are put behind them.
+        for (var write : all) {
+            (write.refusedForwardId > 0 ? refused : writes).add(write);
+            count(write);
+        }
     }
 
     /// Takes back writes of one forward that a leader refused. The inbox limit does not apply, because the number of
