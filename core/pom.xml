@@ -41,6 +41,7 @@
                 <include>org/bellwether/disk/OnDisk.class</include>
                 <include>org/bellwether/storage/**</include>
                 <include>org/bellwether/transport/**</include>
+                <include>org/bellwether/machine/DirectHost.class</include>
                 <include>org/bellwether/machine/call/NoCalls.class</include>
                 <include>org/bellwether/node/LocalCluster*.class</include>
                 <include>org/bellwether/node/Faulty*.class</include>

@@ -3,6 +3,7 @@ package org.bellwether.transport;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ final class DeepEquality {
         if (a == null || b == null) return a == null && b == null;
         if (a instanceof byte[] x && b instanceof byte[] y) return Arrays.equals(x, y);
         if (a instanceof Set<?> && b instanceof Set<?>) return a.equals(b);
+        if (a instanceof Map<?, ?> && b instanceof Map<?, ?>) return a.equals(b);
         if (a instanceof List<?> x && b instanceof List<?> y) return equalLists(x, y);
         if (!a.getClass().equals(b.getClass())) return false;
         if (!a.getClass().isRecord()) return Objects.equals(a, b);
