@@ -35,7 +35,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "none of them committed|while that at .* was not committed",
                         cores(BuggyCore::changesMembershipTooEarly)),
 
-                new PlantedBug("learner campaigns", 111,
+                new PlantedBug("learner campaigns", 20,
                         "is no voter in its own membership", cores(BuggyCore::campaignsAsLearner)),
 
                 new PlantedBug("sync skipped", 1, "which its disk has not synced",
@@ -44,17 +44,17 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                 new PlantedBug("vote forgotten at restart", 1, "forgot its vote",
                         Wiring.REAL.withLogs(Wiring.PerNode.each(BuggyLog::forgetsVote))),
 
-                new PlantedBug("vote before sync", 127, "forgot its (term|vote)",
+                new PlantedBug("vote before sync", 16, "forgot its (term|vote)",
                         cores(BuggyCore::votesBeforeSync)),
 
-                new PlantedBug("vote request before sync", 3, "forgot its (term|vote)",
+                new PlantedBug("vote request before sync", 1, "forgot its (term|vote)",
                         cores(BuggyCore::requestsVotesBeforeSync)),
 
                 new PlantedBug("stale read", 2,
                         "is not linearizable|went back in time|was to stay for|is there, although|is gone, but|acknowledged before were",
                         cores(BuggyCore::readsWithoutRound)),
 
-                new PlantedBug("old term committed by counting", 13,
+                new PlantedBug("old term committed by counting", 2,
                         "by counting copies of an entry of term",
                         cores(BuggyCore::commitsOldTerms)),
 
@@ -67,7 +67,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "to a snapshot of|tables as of",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(PositionlessStorage::new))),
 
-                new PlantedBug("leader's checksum taken for the majority's", 75,
+                new PlantedBug("leader's checksum taken for the majority's", 5,
                         "reports wrong tables, but they are correct",
                         Wiring.REAL.withChecksumQuorums(BiasedQuorum::new)),
 
@@ -75,26 +75,26 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "served by lease after|is not linearizable",
                         Wiring.REAL.withLeases(LateLease::new)),
 
-                new PlantedBug("lease outlives a transfer", 191,
+                new PlantedBug("lease outlives a transfer", 69,
                         "served by lease after|is not linearizable",
                         cores(BuggyCore::keepsLeaseInTransfer)),
 
-                new PlantedBug("lease promise forgotten", 25,
+                new PlantedBug("lease promise forgotten", 56,
                         "served by lease after|is not linearizable",
                         cores(BuggyCore::forgetsLeasePromise)),
 
-                new PlantedBug("lost acknowledged entries are ignored", 578, "no progress",
+                new PlantedBug("lost acknowledged entries are ignored", 45, "no progress",
                         cores(BuggyCore::ignoresLostEntries)),
 
                 new PlantedBug("replies to repeated requests are ignored", 13,
                         "no progress.*(a linearizable read on every node is answered|have equal tables)",
                         cores(BuggyCore::ignoresRepliesToRepeatedRequests)),
 
-                new PlantedBug("heartbeat commits entries that do not match", 83,
+                new PlantedBug("heartbeat commits entries that do not match", 5,
                         "for committed|was committed before|elsewhere it was",
                         cores(BuggyCore::commitsUnmatchedEntries)),
 
-                new PlantedBug("older snapshot installed", 4, "went back from",
+                new PlantedBug("older snapshot installed", 1, "went back from",
                         cores(BuggyCore::installsOldSnapshots)
                                 .withScenario(Scenario.Kind.SNAPSHOT_OVERTAKEN)),
 
@@ -108,13 +108,13 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         cores(BuggyCore::countsSyncsBeforeSnapshot)
                                 .withScenario(Scenario.Kind.LATE_SYNC_REPORT)),
 
-                new PlantedBug("log compacted after a restore of older tables", 4,
+                new PlantedBug("log compacted after a restore of older tables", 1,
                         "its log begins after",
                         Wiring.REAL
                                 .withStorages(Wiring.PerNode.each(StaleDurabilityStorage::new))
                                 .withScenario(Scenario.Kind.REPAIR_FROM_BEHIND)),
 
-                new PlantedBug("former leader forwards writes too late", 48,
+                new PlantedBug("former leader forwards writes too late", 13,
                         "took effect in another order",
                         Wiring.REAL.withOrders(MovingWrites::new)),
 
@@ -128,14 +128,14 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "after it was replaced",
                         Wiring.REAL.withSafeguards(UnconfirmedLeader::new)
                                 .withScenario(Scenario.Kind.RETURNING_LEADER)),
-                new PlantedBug("half of a large write after a crash", 2,
+                new PlantedBug("half of a large write after a crash", 1,
                         "elsewhere it was|reports wrong tables",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))),
-                new PlantedBug("half of a large write after a snapshot", 9,
+                new PlantedBug("half of a large write after a snapshot", 7,
                         "elsewhere it was|reports wrong tables",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))
                                 .withScenario(Scenario.Kind.SNAPSHOT_OVERTAKEN)),
-                new PlantedBug("half of a large write after a change of leader", 58,
+                new PlantedBug("half of a large write after a change of leader", 6,
                         "is not linearizable|stopped without a reason|all expired keys are gone|checksum",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(PieceKeepingStorage::new))),
                 new PlantedBug("tail applied at restart", 1,
