@@ -23,6 +23,9 @@ public record MaintenanceConfig(long flushBytes, Duration flushAfter, long keepB
         long keepBytesMax, Duration markerEvery, int sliceBytes, long sendBytesPerSecond,
         Duration upgradeAfter, Duration programTime) {
     private static final long MIB = 1 << 20;
+    /// No caller waits longer.
+    private static final Duration PROGRAM_TIME_MAX = Duration
+            .ofMillis(Limits.DEFAULT.timeoutMillisMax());
 
     public static final MaintenanceConfig DEFAULT = new MaintenanceConfig(64 * MIB,
             Duration.ofMinutes(5),
@@ -46,7 +49,8 @@ public record MaintenanceConfig(long flushBytes, Duration flushAfter, long keepB
         require(!markerEvery.isNegative(), "marker-every must not be negative");
         require(sliceBytes > 0, "slice-bytes must be positive");
         require(!upgradeAfter.isNegative(), "upgrade-after must not be negative");
-        require(programTime.isPositive(), "script-time must be positive");
+        require(programTime.isPositive() && programTime.compareTo(PROGRAM_TIME_MAX) <= 0,
+                "script-time must be positive, and at most 60s");
         require(sendBytesPerSecond >= 0, "snapshot-rate must not be negative");
     }
 

@@ -53,7 +53,9 @@ class OutcomesTest {
         try (var server = new TestServer(dir)) {
             server.disk.hold();
             assertProblem(504, "outcome_unknown", server.put("/v1/kv/k?timeout=200ms", "v"));
-            assertProblem(504, "outcome_unknown", server.delete("/v1/kv/x?timeout=200ms"));
+            assertProblem(504, "outcome_unknown", server.put("/v1/kv/x?timeout=200ms", "v"));
+            // This one changes nothing, so that is known.
+            assertProblem(503, "no_leader", server.delete("/v1/kv/absent?timeout=200ms"));
             server.disk.letGo();
             TestServer.await("the write to come through", () -> server.revision() > 0);
             assertEquals("v", server.get("/v1/kv/k").body());
