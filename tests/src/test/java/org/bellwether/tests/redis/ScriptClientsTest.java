@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The programs in `script-clients` take the followers' ports, and print one number per round: how many clients hold the lock,
 /// or how many requests a limit has granted.
 @Timeout(300)
+@Tag("long")
 class ScriptClientsTest {
     private static final Path PROGRAMS = Path.of("src/test/resources/script-clients");
     private static final String PYTHON = "/usr/bin/python3";
@@ -93,7 +94,6 @@ class ScriptClientsTest {
     }
 
     @Test
-    @Tag("long")
     void redlockAndRateLimiterFlexibleHoldThroughTheLeadersDeath() throws Exception {
         assumeTrue(Terminal.has("npm"), "npm is not on the PATH");
         assertEquals(0, run("npm", "install", "--prefix", dir.toString(), "--ignore-scripts",

@@ -24,6 +24,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -74,6 +75,7 @@ class StartRefusalTest {
 
     /// The lock file is empty, so users sometimes delete it.
     @Test
+    @Tag("long")
     void folderInUseIsRefusedWithoutItsLockFile(@TempDir Path dir) throws IOException {
         try (var first = serveNew(dir)) {
             first.awaitLine("serving");
@@ -89,6 +91,7 @@ class StartRefusalTest {
     }
 
     @Test
+    @Tag("long")
     void logIsUnchangedIfTheTablesAreInUse(@TempDir Path dir) throws IOException {
         copyNode("a", dir);
         var segment = dir.resolve("log/log-00000000000000000001");
@@ -103,6 +106,7 @@ class StartRefusalTest {
     }
 
     @Test
+    @Tag("long")
     void portInUseIsRefused(@TempDir Path dir) throws IOException {
         var loopback = InetAddress.getLoopbackAddress();
         try (var _ = new ServerSocket(port, 1, loopback)) {
@@ -125,6 +129,7 @@ class StartRefusalTest {
     @ParameterizedTest
     @CsvSource({"127.0.0.1,--resp,127.0.0.1", "127.0.0.1,--resp,localhost",
             "127.0.0.1,--resp-cluster,127.0.0.1", "127.0.0.1,--peer,0.0.0.0"})
+    @Tag("long")
     void sharedAddressIsRefusedBeforeTheClusterIsCreated(String host, String option, String other,
             @TempDir Path dir) {
         var folder = dir.resolve("new");
@@ -142,6 +147,7 @@ class StartRefusalTest {
     }
 
     @Test
+    @Tag("long")
     void restoredNodeNeedsTwoPorts(@TempDir Path dir) {
         String same = "127.0.0.1:" + port;
         var said = Typed.run(Exit.USAGE, "restore", "any", "--dir", dir.resolve("r").toString(),
@@ -157,6 +163,7 @@ class StartRefusalTest {
     }
 
     @Test
+    @Tag("long")
     void missingBallotIsRefused(@TempDir Path dir) throws IOException {
         copyNode("a", dir);
         Files.delete(dir.resolve("log").resolve("ballot"));
@@ -166,6 +173,7 @@ class StartRefusalTest {
     }
 
     @Test
+    @Tag("long")
     void fileOfAnotherNodeIsRefused(@TempDir Path dir) throws IOException {
         copyNode("a", dir.resolve("a"));
         copyNode("b", dir.resolve("b"));
@@ -194,6 +202,7 @@ class StartRefusalTest {
 
     /// Both clusters have applied the same number of entries.
     @Test
+    @Tag("long")
     void tablesOfAnotherClusterAreRefused(@TempDir Path dir) throws IOException {
         copyNode("a", dir.resolve("a"));
         copyNode("b", dir.resolve("b"));
@@ -208,6 +217,7 @@ class StartRefusalTest {
     }
 
     @Test
+    @Tag("long")
     void damagedTablesAreRefusedWithAdvice(@TempDir Path dir) throws IOException {
         copyNode("a", dir);
         var active = dir.resolve("tables").resolve("active");
@@ -269,6 +279,7 @@ class StartRefusalTest {
     }
 
     @Test
+    @Tag("long")
     void garbageOnThePeerPortIsHarmless(@TempDir Path dir) throws IOException {
         try (var node = serveNew(dir)) {
             node.awaitLine("serving");
