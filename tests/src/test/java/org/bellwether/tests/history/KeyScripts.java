@@ -18,13 +18,13 @@ final class KeyScripts {
     /// Endings of a script.
     static final String RETURN = "return old";
     static final String FAIL = "error('found ' .. old)";
-    static final String LOOP = "while true do end";
+    static final String EXCEED = "return #string.rep('x', 1e9)";
 
     /// The error of [#FAIL], with the number that the script has read.
     static final Pattern FAILURE = Pattern.compile("ERR user_script:\\d+: found (\\d+) ");
-    /// The error of [#LOOP].
-    static final Pattern STEP_LIMIT = Pattern
-            .compile("ERR the script exceeded the limit of \\d+ steps");
+    /// The error of [#EXCEED].
+    static final Pattern OVER_LIMIT = Pattern
+            .compile("ERR the script exceeded the limit of \\d+ ");
 
     private KeyScripts() {}
 

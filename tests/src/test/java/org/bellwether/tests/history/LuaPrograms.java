@@ -56,7 +56,7 @@ final class LuaPrograms implements ProgramLanguage {
         return KeyScripts.body(program.kind(), program.guard()) + switch (program.end()) {
             case RETURNS -> KeyScripts.RETURN;
             case FAILS -> KeyScripts.FAIL;
-            case IS_STOPPED -> KeyScripts.LOOP;
+            case IS_STOPPED -> KeyScripts.EXCEED;
         };
     }
 
@@ -94,7 +94,7 @@ final class LuaPrograms implements ProgramLanguage {
         var expected = switch (program.end()) {
             case RETURNS -> NUMBER;
             case FAILS -> KeyScripts.FAILURE;
-            case IS_STOPPED -> KeyScripts.STEP_LIMIT;
+            case IS_STOPPED -> KeyScripts.OVER_LIMIT;
         };
         var matcher = expected.matcher(reply.startsWith("-") ? reply.substring(1) : reply);
         if (!matcher.lookingAt()) throw new IllegalArgumentException(reply);

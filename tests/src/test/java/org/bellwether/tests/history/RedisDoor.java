@@ -25,7 +25,7 @@ final class RedisDoor implements Door {
     private static final int PATIENCE_MILLIS = 6_000;
     private static final Guard ABSENT = new Guard.Absent();
     private static final int SCRIPT_EVERY = 3;
-    private static final List<String> ENDINGS = List.of(KeyScripts.FAIL, KeyScripts.LOOP,
+    private static final List<String> ENDINGS = List.of(KeyScripts.FAIL, KeyScripts.EXCEED,
             KeyScripts.RETURN);
 
     private final TestCluster cluster;
@@ -210,7 +210,7 @@ final class RedisDoor implements Door {
             return heard(asked, Math.toIntExact((Long) eval(jedis, script, key, asked)));
         } catch (JedisDataException error) {
             var message = String.valueOf(error.getMessage());
-            if (script.endsWith(KeyScripts.LOOP) && KeyScripts.STEP_LIMIT.matcher(message).find())
+            if (script.endsWith(KeyScripts.EXCEED) && KeyScripts.OVER_LIMIT.matcher(message).find())
                 return new Heard.Nothing();
             var failure = KeyScripts.FAILURE.matcher(message);
             if (!failure.find()) throw error;
