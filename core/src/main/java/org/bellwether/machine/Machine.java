@@ -53,6 +53,7 @@ public final class Machine implements ChangeFeed {
     private final AppliedKeyspace applied;
     private final KeyReader reader;
     private long expiredKeys;
+    private long publishedThrough;
     private Messages.Listener subscriber = (_, _) -> {
     };
     private final List<ChangeFeed.Follower> followers = new ArrayList<>();
@@ -182,6 +183,9 @@ public final class Machine implements ChangeFeed {
         if (keepsRules) applied.committed(entry.catalog());
         expiredKeys += entry.expiredKeys();
         entry.notifier().sendTo(List.copyOf(followers));
+        // A repair can install older tables, and apply entries a second time.
+        if (storage.appliedIndex() <= publishedThrough) return;
+        publishedThrough = storage.appliedIndex();
         entry.notifier().sendMessagesTo(subscriber);
     }
 

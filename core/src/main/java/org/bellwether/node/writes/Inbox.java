@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
+import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
@@ -108,6 +109,12 @@ final class Inbox {
 
     List<PendingWrite> takeMembershipChanges() {
         return membershipChanges == 0 ? List.of() : take(write -> write.change != null);
+    }
+
+    /// Takes each [Command.StopProgram], which must not wait behind the program.
+    List<PendingWrite> takeStops() {
+        Predicate<PendingWrite> stops = write -> write.change instanceof Command.StopProgram;
+        return membershipChanges > 0 && writes.stream().anyMatch(stops) ? take(stops) : List.of();
     }
 
     /// Takes the writes before the first one that does not fit.

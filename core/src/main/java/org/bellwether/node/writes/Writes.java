@@ -387,7 +387,9 @@ public final class Writes {
 
     private void forward(Raft core, NodeId leader) {
         var accepted = new ArrayList<PendingWrite>();
-        for (var write : forwarded.takeFrom(inbox, core.membership().members().size())) {
+        var taken = new ArrayList<>(inbox.takeStops());
+        taken.addAll(forwarded.takeFrom(inbox, core.membership().members().size()));
+        for (var write : taken) {
             // The first release cannot read an upgrade.
             if (write.hops >= limits.forwardHopsMax() || write.change instanceof Command.Upgrade) {
                 write.answer(new Outcome.NotLeader(core.membership().find(leader)));

@@ -124,10 +124,11 @@ class ScriptClusterTest {
             var work = "for i = 1, 2e6 do local _ = i + i end ";
             client.send("EVAL_RO", work + "return 1", "0")
                     .send("EVAL_RO", "return redis.call('keys', 'listed:*')", "0")
+                    .send("EVAL_RO", "return #redis.pcall('keys', 'listed:*')", "0")
                     .send("EVAL_RO", work + "return redis.pcall('del', 'listed:a')", "0")
                     .send("EVAL_RO", "return #ARGV[1]", "0", "x".repeat(3 << 20))
                     .line("GET listed:a");
-            for (var expected : List.of(1L, List.of("listed:a", "listed:b"),
+            for (var expected : List.of(1L, List.of("listed:a", "listed:b"), 2L,
                     "-ERR Write commands are not allowed from read-only scripts.", 3L << 20, "1"))
                 assertEquals(expected, client.read());
             assertEquals("# Server\r\nredis_version:7.4.0\r\nredis_mode:standalone\r\n",

@@ -349,6 +349,9 @@ final class ProgramRun implements ScriptContext {
         if (scan.prefix().length() > limits().keyBytesMax())
             return new Result.TypedPage(List.of(), List.of());
         var page = draft.scan(new Read.ScanDatabase(database, scan));
+        // Under version 5, the leader runs a read again that has ended in this way.
+        if (page == null && options.isTimed())
+            throw new ScriptStoppedException("ERR a read cannot list keys on this node");
         if (page == null) {
             throw CommandError.unsupported(NOT_ALLOWED
                     + ": scripts cannot list keys before version 5 of the cluster's rules");
