@@ -220,6 +220,10 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     /// The strings, tables and closures that one script holds. If its draft allows a large
     /// [response][Draft#bytesMax], the limit is three times that, or a fifth of the heap.
     public static final int SCRIPT_MEMORY_BYTES_MAX = 16 * 1024 * 1024;
+    /// The stack of each thread that runs programs. Scripts and their replies recurse up to their
+    /// limits, the size of a frame depends on the JIT compiler, and the usual 1 MiB is not always
+    /// enough. Only the used part of a stack takes memory.
+    public static final long PROGRAM_STACK_BYTES = 16 << 20;
     /// Levels of nested arrays in the reply of a script.
     public static final int SCRIPT_REPLY_DEPTH_MAX = 1_000;
     /// Memory of a node for the texts of scripts that are not replicated, and as much again for compiled scripts. A 32nd of the

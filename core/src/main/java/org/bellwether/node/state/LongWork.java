@@ -7,6 +7,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
@@ -52,7 +53,7 @@ public final class LongWork<T> implements RowReader {
 
     /// @param work reads the tables only through this object
     public void start(Supplier<T> work) {
-        Thread.ofPlatform().name("long-work").daemon().start(() -> run(work));
+        Thread.ofPlatform().name("long-work").stackSize(Limits.PROGRAM_STACK_BYTES).daemon().start(() -> run(work));
     }
 
     /// Lends the tables to the thread for one slice.

@@ -27,16 +27,13 @@ import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.bellwether.api.Limits;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Threads that each run an event loop, and the kind of socket that they support.
 public final class EventLoops implements AutoCloseable {
-    /// Scripts and their replies recurse up to their limits on a loop. The size of a frame depends on the JIT compiler, and the
-    /// usual 1 MiB is not always enough. Only the used part of a stack takes memory.
-    private static final long STACK_BYTES = 16 << 20;
-
     /// System property that selects `io_uring`, `epoll` or `nio` instead of the fastest available
     /// kind.
     public static final String KIND_PROPERTY = "bellwether.loops";
@@ -94,7 +91,7 @@ public final class EventLoops implements AutoCloseable {
         return new DefaultThreadFactory(poolName, false) {
             @Override
             protected Thread newThread(Runnable task, String name) {
-                return new FastThreadLocalThread(null, task, name, STACK_BYTES);
+                return new FastThreadLocalThread(null, task, name, Limits.PROGRAM_STACK_BYTES);
             }
         };
     }
