@@ -121,6 +121,10 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                 new PlantedBug("reply from a layer that is not committed", 1,
                         "which is not committed|is not linearizable",
                         Wiring.REAL.withSafeguards(EarlyRefusals::new)),
+                new PlantedBug("read from a layer that is not committed", 3,
+                        "read before it was written|is not linearizable",
+                        Wiring.REAL.withSafeguards(LayerReadingStorage.Safeguards::new)
+                                .withStorages(Wiring.PerNode.each(LayerReadingStorage::new))),
                 new PlantedBug("layer survives its term", 7, "from a state that never existed",
                         Wiring.REAL.withSafeguards(SurvivingLayers::new)
                                 .withScenario(Scenario.Kind.RETURNING_LEADER)),
