@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A change to the stored data or to the cluster. Every node applies all commands in the same order.
 public sealed interface Command extends StoreRequest
-        permits Command.Plain, Command.Transaction, Command.Program, Command.Change, Upload {
+        permits Command.Plain, Command.Transaction, Command.Program, Command.Change, Upload,
+        ScriptEdit {
     /// Whether this command is applied no matter what is stored, and returns no stored value.
     default boolean isUnconditional() {
         return false;
@@ -622,7 +623,8 @@ public sealed interface Command extends StoreRequest
         }
     }
 
-    /// Replaces the cluster's scripts. The response is [Result.Done]. Another change in the meantime is a [Refusal.Conflict].
+    /// Replaces the scripts in the cluster's membership. Redis clients use those until the first
+    /// [ScriptEdit]. The response is [Result.Done]. Another change in the meantime is a [Refusal.Conflict].
     ///
     /// @param next made from the current scripts by [ScriptRecord#next]
     record SetScripts(ScriptRecord next) implements Change {

@@ -145,9 +145,19 @@ public interface KeyValueStore {
         return SecurityRecord.NONE;
     }
 
-    /// Returns the cluster's scripts, as far as this node has applied them.
+    /// Returns the scripts in the cluster's membership, as far as this node has applied them.
     default ScriptRecord scripts() {
         return ScriptRecord.NONE;
+    }
+
+    /// Returns all changes of the scripts in this node's tables since a version, as one. That may
+    /// read from the disk.
+    ///
+    /// @param version 0 if the caller knows none
+    /// @param length  of the content in that version
+    /// @return null if the tables have that version
+    default @Nullable ScriptEdit scriptsAfter(long version, int length) {
+        return null;
     }
 
     /// Returns the limits for requests.

@@ -213,7 +213,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
 
     /// Size of the cluster's security settings, which every membership in the log contains.
     public static final int SECURITY_BYTES_MAX = 512 * 1024;
-    /// Size of the cluster's scripts and functions, which every membership in the log contains too.
+    /// Size of a [ScriptRecord], which every membership in the log contains too.
     public static final int SCRIPTS_BYTES_MAX = 1024 * 1024;
     /// Work of one program, see [Draft#steps]. Its effects are a transaction, so it must not exceed [#TRANSACTION_STEPS_MAX].
     public static final int PROGRAM_STEPS_MAX = 2_000_000;
@@ -334,6 +334,12 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
         return valueBytesMax == SMALL_HEAP_VALUE_BYTES && isForLeader()
                 ? valueBytesMax + 64 * KIB
                 : batchBytesMax;
+    }
+
+    /// Returns the limit for all loaded scripts and functions. Each node holds them in memory, and a
+    /// write that deletes all keys stores them again.
+    public int scriptsBytesMax() {
+        return isForLeader() ? Math.min(batchBytesMax / 2, requestBytesMax()) : SCRIPTS_BYTES_MAX;
     }
 
     /// Whether these are the limits of writes that the leader executes.

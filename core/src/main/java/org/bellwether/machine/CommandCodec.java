@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import java.util.List;
 import org.bellwether.api.Address;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
@@ -9,6 +10,7 @@ import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Read;
 import org.bellwether.api.RespAddresses;
+import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Step;
@@ -50,6 +52,7 @@ public final class CommandCodec {
     private static final int SET_SECURITY = 24;
     private static final int SET_SCRIPTS = 25;
     private static final int STOP_PROGRAM = 26;
+    private static final int EDIT_SCRIPTS = 27;
     private static final int UPLOAD_PIECE = 30;
     private static final int UPLOAD_FINISH = 31;
 
@@ -78,6 +81,10 @@ public final class CommandCodec {
     private static final int ADD_DECIMAL = 1;
     private static final int APPEND = 2;
     private static final int OVERWRITE = 3;
+
+    /// The code of a kind is its position.
+    private static final List<ScriptEdit.Kind> SCRIPT_EDITS = List.of(ScriptEdit.Kind.APPEND,
+            ScriptEdit.Kind.REPLACE, ScriptEdit.Kind.SHRINK);
 
     private static final int SMALL = 64;
     /// A larger command is measured first, because a growing array would need three times its size.
@@ -139,6 +146,8 @@ public final class CommandCodec {
             case Command.Program(var code) -> into.u8(PROGRAM).bytes(code);
             case Command.SetScripts(var next) -> into.u8(SET_SCRIPTS).i64(next.version())
                     .bytes(next.content());
+            case ScriptEdit(long version, var kind, var content) -> into.u8(EDIT_SCRIPTS)
+                    .i64(version).u8(SCRIPT_EDITS.indexOf(kind)).bytes(content);
             case Command.Upgrade _ -> into.u8(UPGRADE);
             case Command.StopProgram _ -> into.u8(STOP_PROGRAM);
             case Command.SetSecurity(var next) -> into.u8(SET_SECURITY).i64(next.version())
@@ -273,6 +282,7 @@ public final class CommandCodec {
                     from.list(12, "watched keys", () -> new Watch(from.bytes(), from.revision())),
                     from.list(1, "steps", () -> readStep(from.u8(), from, calls)));
             case PROGRAM -> new Command.Program(from.bytes());
+            case EDIT_SCRIPTS -> new ScriptEdit(from.i64(), readScriptEditKind(from), from.bytes());
             case UPLOAD_PIECE -> new Upload.Piece(from.uuid(), from.i32(), from.bytes());
             case UPLOAD_FINISH ->
                 new Upload.Finish(from.uuid(), from.i32(), from.u8(), readPut(from));
@@ -292,6 +302,13 @@ public final class CommandCodec {
 
     private static @Nullable Address optional(FieldReader from) {
         return from.bool() ? from.address() : null;
+    }
+
+    private static ScriptEdit.Kind readScriptEditKind(FieldReader from) {
+        int code = from.u8();
+        if (code >= SCRIPT_EDITS.size())
+            throw new IllegalArgumentException("no change of scripts has code " + code);
+        return SCRIPT_EDITS.get(code);
     }
 
     private static Command.Change readChange(int code, FieldReader from) {

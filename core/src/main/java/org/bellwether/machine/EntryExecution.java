@@ -16,6 +16,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
+import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.Upload;
@@ -25,6 +26,7 @@ import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.ScriptPages;
 import org.bellwether.machine.keyspace.StagedBlocks;
 import org.bellwether.machine.keyspace.UploadedPieces;
 import org.bellwether.machine.mutation.Journal;
@@ -116,6 +118,7 @@ final class EntryExecution {
                     ? reader.applied(Result.Done.DONE)
                     : new Outcome.Refused(Upload.INCOMPLETE);
             case Upload.Finish finish -> finish(finish);
+            case ScriptEdit edit -> edit(edit);
             case Command.Change _, Command.Program _ ->
                 throw new IllegalArgumentException("not a command for the tables: " + command);
         };
@@ -173,6 +176,24 @@ final class EntryExecution {
         boolean isEqual = length == value.length()
                 && LongStrings.read(keyspace, collection).equals(value);
         return isEqual == wantsEqual ? null : reader.failed(collection);
+    }
+
+    private Outcome edit(ScriptEdit edit) {
+        var stored = keyspace.catalog().scripts();
+        if (edit.version() != stored.version() + 1) {
+            return new Outcome.Refused(
+                    new Refusal.Conflict("the scripts were changed in the meantime"));
+        }
+        boolean appends = edit.kind() == ScriptEdit.Kind.APPEND;
+        long bytes = edit.bytes() + (appends ? stored.length() : 0);
+        if (edit.onlyRemoves() && bytes > stored.length())
+            return new Outcome.Refused(new Refusal.Malformed("the scripts do not shrink"));
+        if (bytes > ScriptPages.BYTES_MAX) {
+            return new Outcome.Refused(new Refusal.OverLimit("scripts and functions", bytes,
+                    ScriptPages.BYTES_MAX, "bytes"));
+        }
+        keys.apply(new Mutation.EditScripts(appends, edit.content()));
+        return reader.applied(Result.Done.DONE);
     }
 
     private Outcome finish(Upload.Finish finish) {

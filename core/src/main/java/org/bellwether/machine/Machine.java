@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Command;
+import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Messages;
 import org.bellwether.api.Outcome;
@@ -13,6 +14,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Revision;
+import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.call.CallTable;
@@ -361,6 +363,11 @@ public final class Machine implements ChangeFeed {
 
     private CallRunner runner(TurnBudget budget) {
         return new CallRunner(calls, limits, budget);
+    }
+
+    /// See [KeyValueStore#scriptsAfter].
+    public @Nullable ScriptEdit scriptsAfter(long version, int length) {
+        return catalog().scripts().after(version, length, applied);
     }
 
     /// Returns the catalog of the current state.

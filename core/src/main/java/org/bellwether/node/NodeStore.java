@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Backup;
-import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.ClusterEvent;
@@ -24,9 +23,11 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Wait;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
@@ -219,6 +220,16 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public ScriptRecord scripts() {
         return views.scripts();
+    }
+
+    @Override
+    public @Nullable ScriptEdit scriptsAfter(long version, int length) {
+        try {
+            return isRunning() ? machine.scriptsAfter(version, length) : null;
+        } catch (StorageException broken) {
+            context.fail(broken);
+            return null;
+        }
     }
 
     @Override

@@ -23,12 +23,13 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Read;
-import org.bellwether.api.StoreCall;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.Revision;
+import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Step;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.Upload;
 import org.bellwether.api.Watch;
 import org.bellwether.redis.Calls;
@@ -106,6 +107,8 @@ class CommandCodecTest {
                 new Command.SetLeaseReads(false),
                 new Command.Program(Bytes.utf8("code")),
                 new Command.SetScripts(ScriptRecord.NONE.next(Bytes.utf8("scripts"))),
+                new ScriptEdit(1, ScriptEdit.Kind.APPEND, Bytes.utf8("more")),
+                new ScriptEdit(2, ScriptEdit.Kind.SHRINK, Bytes.EMPTY),
                 new Command.SetSecurity(SecurityRecord.NONE.next(Bytes.utf8("users"))),
                 new Command.Transfer(null), new Command.Transfer(node));
     }

@@ -18,6 +18,7 @@ public final class Catalog {
     /// The result of [#databaseOf] for a row that belongs to no database.
     public static final int NO_DATABASE = -1;
 
+    private static final int BYTES_WITHOUT_SCRIPTS = 36 + 12 * Limits.DATABASES;
     /// Under older rules, every row is a key of database 0.
     private static final Catalog OF_OLDER_RULES = new Catalog();
     private static final Catalog EMPTY = new Catalog();
@@ -33,6 +34,7 @@ public final class Catalog {
     long nextBlock = 1;
     /// The ID of the first row of [Garbage]; 0 if there is none.
     long garbage;
+    ScriptPages scripts = ScriptPages.NONE;
 
     private Catalog() {
         Arrays.setAll(spaces, database -> database);
@@ -58,14 +60,18 @@ public final class Catalog {
             catalog.spaces[i] = in.i32();
             catalog.keys[i] = in.i64();
         }
+        if (row.length() > BYTES_WITHOUT_SCRIPTS)
+            catalog.scripts = new ScriptPages(in.i64(), in.i64(), in.i32());
         return catalog;
     }
 
     Bytes encode() {
-        var out = new FieldWriter(36 + 12 * Limits.DATABASES).i64(otherRows).i64(flushedKeys)
+        var out = new FieldWriter(BYTES_WITHOUT_SCRIPTS).i64(otherRows).i64(flushedKeys)
                 .i64(nextBlock).i64(garbage).i32(nextSpace);
         for (int i = 0; i < Limits.DATABASES; i++)
             out.i32(spaces[i]).i64(keys[i]);
+        if (scripts.version() > 0)
+            out.i64(scripts.version()).i64(scripts.replacedAt()).i32(scripts.length());
         return Bytes.wrap(out.toBytes());
     }
 
@@ -82,6 +88,10 @@ public final class Catalog {
     @SuppressWarnings("ReferenceEquality")
     public boolean hasSpaces() {
         return this != OF_OLDER_RULES;
+    }
+
+    public ScriptPages scripts() {
+        return scripts;
     }
 
     public int space(int database) {

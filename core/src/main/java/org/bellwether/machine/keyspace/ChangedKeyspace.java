@@ -347,8 +347,9 @@ public final class ChangedKeyspace implements Keyspace {
 
     /// Deletes all keys of all databases.
     public void clear() {
-        boolean changes = rows.count() > 0;
-        rows.clear();
+        var scripts = catalog().scripts;
+        boolean changes = rows.count() > scripts.rows() || catalog().allKeys(rows.count()) > 0;
+        if (changes || scripts.rows() == 0) scripts.clearOtherRows(rows);
         if (!changes) return;
         advance();
         notifier.cleared(revision);
@@ -359,7 +360,7 @@ public final class ChangedKeyspace implements Keyspace {
         long keys = catalog().keys(database, rows.count());
         if (keys == 0) return;
         if (keys == catalog().allKeys(rows.count())) {
-            rows.clear();
+            catalog().scripts.clearOtherRows(rows);
         } else {
             rows.editCatalog().flush(database);
         }

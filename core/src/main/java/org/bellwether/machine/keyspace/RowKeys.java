@@ -23,6 +23,7 @@ public final class RowKeys {
     private static final byte BLOCK = 'b';
     private static final byte KEY = 'k';
     private static final byte ENTRY_PIECE = 'p';
+    private static final byte SCRIPT_PAGE = 's';
     private static final byte TIMER = 't';
     private static final byte UPLOAD = 'u';
 
@@ -77,6 +78,10 @@ public final class RowKeys {
 
     static Bytes ofEntryPiece(int number) {
         return Bytes.wrap(begin(ENTRY_PIECE, Integer.BYTES).putInt(number).array());
+    }
+
+    static Bytes ofScriptPage(int number) {
+        return Bytes.wrap(begin(SCRIPT_PAGE, Integer.BYTES).putInt(number).array());
     }
 
     static Bytes ofUpload(UUID id) {

@@ -104,6 +104,8 @@ public final class Journal {
             }
             case Mutation.Publish(var channel, var message) ->
                 out.u8(MutationCodes.PUBLISH).bytes(channel).bytes(message);
+            case Mutation.EditScripts(boolean appends, var content) ->
+                out.u8(MutationCodes.EDIT_SCRIPTS).u8(appends ? 1 : 0).bytes(content);
         }
     }
 

@@ -61,6 +61,7 @@ public final class JournalReader {
             case MutationCodes.SWAP -> new Mutation.Swap(database(), database());
             case MutationCodes.REMOVE_DUE -> new Mutation.RemoveDue(list(in::bytes));
             case MutationCodes.PUBLISH -> new Mutation.Publish(in.bytes(), in.bytes());
+            case MutationCodes.EDIT_SCRIPTS -> new Mutation.EditScripts(bool(), in.bytes());
             default -> staged(code);
         };
     }

@@ -11,6 +11,7 @@ import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.ScriptPages;
 import org.bellwether.machine.keyspace.UploadedPieces;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +96,8 @@ public final class KeyMutator {
             }
             case Mutation.RemoveDue(var rowKeys) -> keyspace.removeDue(rowKeys);
             case Mutation.Publish(var channel, var message) -> notifier.publish(channel, message);
+            case Mutation.EditScripts(boolean appends, var content) ->
+                ScriptPages.edit(keyspace, appends, content);
         }
         return true;
     }

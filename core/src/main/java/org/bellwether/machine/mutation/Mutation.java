@@ -9,6 +9,7 @@ import org.bellwether.api.Upload;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.ScriptPages;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Element;
 
@@ -80,6 +81,9 @@ public sealed interface Mutation {
     record RemoveDue(List<Bytes> rowKeys) implements Direct {}
 
     record Publish(Bytes channel, Bytes message) implements Direct {}
+
+    /// See [ScriptPages#edit].
+    record EditScripts(boolean appends, Bytes content) implements Direct {}
 
     // Collections as a whole.
 

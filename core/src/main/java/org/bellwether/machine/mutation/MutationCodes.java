@@ -38,6 +38,7 @@ final class MutationCodes {
     static final int STORE_NOTHING = 28;
     static final int ANNOUNCE = 29;
     static final int COMMIT = 30;
+    static final int EDIT_SCRIPTS = 31;
 
     /// Flags of a put.
     static final int SETS_EXPIRY = 1;

@@ -20,6 +20,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.jspecify.annotations.Nullable;
@@ -171,6 +172,11 @@ public final class UserStore implements KeyValueStore {
     @Override
     public ScriptRecord scripts() {
         return store.scripts();
+    }
+
+    @Override
+    public @Nullable ScriptEdit scriptsAfter(long version, int length) {
+        return store.scriptsAfter(version, length);
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.List;
 import org.bellwether.api.Address;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.Limits;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
@@ -51,7 +52,8 @@ class ScriptClusterTest {
                     .withScriptTime(FakeNode.HANG);
             if (i < WITHOUT_PORT) {
                 ports.add(new Address("127.0.0.1", port++));
-                config = config.withResp(ports.getLast(), null, Consistency.LINEARIZABLE, null);
+                config = config.withResp(ports.getLast(), null, Consistency.LINEARIZABLE, null)
+                        .withRespFlush();
             }
             configs.add(config);
         }
@@ -189,6 +191,56 @@ class ScriptClusterTest {
                 assertEquals(List.of("message", "order", written), second.read());
             }
             assertEquals(2L * rounds, scripts.say("LLEN order"));
+        }
+    }
+
+    @Test
+    void megabytesOfScriptsAndLibrariesOutlastFlushall_andMoveByDumpAndRestore() throws Exception {
+        moveLeadershipTo(WITHOUT_PORT);
+        var comment = "\n--" + "x".repeat(Limits.SCRIPTS_BYTES_MAX / 2);
+        try (var first = connect(0); var second = connect(1)) {
+            var shas = new ArrayList<Object>();
+            for (int i = 0; i < 10; i++) {
+                shas.add(first.call("SCRIPT", "LOAD", "return " + i + comment));
+                assertEquals("big" + i, second.call("FUNCTION", "LOAD", "#!lua name=big" + i
+                        + "\nredis.register_function('f" + i + "', function() return " + i + " end)"
+                        + comment));
+            }
+            for (var flush : List.of("FLUSHALL", "FLUSHDB")) {
+                first.say("SET flushed 1");
+                assertEquals("+OK", first.say(flush));
+                assertEquals(0L, second.say("DBSIZE"));
+            }
+            var dump = (String) first.say("FUNCTION DUMP");
+            assertEquals("+OK", second.say("FUNCTION DELETE big3"));
+            assertEquals("-ERR Function not found", first.say("FCALL f3 0"));
+            assertEquals("+OK", first.call("FUNCTION", "RESTORE", dump, "FLUSH"));
+            for (int i = 0; i < shas.size(); i++) {
+                assertEquals(List.of(1L), second.say("SCRIPT EXISTS " + shas.get(i)));
+                assertEquals((long) i, second.say("FCALL f" + i + " 0"));
+                assertEquals("+OK", first.say("FUNCTION DELETE big" + i));
+            }
+            assertEquals("+OK", first.say("SCRIPT FLUSH"));
+        }
+    }
+
+    @Test
+    void librariesBeyondTheLimitAreRefused() throws Exception {
+        moveLeadershipTo(0);
+        try (var client = connect(0)) {
+            var before = client.say("FUNCTION DUMP");
+            Object reply;
+            int count = 0;
+            do {
+                reply = client.call("FUNCTION", "LOAD", """
+                        #!lua name=wordy%d
+                        redis.register_function{function_name = 'w%1$d', callback = function() end,
+                            description = ('x'):rep(4e6)}""".formatted(count++));
+            } while (reply.toString().startsWith("wordy") && count < 20);
+            assertTrue(reply.toString().startsWith("-ERR scripts and functions of"),
+                    reply::toString);
+            assertTrue(count > 4, "at least 16 MB fit");
+            assertEquals("+OK", client.call("FUNCTION", "RESTORE", (String) before, "FLUSH"));
         }
     }
 

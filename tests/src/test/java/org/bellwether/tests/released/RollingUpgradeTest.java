@@ -187,8 +187,10 @@ class RollingUpgradeTest {
             assertThrows(JedisDataException.class, () -> client.eval(listKeys));
             application.expectPopsToOutlast(NODES, 1, this::upgrade);
             assertEquals(List.of("app:writes"), client.eval(listKeys));
+            // This moves the earlier scripts from the membership to the tables.
+            client.scriptLoad(listKeys);
         }
-        // After a restart, a node has only the scripts that are in its tables.
+        // After a restart, a node has only the scripts that are replicated.
         for (int node : NODES)
             replace(node, application);
         Typed.run(Exit.OK, "verify", "--node", http(1));

@@ -337,7 +337,7 @@ public final class RespRequest implements ReadCaller {
         connection.activate();
     }
 
-    void refuse(CommandError error) {
+    public void refuse(CommandError error) {
         var limit = error.limit();
         if (limit != null && (mayWrite() || hasEffectsInReply())) onOverLimit(limit.toString());
         answer(out -> out.error(error.reply()));

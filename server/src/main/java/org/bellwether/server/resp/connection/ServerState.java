@@ -343,7 +343,7 @@ public final class ServerState {
         return messages;
     }
 
-    EventLoop loop() {
+    public EventLoop loop() {
         return loop;
     }
 

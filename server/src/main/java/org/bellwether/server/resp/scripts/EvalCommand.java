@@ -62,7 +62,7 @@ record EvalCommand(NodeScripts scripts, Source source,
                 yield script == null ? null : script.flags();
             }
             case FUNCTION -> {
-                var callable = scripts.loaded(store).function(arguments.text(1));
+                var callable = scripts.loaded(store).libraries().function(arguments.text(1));
                 yield callable == null ? null : callable.function().flags();
             }
         };

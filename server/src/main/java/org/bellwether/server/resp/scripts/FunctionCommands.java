@@ -81,8 +81,8 @@ public final class FunctionCommands {
                 + arguments.text(1) + "'. Try FUNCTION HELP.");
     }
 
-    private LoadedScripts loaded(Session session) {
-        return scripts.loaded(session.server().store());
+    private Libraries libraries(Session session) {
+        return scripts.loaded(session.server().store()).libraries();
     }
 
     // Changes.
@@ -97,34 +97,35 @@ public final class FunctionCommands {
         boolean replaces = last > 2;
         boolean isAdmin = request.session().access().isAdmin();
         var name = Library.nameOf(arguments.bytes(last));
-        Consumer<LoadedScripts> checkName = loaded -> {
-            var old = loaded.libraries().get(name);
+        Consumer<Libraries> checkName = libraries -> {
+            var old = libraries.named(name);
             if (old == null) return;
             if (!replaces) throw new CommandError("ERR Library '" + name + "' already exists");
             // Other users run this code with their rights. Programs often load the same code at each start.
             if (!isAdmin && !old.code().equals(arguments.bytes(last)))
                 throw new CommandError("NOPERM only an administrator may replace a library");
         };
-        List<Library> added;
+        Library added;
         try {
-            added = scripts.withEngine(engine -> engine.load(List.of(arguments.bytes(last))));
+            added = scripts.withEngine(engine -> engine.load(arguments.bytes(last)));
         } catch (CommandError invalid) {
             // Redis reports an existing name first.
-            checkName.accept(loaded(request.session()));
+            checkName.accept(libraries(request.session()));
             throw invalid;
         }
-        scripts.changes().make(request, checkName.andThen(loaded -> {
-            if (!added.getFirst().equals(loaded.libraries().get(name)))
-                loaded.setLibraries(loaded.libraries().values(), added);
-        }), out -> out.bulkString(name));
+        scripts.changes().make(request, edited -> {
+            checkName.accept(edited.libraries());
+            if (!added.equals(edited.libraries().named(name)))
+                edited.setLibraries(edited.libraries().all(), List.of(added));
+        }, out -> out.bulkString(name));
     }
 
     private void delete(RespRequest request) {
         var name = request.arguments().text(2);
-        scripts.changes().make(request, loaded -> {
-            var kept = new LinkedHashMap<>(loaded.libraries());
+        scripts.changes().make(request, edited -> {
+            var kept = new LinkedHashMap<>(edited.libraries().byName());
             if (kept.remove(name) == null) throw new CommandError("ERR Library not found");
-            loaded.setLibraries(kept.values(), List.of());
+            edited.setLibraries(kept.values(), List.of());
         }, ReplyWriter::ok);
     }
 
@@ -133,7 +134,7 @@ public final class FunctionCommands {
         if (arguments.count() > 3) throw wrongArguments(arguments);
         if (arguments.count() == 3 && !ScriptCommands.isFlushMode(arguments, 2))
             throw new CommandError("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
-        scripts.changes().make(request, loaded -> loaded.setLibraries(List.of(), List.of()),
+        scripts.changes().make(request, edited -> edited.setLibraries(List.of(), List.of()),
                 ReplyWriter::ok);
     }
 
@@ -146,26 +147,24 @@ public final class FunctionCommands {
             throw new CommandError("ERR Wrong restore policy given, value should be either FLUSH,"
                     + " APPEND or REPLACE.");
         }
-        var codes = FunctionDump.decode(arguments.raw(2));
-        var added = scripts.withEngine(engine -> engine.load(codes));
-        scripts.changes().make(request, loaded -> {
+        new RestoredLibraries(request, scripts, added -> scripts.changes().make(request, edited -> {
             for (var library : added) {
-                if (appends && loaded.libraries().containsKey(library.name()))
+                if (appends && edited.libraries().named(library.name()) != null)
                     throw new CommandError("ERR Library " + library.name() + " already exists");
             }
-            loaded.setLibraries(flushes ? List.of() : loaded.libraries().values(), added);
-        }, ReplyWriter::ok);
+            edited.setLibraries(flushes ? List.of() : edited.libraries().all(), added);
+        }, ReplyWriter::ok)).proceed();
     }
 
     // Questions.
 
     private void dump(Session session, Arguments arguments, ReplyWriter out) {
         out.bulkString(FunctionDump.encode(
-                loaded(session).libraries().values().stream().map(Library::code).toList()));
+                libraries(session).all().stream().map(Library::code).toList()));
     }
 
     private void stats(Session session, Arguments arguments, ReplyWriter out) {
-        var loaded = loaded(session);
+        var libraries = libraries(session);
         out.map(2);
         out.bulkString("running_script");
         out.nullBulkString();
@@ -174,9 +173,9 @@ public final class FunctionCommands {
         out.bulkString("LUA");
         out.map(2);
         out.bulkString("libraries_count");
-        out.integer(loaded.libraries().size());
+        out.integer(libraries.all().size());
         out.bulkString("functions_count");
-        out.integer(loaded.functionCount());
+        out.integer(libraries.functionCount());
     }
 
     private void list(Session session, Arguments arguments, ReplyWriter out) {
@@ -195,7 +194,7 @@ public final class FunctionCommands {
             }
         }
         var listed = new ArrayList<Library>();
-        for (var library : loaded(session).libraries().values())
+        for (var library : libraries(session).all())
             if (pattern == null || pattern.matches(Bytes.utf8(library.name()).array()))
                 listed.add(library);
         out.array(listed.size());

@@ -3,7 +3,6 @@ package org.bellwether.server.resp.scripts;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
 import org.bellwether.redis.rdb.RdbFormatException;
 import org.bellwether.redis.rdb.RdbReader;
 import org.bellwether.redis.rdb.RdbWriter;
@@ -15,6 +14,8 @@ final class FunctionDump {
     private static final int LIBRARY = 0xf5;
     /// The versions of Redis 7.2 to 8 store libraries in the same way.
     private static final int VERSION_MAX = 12;
+    /// Less than any library takes when it is stored, so that many empty strings count too.
+    private static final int EMPTY_LIBRARY_BYTES = 52;
 
     private FunctionDump() {}
 
@@ -30,10 +31,10 @@ final class FunctionDump {
     /// Returns the code of each library.
     ///
     /// @throws CommandError if the payload is invalid, or the libraries are too large
-    static List<Bytes> decode(byte[] payload) {
+    static List<Bytes> decode(byte[] payload, int bytesMax) {
         if (!RdbReader.hasValidFooter(payload, VERSION_MAX))
             throw new CommandError(RdbReader.INVALID_FOOTER);
-        var in = new RdbReader(payload, new SizeLimit());
+        var in = new RdbReader(payload, new SizeLimit(bytesMax));
         var codes = new ArrayList<Bytes>();
         try {
             while (in.hasRemaining()) {
@@ -48,15 +49,17 @@ final class FunctionDump {
     }
 
     private static final class SizeLimit implements RdbReader.StringGuard {
-        private int bytesLeft = Limits.SCRIPTS_BYTES_MAX;
+        private final int bytesMax;
+        private long bytes;
+
+        SizeLimit(int bytesMax) {
+            this.bytesMax = bytesMax;
+        }
 
         @Override
         public void check(int length, boolean isCompressed) {
-            if (length > bytesLeft) {
-                throw new CommandError("ERR the libraries are over the limit of "
-                        + Limits.SCRIPTS_BYTES_MAX + " bytes");
-            }
-            bytesLeft -= length;
+            bytes += length + (long) EMPTY_LIBRARY_BYTES;
+            if (bytes > bytesMax) throw EditedScripts.overLimit(bytes, bytesMax);
         }
     }
 }

@@ -5,7 +5,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.ScriptRecord;
 import org.bellwether.server.connections.RateLimitedLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,9 +19,7 @@ public final class NodeScripts {
     private final ShaCache<Script> local = new ShaCache<>();
     private final ScriptChanges changes = new ScriptChanges(this);
     private final Duration timeMax;
-    private LoadedScripts loaded = new LoadedScripts();
-    private long version;
-    private boolean isReadable = true;
+    private final LoadedScripts loaded = new LoadedScripts();
     private final ShaCache<ScriptEngine.Compiled> compiled = new ShaCache<>();
     private final AtomicReference<@Nullable ScriptEngine> idleEngine = new AtomicReference<>();
 
@@ -40,34 +37,17 @@ public final class NodeScripts {
 
     public Counts counts(KeyValueStore store) {
         var all = loaded(store);
-        return new Counts(all.scriptCount() + local.size(), all.functionCount(),
-                all.libraries().size(), all.bytes() + local.bytes());
+        var libraries = all.libraries();
+        return new Counts(all.scripts().size() + local.size(), libraries.functionCount(),
+                libraries.all().size(), all.scriptBytes() + libraries.bytes() + local.bytes());
     }
 
-    /// Returns the replicated scripts as this node has applied them. The caller must not change them.
+    /// Returns the replicated scripts as this node has applied them.
     LoadedScripts loaded(KeyValueStore store) {
-        var stored = store.scripts();
-        if (stored.version() != version) update(stored);
+        long flushes = loaded.flushes();
+        loaded.update(store);
+        if (loaded.flushes() != flushes) dropLocal();
         return loaded;
-    }
-
-    private void update(ScriptRecord stored) {
-        version = stored.version();
-        try {
-            var next = LoadedScripts.decode(stored.content());
-            if (next.flushes() != loaded.flushes()) dropLocal();
-            loaded = next;
-            isReadable = true;
-        } catch (IllegalArgumentException unknown) {
-            isReadable = false;
-            log.error("cannot read the cluster's scripts, so the earlier ones stay in effect: {}",
-                    unknown.getMessage());
-        }
-    }
-
-    /// Whether [#loaded] shows the stored scripts. Otherwise a change would overwrite what this program cannot read.
-    boolean isReadable() {
-        return isReadable;
     }
 
     /// Returns null if this node does not know the script.

@@ -4,14 +4,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
-import org.bellwether.api.ScriptRecord;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// the changes that wait meanwhile become the next one. If another node's change comes first, they are made again.
 final class ScriptChanges {
     private static final int WAITING_MAX = Limits.RESP_CONNECTIONS_MAX;
+    private static final Outcome OVERTAKEN = new Outcome.Unknown(
+            "the cluster's rules have changed meanwhile");
 
     private final NodeScripts scripts;
     private List<Change> waiting = new ArrayList<>();
@@ -27,7 +27,7 @@ final class ScriptChanges {
 
     /// @param edit may be called several times. It throws a [CommandError] to refuse the change
     /// @param done called once. After [Outcome.Applied], this node has the change
-    private record Change(Consumer<LoadedScripts> edit, Listener done) {}
+    private record Change(Consumer<EditedScripts> edit, Listener done) {}
 
     @FunctionalInterface
     interface Listener {
@@ -39,7 +39,7 @@ final class ScriptChanges {
         this.scripts = scripts;
     }
 
-    void make(KeyValueStore store, Consumer<LoadedScripts> edit, Listener done) {
+    void make(KeyValueStore store, Consumer<EditedScripts> edit, Listener done) {
         if (waiting.size() >= WAITING_MAX) {
             done.onDone(new Outcome.Overloaded(Outcome.Busy.FULL,
                     "too many changes of scripts are waiting"), null);
@@ -50,7 +50,7 @@ final class ScriptChanges {
     }
 
     /// Makes a change for a client, and replies when it is done.
-    void make(RespRequest request, Consumer<LoadedScripts> edit, RespRequest.Reply success) {
+    void make(RespRequest request, Consumer<EditedScripts> edit, RespRequest.Reply success) {
         make(request.session().server().store(), edit, (outcome, refusal) -> {
             if (refusal != null)
                 request.answer(out -> out.error(refusal));
@@ -93,21 +93,21 @@ final class ScriptChanges {
 
         /// @param caughtUp the outcome if nothing has to change
         void attempt(Outcome caughtUp) {
-            var before = store.scripts();
-            var current = scripts.loaded(store);
-            if (!scripts.isReadable()) {
+            var loaded = scripts.loaded(store);
+            if (!loaded.isReadable()) {
                 finish(new Outcome.Refused(
                         new Refusal.Conflict("this node cannot read the cluster's scripts")));
                 return;
             }
-            var content = edit(current.copy());
-            if (content.equals(current.encode())) {
+            var before = loaded.origin();
+            var command = edit(new EditedScripts(loaded, store));
+            if (command == null) {
                 finish(caughtUp);
                 return;
             }
-            store.write(new Command.SetScripts(before.next(content)), timeLeft(), outcome -> {
+            store.write(command, timeLeft(), outcome -> {
                 if (outcome instanceof Outcome.Applied)
-                    catchUp(_ -> finish(outcome));
+                    catchUp(_ -> finish(isOvertaken(command) ? OVERTAKEN : outcome));
                 else if (outcome instanceof Outcome.Refused(Refusal.Conflict _))
                     catchUp(again -> onConflict(before, outcome, again));
                 else
@@ -115,7 +115,12 @@ final class ScriptChanges {
             });
         }
 
-        private Bytes edit(LoadedScripts next) {
+        /// Whether another node may have moved the scripts to the tables without this change.
+        private boolean isOvertaken(Command applied) {
+            return applied instanceof Command.SetScripts && store.executesOnLeader();
+        }
+
+        private @Nullable Command edit(EditedScripts next) {
             for (int i = 0; i < refusals.length; i++) {
                 try {
                     changes.get(i).edit.accept(next);
@@ -124,13 +129,13 @@ final class ScriptChanges {
                     refusals[i] = refused.reply();
                 }
             }
-            return next.encode();
+            return next.toCommand();
         }
 
-        private void onConflict(ScriptRecord before, Outcome conflict, Outcome caughtUp) {
+        private void onConflict(LoadedScripts.Origin before, Outcome conflict, Outcome caughtUp) {
             if (!(caughtUp instanceof Outcome.Applied)) {
                 finish(caughtUp);
-            } else if (store.scripts().version() == before.version()) {
+            } else if (scripts.loaded(store).origin().equals(before)) {
                 // The cluster's rules do not allow scripts yet.
                 finish(conflict);
             } else if (System.nanoTime() - deadlineNanos < 0) {

@@ -154,7 +154,7 @@ public final class ScriptCommands {
         if (arguments.count() > 3 || arguments.count() == 3 && !isFlushMode(arguments, 2))
             throw new CommandError("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
         scripts.dropLocal();
-        scripts.changes().make(request, LoadedScripts::flushScripts, ReplyWriter::ok);
+        scripts.changes().make(request, EditedScripts::flushScripts, ReplyWriter::ok);
     }
 
     private void load(RespRequest request) {
@@ -182,7 +182,7 @@ public final class ScriptCommands {
     }
 
     private void replicate(KeyValueStore store, Script script, Consumer<Outcome> done) {
-        scripts.changes().make(store, loaded -> loaded.add(script), (outcome, _) -> {
+        scripts.changes().make(store, edited -> edited.add(script), (outcome, _) -> {
             if (scripts.loaded(store).script(script.sha()) != null) scripts.dropLocal(script.sha());
             done.accept(outcome);
         });

@@ -1,7 +1,5 @@
 package org.bellwether.server.resp.scripts;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
@@ -163,23 +161,19 @@ final class ScriptEngine {
         };
     }
 
-    /// Compiles libraries and runs their code, within the limits of one script for all of them.
+    /// Compiles a library and runs its code, within the limits of a script on the event loop.
     ///
-    /// @throws CommandError if a library is invalid, or a limit is exceeded
-    List<Library> load(List<Bytes> codes) {
-        var libraries = new ArrayList<Library>();
+    /// @throws CommandError if the library is invalid, or a limit is exceeded
+    Library load(Bytes code) {
         lua.begin(libraryGlobals, limits(null), 0);
         try {
-            for (var code : codes) {
-                var name = Library.nameOf(code);
-                var sha = Script.sha1(code.array());
-                state.chargeSteps(compileSteps(code));
-                var chunk = compileLibrary(sha, code, null).chunk;
-                var functions = registry.describeAll(() -> lua.run(chunk));
-                if (functions.isEmpty()) throw new CommandError("ERR No functions registered");
-                libraries.add(new Library(name, sha, code, functions));
-            }
-            return libraries;
+            var name = Library.nameOf(code);
+            state.chargeSteps(compileSteps(code));
+            var sha = Script.sha1(code.array());
+            var chunk = compileLibrary(sha, code, null).chunk;
+            var functions = registry.describeAll(() -> lua.run(chunk));
+            if (functions.isEmpty()) throw new CommandError("ERR No functions registered");
+            return new Library(name, sha, code, functions);
         } catch (LuaError failed) {
             throw new CommandError("ERR Error registering functions: " + messageOf(failed));
         } catch (LuaLimitException exceeded) {
@@ -203,7 +197,7 @@ final class ScriptEngine {
     }
 
     /// Like [#runScript].
-    void runFunction(LoadedScripts.Callable callable, ScriptCall call, ReplyWriter out) {
+    void runFunction(Libraries.Callable callable, ScriptCall call, ReplyWriter out) {
         var library = callable.library();
         var chunk = compileLibrary(library.sha(), library.code(), call.run()).chunk;
         run(libraryGlobals, call, out, () -> {

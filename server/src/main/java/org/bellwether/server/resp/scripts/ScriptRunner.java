@@ -115,7 +115,7 @@ public final class ScriptRunner implements ProgramRunner {
     private void runFunction(EvalCommand eval, Arguments arguments, ProgramRun run,
             ReplyWriter out) {
         var name = arguments.text(1);
-        var callable = run.withLoop(() -> scripts.loaded(host.store()).function(name));
+        var callable = run.withLoop(() -> scripts.loaded(host.store()).libraries().function(name));
         if (callable == null) throw new CommandError("ERR Function not found");
         int keyCount = eval.keyCount(arguments);
         run.beginScript(callable.function().flags(), eval.isReadOnly());

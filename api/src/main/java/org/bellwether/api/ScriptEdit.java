@@ -1,0 +1,42 @@
+package org.bellwether.api;
+
+import java.util.Objects;
+
+/// A change of the scripts and functions that clients have loaded. From version 5 of the rules on,
+/// the tables hold them as one string of bytes, which only programs that serve clients understand.
+/// Deleting all keys keeps it.
+///
+/// As a command, its response is [Result.Done]. It takes no revision. Another change in the meantime
+/// is a [Refusal.Conflict].
+///
+/// @param version number of changes so far, including this one
+public record ScriptEdit(long version, Kind kind, Bytes content) implements Command {
+    public enum Kind {
+        /// The content follows the stored one.
+        APPEND,
+        /// The content replaces the stored one.
+        REPLACE,
+        /// Like [#REPLACE], for a shorter content. It is accepted even if the disk is full.
+        SHRINK
+    }
+
+    public ScriptEdit {
+        Objects.requireNonNull(kind, "kind");
+        Objects.requireNonNull(content, "content");
+    }
+
+    @Override
+    public boolean onlyRemoves() {
+        return kind == Kind.SHRINK;
+    }
+
+    @Override
+    public long bytes() {
+        return content.length();
+    }
+
+    @Override
+    public String toString() {
+        return "ScriptEdit[version=" + version + ", " + kind + ", " + bytes() + " bytes]";
+    }
+}
