@@ -19,6 +19,7 @@ import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -225,6 +226,7 @@ class ScriptClusterTest {
     }
 
     @Test
+    @Tag("long")
     void librariesBeyondTheLimitAreRefused() throws Exception {
         moveLeadershipTo(0);
         try (var client = connect(0)) {

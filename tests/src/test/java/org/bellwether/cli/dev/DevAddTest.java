@@ -124,6 +124,7 @@ class DevAddTest {
 
     /// Another cluster may use the ports of a stopped development cluster.
     @Test
+    @Tag("long")
     void nodeNeverJoinsAnotherCluster(@TempDir Path dir) throws IOException, StartException {
         var ours = dir.resolve("ours");
         try (var folder = DevFolder.claim(ours)) {

@@ -10,6 +10,7 @@ import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.tests.harness.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +56,7 @@ class ListTest {
     }
 
     @Test
+    @Tag("long")
     void anyNodeContinuesAListing_untilItsNodeRestarts(@TempDir Path dir) throws Exception {
         try (var cluster = TestCluster.steady(dir, 3)) {
             cluster.nodes().forEach(cluster::awaitReady);

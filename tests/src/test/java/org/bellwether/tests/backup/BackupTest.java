@@ -155,6 +155,7 @@ class BackupTest {
 
     /// Tables in memory are saved as a snapshot file, also after a restore.
     @Test
+    @Tag("long")
     void snapshotWithAFlippedBitIsRefused() throws IOException {
         try (var node = BellProcess.start(with(addresses(0), "serve", "--new", "--dir",
                 dir.resolve("a").toString()))) {

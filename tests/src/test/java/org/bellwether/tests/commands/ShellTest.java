@@ -18,6 +18,7 @@ import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +98,7 @@ class ShellTest {
 
     /// Java has already replaced both by the same character.
     @Test
+    @Tag("long")
     void argumentsThatAreNotUtf8AreRefused() {
         for (var octal : new String[]{"376", "377"}) {
             var key = expect(Exit.USAGE,
@@ -115,6 +117,7 @@ class ShellTest {
 
     /// The input may be endless, so it is not read to its end.
     @Test
+    @Tag("long")
     void tooLargeValueIsRefusedBeforeItIsSent() {
         var said = expect(Exit.USAGE, typed("\"$@\" < /dev/zero", "put", "endless", "-"));
         assertTrue(said.contains("more than 33554432 bytes"), said);
@@ -124,6 +127,7 @@ class ShellTest {
     }
 
     @Test
+    @Tag("long")
     void closedInputIsRefused() {
         var said = expect(Exit.USAGE, typed("exec \"$@\" <&-", "put", "nothing", "-"));
         assertTrue(said.contains("it is closed"), said);

@@ -92,6 +92,7 @@ class ProcessFaultsTest {
     /// The suspended leader has requests in its sockets. When it resumes, it still believes that it leads, but must not
     /// answer them from its old state.
     @Test
+    @Tag("long")
     void resumedLeaderServesNoStaleReads() throws Exception {
         try (var traffic = new Traffic(cluster, SEED + 1)) {
             int leader = cluster.awaitLeader(cluster.nodes());

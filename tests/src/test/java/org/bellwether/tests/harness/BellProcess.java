@@ -114,7 +114,7 @@ public final class BellProcess implements AutoCloseable {
         return awaitExitWithin(Duration.ofMillis(Await.TIMEOUT_MILLIS));
     }
 
-    int awaitExitWithin(Duration timeout) {
+    public int awaitExitWithin(Duration timeout) {
         try {
             if (!process.waitFor(timeout))
                 throw new AssertionError("still running:\n" + text());

@@ -46,6 +46,7 @@ class SimulatedScriptsTest {
     }
 
     @Test
+    @Tag("long")
     void seedReplaysTheSameRun() {
         var wiring = Wiring.REAL.withLanguage(new LuaPrograms(UnaryOperator.identity()));
         var once = Simulation.run(SHORT_SEED, wiring, false);

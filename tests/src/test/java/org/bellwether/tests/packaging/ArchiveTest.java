@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The archive that users download works with its own Java runtime, and with a jar that must
 /// contain all classes and files that are looked up by name. [PackageIT] tests the other packages.
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the packages are built on Linux")
+@Tag("long")
 class ArchiveTest {
     private static final int STOPPED_BY_SIGTERM = 143;
 

@@ -5,6 +5,7 @@ import static org.bellwether.tests.redis.ApplicationCluster.reported;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -62,7 +63,7 @@ class JobQueuesTest {
     void scriptsOfBullMqForThousandsOfJobsStayWithinTheLimits() throws Exception {
         var program = cluster.start(node(dir, "bullmq-bulk.js", QueueLibrary.BULLMQ_PACKAGES),
                 cluster.ports().getFirst());
-        assertEquals(0, program.awaitExit(), program.text());
+        assertEquals(0, program.awaitExitWithin(Duration.ofMinutes(5)), program.text());
     }
 
     @Test

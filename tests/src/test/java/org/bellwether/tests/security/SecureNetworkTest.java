@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Secure clusters on machines with addresses of their own, with the commands that users type.
+@Tag("long")
 class SecureNetworkTest {
     private static final String WAIT = " --timeout 60s";
     /// Sets only the wall clock. The JVM's timed waits need the second variable.
@@ -138,7 +139,6 @@ class SecureNetworkTest {
     }
 
     @Test
-    @Tag("long")
     void nodeOfAnotherClusterStaysOut() throws Exception {
         createCluster("");
         assertContains("bell invite",
@@ -158,7 +158,6 @@ class SecureNetworkTest {
     }
 
     @Test
-    @Tag("long")
     void removedNodeStaysOut_andAfterARotationItsKeyIsWorthless() throws Exception {
         createCluster("");
         node(3).close();
@@ -197,7 +196,6 @@ class SecureNetworkTest {
     }
 
     @Test
-    @Tag("long")
     void noDateAndNoClockStopsTheCluster() throws Exception {
         assumeTrue(Terminal.has("faketime"), "faketime is not on the PATH");
         // The first node leads, and its clock is a year ahead.
@@ -223,7 +221,6 @@ class SecureNetworkTest {
     }
 
     @Test
-    @Tag("long")
     void proxyWithAnotherCertificateLearnsNothing() throws Exception {
         assumeTrue(Terminal.has("socat") && Terminal.has("openssl"),
                 "socat and openssl are needed");
@@ -261,7 +258,6 @@ class SecureNetworkTest {
     }
 
     @Test
-    @Tag("long")
     void initCreatesASecureClusterFromAnAuthorityThatWasMadeBefore() throws Exception {
         var authority = dir.resolve("ca");
         Typed.run(Exit.OK, "ca", "create", authority.toString());

@@ -13,10 +13,12 @@ import org.bellwether.cli.client.ServerProblem;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node that is told to stop serves on for a while, so that load balancers lose no request.
+@Tag("long")
 class DrainTest {
     private final int port = Ports.row(2);
 

@@ -16,10 +16,12 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes that are all started with the same `--join` wait until `bell init` creates their cluster.
+@Tag("long")
 class InitTest {
     private final int port = Ports.row(6);
 
