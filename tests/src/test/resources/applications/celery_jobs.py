@@ -1,4 +1,5 @@
 """A producer or a worker of Celery. See JobQueuesTest for the arguments and the output."""
+import json
 import os
 import runpy
 import sys
@@ -38,16 +39,28 @@ def add(job):
 
 def fill(state, first, count):
     """Brings jobs into a state: see BacklogsTest."""
-    # Jobs that were taken a day ago are past the visibility timeout.
-    kombu.transport.redis.time = lambda: time.time() - 86_400
     channel = app.connection().channel()
-    for number in range(int(first), int(first) + int(count)):
-        work.apply_async([f'job-{number}'], ignore_result=True)
+    # The library waits for each write. Here it makes the messages, and a pipeline sends them.
+    pipeline = channel.client.pipeline(transaction=False)
+    # Jobs that were taken a day ago are past the visibility timeout.
+    taken_at = time.time() - 86_400
+
+    def put(_channel, queue, message, **_):
+        tag = message['properties']['delivery_tag']
         if state == 'stalled':
-            assert channel.basic_get('celery')
-        say(f'added job-{number}')
-    # A clean exit would return the jobs to the queue.
-    os._exit(0)
+            pipeline.hset(channel.unacked_key, tag, json.dumps([message, '', queue]))
+            pipeline.zadd(channel.unacked_index_key, {tag: taken_at})
+        else:
+            pipeline.lpush(queue, json.dumps(message))
+
+    kombu.transport.redis.Channel._put = put
+    jobs = [f'job-{int(first) + n}' for n in range(int(count))]
+    for start in range(0, len(jobs), BULK):
+        for job in jobs[start:start + BULK]:
+            work.apply_async([job], ignore_result=True)
+        pipeline.execute()
+        for job in jobs[start:start + BULK]:
+            say(f'added {job}')
 
 
 if role == 'fill':

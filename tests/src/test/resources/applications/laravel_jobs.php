@@ -51,11 +51,22 @@ if ($role == 'fill') {
     [, , , $state, $first, $count] = $argv;
     // On this stopped clock no job becomes due. For a worker, all are.
     Carbon::setTestNow(Carbon::create(2020));
-    foreach (range($first, $first + $count - 1) as $number) {
-        $data = ['id' => "job-$number"];
-        $state == 'due' ? $queue->later(1, 'Work', $data) : $queue->push('Work', $data);
-        if ($state == 'stalled' && $queue->pop() === null) throw new Exception('no job to take');
-        echo "added job-$number\n";
+    // The library waits for each write. So it makes one job in a queue of its own, which is copied.
+    $model = "model-$first";
+    $data = ['id' => 'job-NUMBER'];
+    $state == 'due' ? $queue->later(1, 'Work', $data, $model) : $queue->push('Work', $data, $model);
+    if ($state == 'stalled') $queue->pop($model);
+    $store = app('redis')->connection()->client();
+    $suffix = ['waiting' => '', 'due' => ':delayed', 'stalled' => ':reserved'][$state];
+    $scores = $suffix ? $store->zPopMin("queues:$model$suffix") : [$store->lPop("queues:$model") => 0];
+    foreach (array_chunk(range($first, $first + $count - 1), 1000) as $numbers) {
+        $store->pipeline();
+        foreach ($numbers as $number) {
+            $job = str_replace('job-NUMBER', "job-$number", key($scores));
+            $suffix ? $store->zAdd("queues:jobs$suffix", current($scores), $job) : $store->rPush('queues:jobs', $job);
+        }
+        if (in_array(false, $store->exec(), true)) throw new Exception($store->getLastError());
+        foreach ($numbers as $number) echo "added job-$number\n";
     }
     exit;
 }

@@ -27,14 +27,15 @@ import redis.clients.jedis.Jedis;
 ///
 /// The worker must go on, but need not finish: in the end each job is done or still in the store.
 /// The programs are those of [JobQueuesTest]. With `fill PORT STATE FIRST COUNT`, a program brings
-/// jobs into a state by means of its library, and prints `added ID` for each one that has to run.
+/// jobs into a state as its library does, and prints `added ID` for each one that has to run.
 @Tag("long")
 @Timeout(3_600)
 class BacklogsTest {
     private static final int JOBS = Integer.getInteger("bellwether.backlog.jobs", 10_000);
-    /// Most libraries wait for each write, so several processes share the filling.
     private static final int FILLERS = 4;
     private static final int JOBS_AFTER_FAILOVER = 200;
+    /// Before Kombu 5.3, a worker that stops drops the reply to its last pop (Celery's issue 4354).
+    private static final int CELERY_LOSES_AT_ITS_END = 1;
     private static final int PAGE = 1_000;
     private static final Pattern ID = Pattern.compile("job-\\d+");
 
@@ -106,13 +107,15 @@ class BacklogsTest {
 
     @Test
     void celeryRunsWaitingJobs() throws Exception {
-        expectAtMost(lostJobs(QueueLibrary.CELERY, "waiting"), cluster.unansweredPops());
+        expectAtMost(lostJobs(QueueLibrary.CELERY, "waiting"),
+                cluster.unansweredPops() + CELERY_LOSES_AT_ITS_END);
     }
 
     /// Celery's delayed jobs are in the same keys, because a worker holds them until they are due.
     @Test
     void celeryRecoversStalledJobs() throws Exception {
-        expectAtMost(lostJobs(QueueLibrary.CELERY, "stalled"), cluster.unansweredPops());
+        expectAtMost(lostJobs(QueueLibrary.CELERY, "stalled"),
+                cluster.unansweredPops() + CELERY_LOSES_AT_ITS_END);
     }
 
     @Test
