@@ -16,7 +16,7 @@ public record ScriptEdit(long version, Kind kind, Bytes content) implements Comm
         APPEND,
         /// The content replaces the stored one.
         REPLACE,
-        /// Like [#REPLACE], for a shorter content. It is accepted even if the disk is full.
+        /// Like [#REPLACE], for a content that is not longer. It may use the reserve of a full disk.
         SHRINK
     }
 

@@ -186,7 +186,9 @@ final class EntryExecution {
         }
         boolean appends = edit.kind() == ScriptEdit.Kind.APPEND;
         long bytes = edit.bytes() + (appends ? stored.length() : 0);
-        if (edit.onlyRemoves() && bytes > stored.length())
+        // The first change brings what is left of the scripts in the membership.
+        long bytesBefore = stored.version() == 0 ? 2L * Limits.SCRIPTS_BYTES_MAX : stored.length();
+        if (edit.onlyRemoves() && bytes > bytesBefore)
             return new Outcome.Refused(new Refusal.Malformed("the scripts do not shrink"));
         if (bytes > ScriptPages.BYTES_MAX) {
             return new Outcome.Refused(new Refusal.OverLimit("scripts and functions", bytes,

@@ -213,6 +213,7 @@ class ScriptClusterTest {
                 assertEquals(0L, second.say("DBSIZE"));
             }
             var dump = (String) first.say("FUNCTION DUMP");
+            assertEquals(dump, second.say("FUNCTION DUMP"));
             assertEquals("+OK", second.say("FUNCTION DELETE big3"));
             assertEquals("-ERR Function not found", first.say("FCALL f3 0"));
             assertEquals("+OK", first.call("FUNCTION", "RESTORE", dump, "FLUSH"));

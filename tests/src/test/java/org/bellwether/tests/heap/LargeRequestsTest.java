@@ -171,6 +171,27 @@ class LargeRequestsTest {
         nodes.forEach(this::expectAnswers);
     }
 
+    @Test
+    @Tag("long")
+    void aNodeSurvivesManyClientsThatAskForAllLibrariesAtOnce() {
+        start(StorageKind.ROCKSDB);
+        var node = nodes.getFirst();
+        for (int i = 0; i < 15; i++) {
+            assertEquals("$4", DiscardingClient.ask(node.resp(), "FUNCTION", "LOAD",
+                    "#!lua name=lib%x\nredis.register_function('f%1$d', function() end) --%s"
+                            .formatted(i, "x".repeat(1_000_000))));
+        }
+        var requests = List.of(List.of("FUNCTION", "DUMP"), List.of("FUNCTION", "LIST", "WITHCODE"));
+        try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            var conversations = IntStream.range(0, 24).mapToObj(_ -> CompletableFuture
+                    .supplyAsync(() -> DiscardingClient.exchange(node.resp(), requests), clients))
+                    .toList();
+            for (var lines : conversations)
+                assertTrue(lines.join().getFirst().startsWith("$1500"), lines.join()::toString);
+        }
+        expectAnswers(node);
+    }
+
     private static List<String> repeated(String start, String words, int times) {
         return List.of((start + (" " + words).repeat(times)).split(" ", -1));
     }

@@ -114,9 +114,11 @@ final class EditedScripts {
                     .encodeRecords(new ScriptsCodec.Content(0, added.values(), more), false));
         }
         var content = ScriptsCodec.encodeRecords(whole(), true);
-        return new ScriptEdit(version, content.length() < origin.length()
-                ? ScriptEdit.Kind.SHRINK
-                : ScriptEdit.Kind.REPLACE, content);
+        boolean grows = origin.isInTables()
+                ? content.length() > origin.length()
+                : !more.isEmpty() || !added.isEmpty();
+        return new ScriptEdit(version, grows ? ScriptEdit.Kind.REPLACE : ScriptEdit.Kind.SHRINK,
+                content);
     }
 
     private ScriptsCodec.Content whole() {

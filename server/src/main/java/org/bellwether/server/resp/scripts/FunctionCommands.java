@@ -21,6 +21,7 @@ import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.Session;
@@ -31,6 +32,7 @@ import org.bellwether.server.resp.table.CommandRow;
 public final class FunctionCommands {
     private static final String SINCE = "7.0.0";
     private static final String PER_FUNCTION = "O(N) where N is the number of functions.";
+    private static final int SMALL_REPLY_BYTES = 64 * 1024;
 
     private final NodeScripts scripts;
 
@@ -48,12 +50,12 @@ public final class FunctionCommands {
         return List.of(
                 change("delete", 3, WRITE, NOSCRIPT).exclusive(this::delete)
                         .since(SINCE, "Removes a library."),
-                question("dump", 2, NOSCRIPT).exclusive(whenCaughtUp(this::dump))
+                question("dump", 2, NOSCRIPT).exclusive(withMemory(this::dump))
                         .cost(PER_BYTE).since(SINCE, "Returns all libraries for FUNCTION RESTORE."),
                 change("flush", -2, WRITE, NOSCRIPT).exclusive(this::flush).cost(PER_FUNCTION)
                         .since(SINCE, "Removes all libraries."),
                 ScriptCommands.kill("function|kill", SINCE),
-                question("list", -2, NOSCRIPT).exclusive(whenCaughtUp(this::list))
+                question("list", -2, NOSCRIPT).exclusive(withMemory(this::list))
                         .tips("nondeterministic_output_order").cost(PER_FUNCTION)
                         .since(SINCE, "Returns the libraries and their functions."),
                 change("load", -3, WRITE, DENYOOM, NOSCRIPT).needs(Permission.ANY_WRITE)
@@ -157,6 +159,16 @@ public final class FunctionCommands {
     }
 
     // Questions.
+
+    /// Lets a reply with many libraries wait for memory, as one with a long value does.
+    private Action.Task withMemory(Action.Answer answer) {
+        var task = whenCaughtUp(answer);
+        return request -> {
+            long bytes = libraries(request.session()).bytes();
+            if (bytes <= SMALL_REPLY_BYTES || request.reserve(bytes, () -> task.start(request)))
+                task.start(request);
+        };
+    }
 
     private void dump(Session session, Arguments arguments, ReplyWriter out) {
         out.bulkString(FunctionDump.encode(
