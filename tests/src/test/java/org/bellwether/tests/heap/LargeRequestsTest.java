@@ -211,7 +211,13 @@ class LargeRequestsTest {
                     ? SmallNode.start(dir, name, storage, "--new")
                     : SmallNode.start(dir, name, storage, "--join",
                             nodes.getFirst().http().toString()));
-            nodes.getLast().process().awaitLine("serving");
+            var node = nodes.getLast();
+            node.process().awaitLine("serving");
+            // A node accepts large requests once it has applied the cluster's first entries.
+            for (var command : List.of("DEL", "EXISTS")) {
+                Await.until(name + " to answer " + command,
+                        () -> DiscardingClient.ask(node.resp(), command, "absent").equals(":0"));
+            }
         }
     }
 

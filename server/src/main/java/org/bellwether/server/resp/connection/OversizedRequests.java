@@ -46,9 +46,12 @@ final class OversizedRequests {
     /// Returns the limit that the request exceeds.
     static Refusal.OverLimit excess(ServedCommand command, Parsed.TooLarge request,
             ServerState server) {
-        return server.store().executesOnLeader() && mayBeLarge(command)
-                ? excessOfLarge(command, request, server.store().writeLimits())
-                : excessOfUsual(command, request, server.store().limits());
+        if (server.store().executesOnLeader() && mayBeLarge(command)) {
+            var excess = excessOfLarge(command, request, server.store().writeLimits());
+            // The limits may have risen while the request arrived.
+            if (excess.actual() > excess.limit()) return excess;
+        }
+        return excessOfUsual(command, request, server.store().limits());
     }
 
     private static Refusal.OverLimit excessOfLarge(ServedCommand command, Parsed.TooLarge request,
