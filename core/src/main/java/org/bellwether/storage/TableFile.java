@@ -46,6 +46,8 @@ final class TableFile {
         try {
             disk.deleteUnfinished(NAME);
             if (!disk.names().contains(NAME)) return null;
+            // The last process may have ended right after its rename. The log is compacted up to these rows.
+            disk.syncNames();
             try (var file = disk.open(NAME)) {
                 return TableFormat.read(source(file), visitor);
             }

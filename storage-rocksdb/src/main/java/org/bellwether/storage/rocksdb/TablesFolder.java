@@ -73,6 +73,8 @@ final class TablesFolder implements AutoCloseable {
             activate(0);
             return;
         }
+        // The last process may have ended right after its rename. The log relies on the active state.
+        disk.syncNames();
         active = parse(Files.readAllBytes(folder.resolve(ACTIVE)));
         if (active != 0 && !states.contains(active)) {
             throw new StorageDamagedException("the tables " + state(active) + " are missing");
