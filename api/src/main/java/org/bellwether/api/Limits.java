@@ -311,11 +311,15 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     /// [#HEAP_BYTES_MIN] lowers [#requestBytesMax] too, because a value that a script stores exists
     /// seven times for a moment.
     public Limits forHeapOf(long heapBytes) {
-        // Some garbage collectors report less than the heap that they were given.
-        boolean isSmall = heapBytes < HEAP_BYTES_MIN / 8 * 7;
         return forWritesOf(writeBytesFor(heapBytes),
                 Math.clamp(heapBytes / HEAP_PER_PART, WRITE_PARTS_MIN, WRITE_PARTS_MAX),
-                isSmall ? SMALL_HEAP_VALUE_BYTES : STRING_BYTES_MAX);
+                isSmallHeap(heapBytes) ? SMALL_HEAP_VALUE_BYTES : STRING_BYTES_MAX);
+    }
+
+    /// Whether a heap is below [#HEAP_BYTES_MIN].
+    public static boolean isSmallHeap(long heapBytes) {
+        // Some garbage collectors report less than the heap that they were given.
+        return heapBytes < HEAP_BYTES_MIN / 8 * 7;
     }
 
     private Limits forWritesOf(int writeBytes, int parts, int valueBytes) {

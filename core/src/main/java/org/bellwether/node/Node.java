@@ -383,6 +383,12 @@ public final class Node {
         }
 
         @Override
+        public boolean awaitsLongWork() {
+            return Limits.isSmallHeap(settings.heapBytes())
+                    && (writes.isExecutingLong() || maintenance.isReadingLong());
+        }
+
+        @Override
         public ProgramRunner programRunner() {
             return programRunner;
         }

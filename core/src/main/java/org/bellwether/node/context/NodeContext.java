@@ -51,6 +51,10 @@ public interface NodeContext {
     /// Whether the leader must execute no write, because earlier large replies have not left yet.
     boolean awaitsReplies();
 
+    /// Whether no long read or write may start, because one is running and the heap has no room for
+    /// both kinds at once.
+    boolean awaitsLongWork();
+
     ProgramRunner programRunner();
 
     /// The outcome for callers while the node cannot answer from its tables.

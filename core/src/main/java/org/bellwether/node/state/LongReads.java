@@ -10,6 +10,7 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.context.LocalState;
+import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.storage.SnapshotStorage;
@@ -33,6 +34,7 @@ final class LongReads {
     private final SnapshotStorage storage;
     private final Machine machine;
     private final BackgroundThread background;
+    private final NodeContext context;
     private final long stepsMax;
     private final int replyBytesMax;
 
@@ -47,7 +49,8 @@ final class LongReads {
     /// Reads that were due in the same state, as those of a pipeline are.
     private record SharedView(View view, Deque<Waiting> reads) {}
 
-    LongReads(LocalState state, BackgroundThread background, long heapBytes) {
+    LongReads(LocalState state, BackgroundThread background, NodeContext context, long heapBytes) {
+        this.context = context;
         this.storage = state.storage();
         this.machine = state.machine();
         this.background = background;
@@ -70,9 +73,14 @@ final class LongReads {
         startNext();
     }
 
-    private void startNext() {
+    boolean isRunning() {
+        return running != null;
+    }
+
+    void startNext() {
         while (running == null && !views.isEmpty()) {
             var first = views.getFirst();
+            if (!first.reads.isEmpty() && context.awaitsLongWork()) return;
             var next = first.reads.pollFirst();
             if (next == null) {
                 views.removeFirst().view.close();
@@ -95,9 +103,14 @@ final class LongReads {
     }
 
     private void end(Waiting ended, Outcome outcome) {
+        boolean takesTurns = context.awaitsLongWork();
         running = null;
         ended.caller.answer(outcome);
-        startNext();
+        // At the end of the turn, a long write that has waited comes before the next read.
+        if (takesTurns)
+            context.scheduleTurn();
+        else
+            startNext();
     }
 
     void onHeartbeat(long nowNanos) {

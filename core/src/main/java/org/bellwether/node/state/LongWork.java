@@ -53,7 +53,8 @@ public final class LongWork<T> implements RowReader {
 
     /// @param work reads the tables only through this object
     public void start(Supplier<T> work) {
-        Thread.ofPlatform().name("long-work").stackSize(Limits.PROGRAM_STACK_BYTES).daemon().start(() -> run(work));
+        Thread.ofPlatform().name("long-work").stackSize(Limits.PROGRAM_STACK_BYTES).daemon()
+                .start(() -> run(work));
     }
 
     /// Lends the tables to the thread for one slice.

@@ -72,7 +72,8 @@ public final class StateMaintenance {
                 found -> divergence().suspectDamage(found));
         this.backups = new Backups(background);
         this.comparisons = new TableComparisons(storage, this::keyView, loop, background);
-        this.longReads = new LongReads(state, background, Runtime.getRuntime().maxMemory());
+        this.longReads = new LongReads(state, background, context,
+                Runtime.getRuntime().maxMemory());
         this.scans = new KeyScans(this::keyView, background, loop);
         this.listings = new Listings(this::keyView, state.storage()::isCongested, background, loop);
         this.flushedKeys = new FlushedKeys(this::keyView, state.storage()::isCongested, background,
@@ -203,6 +204,15 @@ public final class StateMaintenance {
     /// Answers a read in the background, from the current state.
     public void readLong(Read.Plain read, PendingRead caller) {
         longReads.add(read, caller);
+    }
+
+    public boolean isReadingLong() {
+        return longReads.isRunning();
+    }
+
+    /// Starts a long read that has waited for a long write.
+    public void resumeLongReads() {
+        longReads.startNext();
     }
 
     /// Reads a page of keys.

@@ -89,7 +89,7 @@ final class WriteExecutor {
         return running != null || pieces != null;
     }
 
-    private boolean isReady() {
+    boolean isReady() {
         return !isBusy() && log.isComplete();
     }
 
@@ -112,9 +112,10 @@ final class WriteExecutor {
         long began = loop.nanoTime();
         var callers = new ArrayList<PendingWrite>();
         if (isLong(taken.getFirst())) {
-            start(taken.removeFirst());
+            boolean starts = !context.awaitsLongWork();
+            if (starts) start(taken.removeFirst());
             parts.inbox.putFirst(taken);
-            return true;
+            return starts;
         }
         var entry = openOnLoop(leading.stamp(), parts.slicing.budget(loop));
         boolean hasRoom = space.hasRoom();

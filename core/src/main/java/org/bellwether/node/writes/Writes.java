@@ -112,6 +112,11 @@ public final class Writes {
         return !inbox.isEmpty() || executor != null && executor.isBusy();
     }
 
+    /// Whether a long or a large write is under way, or the next write waits until an entry is applied.
+    public boolean isExecutingLong() {
+        return executor != null && !executor.isReady();
+    }
+
     /// Whether a caller still waits for an outcome.
     boolean hasUnanswered() {
         return isWaiting() || appended.isWaiting() || unchanged.isWaiting()

@@ -78,6 +78,11 @@ public class PartContext implements NodeContext {
     }
 
     @Override
+    public final boolean awaitsLongWork() {
+        return false;
+    }
+
+    @Override
     public final ProgramRunner programRunner() {
         throw new AssertionError("unexpected program");
     }

@@ -34,6 +34,10 @@ public final class SharedMemory {
         return bytes <= bytesMax / 2;
     }
 
+    long bytes() {
+        return bytes;
+    }
+
     long bytesMax() {
         return bytesMax;
     }

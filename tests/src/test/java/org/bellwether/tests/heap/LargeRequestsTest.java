@@ -31,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.JedisPubSub;
 
 /// No request ends a node. Nodes with the smallest heap get large and odd requests of every family of commands, in every
 /// [Way]. After each connection they must run and answer. `-Dbellwether.fuzz.seed=S` sets the seed.
@@ -181,7 +183,8 @@ class LargeRequestsTest {
                     "#!lua name=lib%x\nredis.register_function('f%1$d', function() end) --%s"
                             .formatted(i, "x".repeat(1_000_000))));
         }
-        var requests = List.of(List.of("FUNCTION", "DUMP"), List.of("FUNCTION", "LIST", "WITHCODE"));
+        var requests = List.of(List.of("FUNCTION", "DUMP"),
+                List.of("FUNCTION", "LIST", "WITHCODE"));
         try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
             var conversations = IntStream.range(0, 24).mapToObj(_ -> CompletableFuture
                     .supplyAsync(() -> DiscardingClient.exchange(node.resp(), requests), clients))
@@ -190,6 +193,53 @@ class LargeRequestsTest {
                 assertTrue(lines.join().getFirst().startsWith("$1500"), lines.join()::toString);
         }
         expectAnswers(node);
+    }
+
+    @Test
+    @Tag("long")
+    void aNodeSurvivesLargeReadsBesideALargeScript() {
+        start(StorageKind.ROCKSDB);
+        var node = nodes.getFirst();
+        var fill = "for i = 1, ARGV[1] do redis.call('rpush', KEYS[1], i .. ('x'):rep(1e5)) end";
+        expect(nodes, List.of(List.of("EVAL", fill, "1", "read", "300")), "$-1");
+        expect(nodes, List.of(List.of("EVAL", fill, "1", "copied", "200")), "$-1");
+        var copy = List.of("EVAL", "redis.call('del', 'copy')"
+                + " local all = redis.call('lrange', 'copied', 0, -1)"
+                + " for _, each in ipairs(all) do redis.call('rpush', 'copy', each) end return all",
+                "0");
+        var dump = List.of("DUMP", "read");
+        var range = List.of("LRANGE", "read", "0", "-1");
+        try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var request : List.of(dump, dump, copy, range, range, range, copy))
+                clients.execute(() -> DiscardingClient.exchange(node.resp(), List.of(request)));
+        }
+        expectAnswers(node);
+        expect(nodes, List.of(copy), "*200");
+        expect(nodes, List.of(range), "*300");
+    }
+
+    @Test
+    @Tag("long")
+    void aSubscriberOfASmallNodeGetsAllMessagesOfALargeScript() {
+        start(StorageKind.ROCKSDB);
+        var address = nodes.getFirst().resp();
+        var script = "for i = 1, 20 do redis.call('publish', 'news', ('x'):rep(1e6)) end";
+        var lengths = new ArrayList<Integer>();
+        try (var client = new Jedis(address.host(), address.port(), Await.TIMEOUT_MILLIS)) {
+            client.subscribe(new JedisPubSub() {
+                @Override
+                public void onSubscribe(String channel, int count) {
+                    assertEquals("$-1", DiscardingClient.ask(address, "EVAL", script, "0"));
+                }
+
+                @Override
+                public void onMessage(String channel, String message) {
+                    lengths.add(message.length());
+                    if (lengths.size() == 20) unsubscribe();
+                }
+            }, "news");
+        }
+        assertEquals(Collections.nCopies(20, 1_000_000), lengths);
     }
 
     private static List<String> repeated(String start, String words, int times) {

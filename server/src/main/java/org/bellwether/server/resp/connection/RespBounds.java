@@ -35,4 +35,11 @@ public record RespBounds(int connectionsMax, int pipelineMax, int pipelineBytes,
                 Math.min(Runtime.getRuntime().maxMemory() / 16, Limits.RESP_TRACKED_BYTES_MAX),
                 Duration.ofSeconds(60), Duration.ofSeconds(5), Limits.RESP_STRANGER_TIME_MAX);
     }
+
+    /// Returns how many unsent bytes a subscriber may have. All messages of a script arrive at once,
+    /// so a small heap does not lower this as it lowers [#unsentBytesMax].
+    long unsentMessageBytesMax() {
+        return Math.max(2L * unsentBytesMax,
+                Math.min(2L * Limits.RESP_UNSENT_BYTES_MAX, heldBytesMax / 2));
+    }
 }

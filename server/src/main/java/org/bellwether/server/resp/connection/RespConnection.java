@@ -212,7 +212,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     public boolean reserveMessage(long bytes) {
         if (closed) return false;
         long unsent = sender().unsentBytes();
-        if (unsent <= 2L * server.bounds().unsentBytesMax()
+        if (unsent <= server.bounds().unsentMessageBytesMax()
                 && (unsent == 0 || server.memory().hasRoom(bytes))) {
             quota.add(bytes);
             return true;

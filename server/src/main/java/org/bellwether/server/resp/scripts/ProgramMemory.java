@@ -26,11 +26,12 @@ final class ProgramMemory {
     private long scriptBytes;
     private long outputBytes;
 
-    ProgramMemory(Draft draft, int codeBytes, long heapBytes) {
+    /// @param clientBytes the memory of all clients' requests and replies, which may include this one
+    ProgramMemory(Draft draft, int codeBytes, long heapBytes, long clientBytes) {
         this.draft = draft;
         this.heapBytes = heapBytes;
-        // The rest is for the node itself, and for the gaps between large arrays.
-        this.bytesMax = heapBytes / 3 * 2;
+        // The rest is for the node itself, for some clients, and for the gaps between large arrays.
+        this.bytesMax = heapBytes / 3 * 2 - Math.max(0, clientBytes - codeBytes - heapBytes / 16);
         this.requestBytes = (long) REQUEST_COPIES * codeBytes;
     }
 
@@ -66,7 +67,7 @@ final class ProgramMemory {
     }
 
     private void requireFree(long bytes) {
-        long spare = bytes <= SMALL_BYTES_MAX ? (heapBytes - bytesMax) / 2 : 0;
+        long spare = bytes <= SMALL_BYTES_MAX ? heapBytes / 6 : 0;
         if (bytes > freeBytes() + spare) {
             throw ScriptStoppedException.limit(
                     bytesMax + " bytes of memory for its request, values, changes and replies");

@@ -73,7 +73,8 @@ final class ProgramRun implements ScriptContext {
         this.host = host;
         this.options = program.options();
         this.draft = draft;
-        this.memory = new ProgramMemory(draft, codeBytes, HEAP_BYTES);
+        this.memory = new ProgramMemory(draft, codeBytes, HEAP_BYTES,
+                draft.withLoop(host::clientBytes));
         this.access = draft.withLoop(() -> host.security().accessOf(program.user()));
         this.readKeys = options.tracksReads() ? new LinkedHashSet<>() : null;
     }

@@ -14,4 +14,9 @@ import org.bellwether.server.security.ClusterSecurity;
 /// @param cursors of the scans in all scripts
 public record ScriptHost(KeyValueStore store, ClusterSecurity security,
         CommandTable<ServedCommand> commands,
-        List<ServerState> ports, Cursors cursors) {}
+        List<ServerState> ports, Cursors cursors) {
+    /// Returns the memory that the clients of this node hold.
+    long clientBytes() {
+        return ports.isEmpty() ? 0 : ports.getFirst().memory().bytesOfAllPorts();
+    }
+}
