@@ -17,7 +17,11 @@ public final class Await {
     private Await() {}
 
     public static void until(Supplier<String> what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        within(TIMEOUT, what, condition);
+    }
+
+    public static void within(Duration timeout, Supplier<String> what, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         long interval = FIRST_INTERVAL.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline)

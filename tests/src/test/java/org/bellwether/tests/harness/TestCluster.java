@@ -68,13 +68,14 @@ public final class TestCluster implements AutoCloseable {
 
     /// How the JVMs of the nodes run.
     private enum Mode {
-        USUAL, DEBUGGABLE, STEADY;
+        USUAL, DEBUGGABLE, STEADY, LARGE;
 
         List<String> jvmOptions() {
             return switch (this) {
                 case USUAL -> List.of();
                 case DEBUGGABLE -> List.of(Debugger.agent(false));
                 case STEADY -> List.of(STEADY_OPTION);
+                case LARGE -> List.of("-Xmx2g", "-XX:TieredStopAtLevel=4");
             };
         }
     }
@@ -104,6 +105,11 @@ public final class TestCluster implements AutoCloseable {
     /// Starts three nodes that listen for Redis clients.
     public static TestCluster withRedis(Path dir, String... options) throws StartException {
         return new TestCluster(dir, 3, 3, Mode.USUAL, Service.REDIS, List.of(options));
+    }
+
+    /// Like [#withRedis], with the heap for the largest writes, and the optimizing compiler.
+    public static TestCluster largeWithRedis(Path dir, String... options) throws StartException {
+        return new TestCluster(dir, 3, 3, Mode.LARGE, Service.REDIS, List.of(options));
     }
 
     /// Like [#withRedis], but steady.

@@ -26,9 +26,13 @@ final class ApplicationCluster implements AutoCloseable {
     private final List<LoadBalancer> addresses = new ArrayList<>();
     private final List<BellProcess> programs = new ArrayList<>();
 
-    /// @param options additional options for every node
-    ApplicationCluster(Path dir, String... options) throws StartException {
-        cluster = TestCluster.withRedis(dir, options);
+    ApplicationCluster(Path dir) throws StartException {
+        this(TestCluster.withRedis(dir));
+    }
+
+    /// @param cluster closed with this object
+    ApplicationCluster(TestCluster cluster) {
+        this.cluster = cluster;
         cluster.nodes().forEach(cluster::awaitReady);
         for (int node : cluster.nodes()) {
             addresses.add(new LoadBalancer(Stream

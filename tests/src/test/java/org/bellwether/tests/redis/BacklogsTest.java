@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisClusterException;
 
 /// A worker of a published job queue meets a backlog, and the leader dies after its first job.
 ///
@@ -36,6 +39,7 @@ class BacklogsTest {
     private static final int JOBS_AFTER_FAILOVER = 200;
     /// Before Kombu 5.3, a worker that stops drops the reply to its last pop (Celery's issue 4354).
     private static final int CELERY_LOSES_AT_ITS_END = 1;
+    private static final Duration LONGEST_SCRIPTS = Duration.ofMinutes(3);
     private static final int PAGE = 1_000;
     private static final Pattern ID = Pattern.compile("job-\\d+");
 
@@ -60,7 +64,7 @@ class BacklogsTest {
     @BeforeEach
     void start() throws Exception {
         // On a busy machine, a script takes many times as long.
-        cluster = new ApplicationCluster(dir, "--script-time", "60s");
+        cluster = new ApplicationCluster(TestCluster.largeWithRedis(dir, "--script-time", "60s"));
     }
 
     @AfterEach
@@ -189,14 +193,24 @@ class BacklogsTest {
         var queue = keys.names().getFirst();
         try (var store = cluster.connect(keys.database())) {
             while (!condition.getAsBoolean()) {
-                long waiting = store.llen(queue);
-                Await.until("the worker", () -> {
+                long waiting = length(store, queue, 0);
+                Await.within(LONGEST_SCRIPTS, () -> "the worker", () -> {
                     assertTrue(worker.isAlive(), "the worker has ended");
                     assertFalse(cluster.hasRefusedWrite(), "a limit has refused a write");
                     return condition.getAsBoolean()
-                            || Math.abs(store.llen(queue) - waiting) >= JOBS_AFTER_FAILOVER;
+                            || Math.abs(
+                                    length(store, queue, waiting) - waiting) >= JOBS_AFTER_FAILOVER;
                 });
             }
+        }
+    }
+
+    /// A linearizable read times out if a node takes seconds to apply a whole backlog.
+    private static long length(Jedis store, String list, long otherwise) {
+        try {
+            return store.llen(list);
+        } catch (JedisClusterException late) {
+            return otherwise;
         }
     }
 
