@@ -88,6 +88,8 @@ public final class RespServer implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        // Otherwise the next check would close a connection that came after a lost leadership.
+                        checkLeader();
                         // Idle connections stay open, as in Redis; this finds those whose client is gone.
                         KeepAlive.start(channel);
                         if (tls != null) TlsDetector.addTo(channel, tls, PLAIN_REFUSED);
