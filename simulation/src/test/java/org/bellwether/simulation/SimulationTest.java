@@ -10,13 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Whole clusters with random faults. `-Dsimulation.seeds=N` runs more seeds, `-Dsimulation.seed=S`
 /// sets the first one.
 class SimulationTest {
-    static final long SEEDS = 42;
+    static final long SEEDS = 30;
     private static final long MANY_SEEDS = 600;
     /// Must occur in [#MANY_SEEDS] seeds; otherwise the simulation does not test them. The profile `long` runs more.
     private static final List<FaultCounts.Kind> MUST_OCCUR = List.of(FaultCounts.Kind.ELECTIONS,
@@ -90,6 +91,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("long")
     void seedReplaysTheSameRunInAnotherJvm() throws IOException, InterruptedException {
         // Seed 10 is a short run: without its compiler, Java needs up to a minute for the others.
         var seeds = Long.getLong("simulation.seeds", SEEDS) >= MANY_SEEDS

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -236,7 +235,6 @@ class SecureCommandsTest {
 
     @Test
     @Order(6)
-    @Tag("long")
     void authorityIsReplacedInTwoSteps() throws Exception {
         assertEquals("lb.example", bell("ca names --add lb.example"));
         var next = dir.resolve("next");

@@ -206,7 +206,8 @@ class ArchitectureTest {
                             "server.resp.connection", "server.resp.pubsub", "server.resp.protocol",
                             "server.connections", "server.security", "server.tls")
                     .outside(SLF4J, NETTY),
-            module("server.loop").uses("server.connections", "node.loop", "disk").outside(JDK,
+            module("server.loop").uses("server.connections", "node.loop", "disk", "api").outside(
+                    JDK,
                     SLF4J,
                     NETTY),
             module("server.metrics")

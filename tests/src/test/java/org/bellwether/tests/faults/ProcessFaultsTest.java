@@ -68,6 +68,7 @@ class ProcessFaultsTest {
     /// Redis clients use all kinds of writes, and Lua scripts. The leader is killed and restarts, and the next leader is
     /// suspended for a while.
     @Test
+    @Tag("long")
     void redisClientsSeeOneLinearizableHistory() throws Exception {
         try (var traffic = Traffic.overRedis(cluster, SEED + 10);
                 var movers = new Movers(cluster, SEED + 11)) {

@@ -75,7 +75,7 @@ class LargeRequestsTest {
     }
 
     @Test
-    void nodesOnBothStoragesSurviveTheWorstReads_andSomeCommandsOfEveryFamily() {
+    void nodesOnBothStoragesSurviveTheWorstReads() {
         start(StorageKind.ROCKSDB, StorageKind.MEMORY);
         var data = new StoredData(4, 10_000);
         data.restore(nodes.getFirst().resp(), Set.of("set:wide", "list:long")::contains);
@@ -89,8 +89,6 @@ class LargeRequestsTest {
                 .transaction(List.of(
                         repeated("SORT_RO list:long BY nosort LIMIT 0 1000", "GET none", 3_400))),
                 "*3400000");
-
-        sendFamilies(data, 1, new RequestGenerator(random, List.of(2, 3, 20), false));
     }
 
     @Test

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Lua scripts on simulated clusters with random faults. `bell simulate` sends no Lua, so a failed seed is replayed here: run
 /// the long test with `-Dscripts.seed=S -Dscripts.seeds=1`.
+@Tag("long")
 class SimulatedScriptsTest {
     private static final long SHORT_SEED = 9;
     /// Read, set, compare and set, compare and delete, increment, fail after a write, and loop after a write.
@@ -31,7 +32,6 @@ class SimulatedScriptsTest {
     }
 
     @Test
-    @Tag("long")
     @Timeout(value = 20, unit = TimeUnit.HOURS)
     void historiesWithScriptsAreLinearizableForManySeeds() {
         expectCleanRuns(new LuaPrograms(UnaryOperator.identity()),
@@ -46,7 +46,6 @@ class SimulatedScriptsTest {
     }
 
     @Test
-    @Tag("long")
     void seedReplaysTheSameRun() {
         var wiring = Wiring.REAL.withLanguage(new LuaPrograms(UnaryOperator.identity()));
         var once = Simulation.run(SHORT_SEED, wiring, false);

@@ -35,6 +35,7 @@ class ManualTest {
     private static final Pattern STATUS = Pattern.compile("^curl -i .* # (\\d{3})\\b.*");
 
     @Test
+    @Tag("long")
     void commandsOfTheManualWorkInTheirOrder(@TempDir Path dir) throws IOException {
         followAll(dir, FIRST_HOUR);
     }

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Node processes join and leave while clients write and read, and some are killed at a bad moment.
+@Tag("long")
 class GrowAndShrinkTest {
     private static final int TRANSFERS_MAX = 5;
     private static final long SEED = 20_261_124;
@@ -40,7 +41,6 @@ class GrowAndShrinkTest {
     }
 
     @Test
-    @Tag("long")
     void fromOneToFiveAndBackToOne_underTraffic(@TempDir Path dir) throws Exception {
         growAndShrink(dir, 5);
     }
@@ -133,7 +133,6 @@ class GrowAndShrinkTest {
     }
 
     @Test
-    @Tag("long")
     void newNodeContinuesCatchingUpAfterAKill(@TempDir Path dir) throws Exception {
         try (var cluster = new TestCluster(dir, 1, 2);
                 var traffic = new Traffic(cluster, SEED + 1)) {
@@ -161,7 +160,6 @@ class GrowAndShrinkTest {
     }
 
     @Test
-    @Tag("long")
     void leaderDiesWhileANewNodeCatchesUp(@TempDir Path dir) throws Exception {
         try (var cluster = new TestCluster(dir, 3, 4);
                 var traffic = new Traffic(cluster, SEED + 2)) {
@@ -186,7 +184,6 @@ class GrowAndShrinkTest {
     }
 
     @Test
-    @Tag("long")
     void deadVoterIsReplacedByALearner(@TempDir Path dir) throws Exception {
         try (var cluster = new TestCluster(dir, 3, 4, "--dead-after", "3s");
                 var traffic = new Traffic(cluster, SEED + 3)) {
@@ -216,7 +213,6 @@ class GrowAndShrinkTest {
     }
 
     @Test
-    @Tag("long")
     void wipedNodeJoinsAsANewNode_onceTheOldOneIsRemoved(@TempDir Path dir) throws Exception {
         try (var cluster = new TestCluster(dir); var traffic = new Traffic(cluster, SEED + 4)) {
             int leader = cluster.awaitLeader(cluster.nodes());
@@ -250,7 +246,6 @@ class GrowAndShrinkTest {
 
     /// As if the disk of the log was not mounted, and the node is started with its usual command.
     @Test
-    @Tag("long")
     void nodeWithoutItsLogIsRefused(@TempDir Path dir) throws Exception {
         try (var cluster = new TestCluster(dir, 1, 2)) {
             var first = cluster.http(1).toString();

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyValueStore;
@@ -343,7 +344,12 @@ public final class ServerState {
         return messages;
     }
 
-    public EventLoop loop() {
+    /// Runs a task in a later turn of the event loop, so that other clients are served first.
+    public void runLater(Runnable task) {
+        var _ = loop.schedule(task, 1, TimeUnit.MILLISECONDS);
+    }
+
+    EventLoop loop() {
         return loop;
     }
 

@@ -42,12 +42,10 @@ final class RestoredLibraries {
             request.refuse(refused);
             return;
         }
-        if (codes.hasNext()) {
-            var loop = request.session().server().loop();
-            var _ = loop.schedule(this::proceed, 1, TimeUnit.MILLISECONDS);
-        } else {
+        if (codes.hasNext())
+            request.session().server().runLater(this::proceed);
+        else
             done.accept(libraries);
-        }
     }
 
     private void compileNext() {
