@@ -75,6 +75,14 @@ class SimulationTest {
             assertTrue(summary.counts().get(what) > 0, what + " never happened");
     }
 
+    /// In this run, a write changes nothing because its date has passed, and a read follows before
+    /// the next entry.
+    @Test
+    void timeThatAWriteWithoutChangesHasSeenReachesTheLog() {
+        var report = Simulation.run(1_005_614);
+        assertTrue(report.isClean(), report::describe);
+    }
+
     @Test
     void seedReplaysTheSameRun() {
         var once = Simulation.run(7);

@@ -173,8 +173,12 @@ public final class ChangedKeyspace implements Keyspace {
     }
 
     private boolean hasExpired(Versioned row) {
-        if (!now.isPast(row.expires())) return false;
-        hasSeenTime |= !before.isPast(row.expires());
+        return isPast(row.expires());
+    }
+
+    private boolean isPast(long deadline) {
+        if (!now.isPast(deadline)) return false;
+        hasSeenTime |= !before.isPast(deadline);
         return true;
     }
 
@@ -250,7 +254,7 @@ public final class ChangedKeyspace implements Keyspace {
     ///
     /// @return whether anything has changed; false if the deadline has passed and the key was absent
     public boolean write(int database, Bytes key, RowValue value, long deadline) {
-        if (now.isPast(deadline)) {
+        if (isPast(deadline)) {
             if (value.isCollection) release(value.bytes);
             return unlink(database, key);
         }

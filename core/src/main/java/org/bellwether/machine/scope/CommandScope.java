@@ -103,6 +103,14 @@ public class CommandScope {
         return staged.keyspace.now();
     }
 
+    /// Whether a date has passed by the [#clocks]. If so, the log gets that time even if the command
+    /// changes nothing, so that no later read sees an earlier one.
+    public final boolean hasPassed(long dateMillis) {
+        if (dateMillis > clocks().clockMillis()) return false;
+        staged.keyspace.timeSeen();
+        return true;
+    }
+
     /// Returns the time in milliseconds since 1970: that of its entry for a write, and the node's
     /// estimate for a read. It can go back if the leader's clock does.
     public final long nowMillis() {

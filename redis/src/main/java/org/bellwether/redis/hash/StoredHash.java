@@ -165,7 +165,7 @@ public final class StoredHash {
     }
 
     boolean isPast(long millis) {
-        return millis != HashField.NEVER && millis <= scope.clocks().clockMillis();
+        return millis != HashField.NEVER && scope.hasPassed(millis);
     }
 
     /// Returns the number of fields in the tree, which is also the position of the first date.

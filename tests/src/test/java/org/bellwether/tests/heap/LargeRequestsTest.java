@@ -96,7 +96,7 @@ class LargeRequestsTest {
     void nodesOnBothStoragesSurviveEveryCommand() {
         start(StorageKind.MEMORY, StorageKind.ROCKSDB);
         sendFamilies(new StoredData(10, 60_000), Integer.MAX_VALUE,
-                new RequestGenerator(random, List.of(2, 2, 3, 3, 20, 20, 100), true));
+                new RequestGenerator(random, List.of(2, 2, 3, 3, 20, 20, 100)));
     }
 
     @Test
@@ -104,7 +104,7 @@ class LargeRequestsTest {
     void aNodeSurvivesCommandsOnCollectionsThatExceedItsHeap() {
         start(StorageKind.ROCKSDB);
         sendFamilies(new StoredData(270, 400_000), 4,
-                new RequestGenerator(random, List.of(2, 3, 10), true));
+                new RequestGenerator(random, List.of(2, 3, 10)));
     }
 
     @Test

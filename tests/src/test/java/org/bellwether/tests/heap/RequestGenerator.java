@@ -52,7 +52,6 @@ final class RequestGenerator {
             return replies""";
 
     private final Random random;
-    private final boolean reachesLimits;
     private final List<Integer> times;
 
     // Of the current connection.
@@ -63,10 +62,8 @@ final class RequestGenerator {
     private boolean sendsLongest;
 
     /// @param times         the choices for [Shape#times]
-    /// @param reachesLimits whether some requests are as large as a small node takes them
-    RequestGenerator(Random random, List<Integer> times, boolean reachesLimits) {
+    RequestGenerator(Random random, List<Integer> times) {
         this.random = random;
-        this.reachesLimits = reachesLimits;
         this.times = times;
     }
 
@@ -74,7 +71,7 @@ final class RequestGenerator {
     List<List<String>> conversation(ServedCommand command, Way way) {
         int count = way == Way.ALONE ? 1 : pick(times);
         int repetitions = Math.min(pick(REPETITIONS), REPETITIONS.getLast() / count / count + 1);
-        int size = reachesLimits ? random.nextInt(LARGEST_RARITY) : -1;
+        int size = random.nextInt(LARGEST_RARITY);
         if (size == 0) repetitions = LIMITS.batchCommandsMax() / count;
         sendsLongest = size == 1;
         shape = new Shape(way, count, repetitions);
@@ -98,7 +95,7 @@ final class RequestGenerator {
         boolean isOneWrite = shape.way() == Way.TRANSACTION || shape.way() == Way.SCRIPT;
         long bytesLeft = !isOneWrite || isOdd
                 ? BYTES_MAX
-                : (reachesLimits ? LIMITS : Limits.DEFAULT).requestBytesMax();
+                : LIMITS.requestBytesMax();
         var commands = new ArrayList<List<String>>();
         while (commands.size() < shape.times()) {
             var request = request(command);
