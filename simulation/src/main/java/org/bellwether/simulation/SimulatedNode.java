@@ -49,6 +49,7 @@ final class SimulatedNode {
     };
     private @Nullable SimulatedProcess running;
     private int starts;
+    private boolean isUpgraded;
     private boolean isFounder;
 
     /// Shared by all nodes of a run.
@@ -223,10 +224,12 @@ final class SimulatedNode {
         process.start();
     }
 
-    /// In some runs, founding nodes start with the previous program, and get the new one at their first restart.
+    /// In some runs, founding nodes start with the previous program, and get the new one at a restart. That must
+    /// follow the first write: until then the cluster is new, and takes the rules of its leader without asking.
     private int machineVersion() {
+        isUpgraded |= environment.world().counts().get(FaultCounts.Kind.WRITES_APPLIED) > 0;
         var versions = environment.versions();
-        return isFounder && starts == 1 ? versions.first() : versions.last();
+        return isFounder && !isUpgraded ? versions.first() : versions.last();
     }
 
     /// Makes the node apply its next entry wrongly.
