@@ -3,6 +3,9 @@ package org.bellwether.api;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// An immutable sequence of bytes: a key or a value. The order is by unsigned bytes.
@@ -12,6 +15,10 @@ import java.util.Arrays;
 public final class Bytes implements Comparable<Bytes> {
     /// No bytes.
     public static final Bytes EMPTY = new Bytes(new byte[0]);
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class,
+            ByteOrder.BIG_ENDIAN);
+    private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
 
     private final byte[] array;
     private int hash;
@@ -85,10 +92,22 @@ public final class Bytes implements Comparable<Bytes> {
     public int hashCode() {
         int known = hash;
         if (known == 0) {
-            known = Arrays.hashCode(array);
+            known = computeHash();
             hash = known;
         }
         return known;
+    }
+
+    /// `Arrays.hashCode` gives one value to many keys that differ only in their last bytes, such as
+    /// binary numbers.
+    private int computeHash() {
+        long mixed = array.length;
+        int at = 0;
+        for (; at <= array.length - Long.BYTES; at += Long.BYTES)
+            mixed = Long.rotateLeft((mixed ^ (long) LONGS.get(array, at)) * MULTIPLIER, 29);
+        for (; at < array.length; at++)
+            mixed = Long.rotateLeft(mixed, Byte.SIZE) ^ array[at] & 0xff;
+        return (int) (mixed * MULTIPLIER >>> Integer.SIZE);
     }
 
     /// Returns a printable form for logs and errors. It is truncated after 64 bytes; everything except printable

@@ -1,8 +1,5 @@
 package org.bellwether.storage;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -21,8 +18,6 @@ public final class RowIndex {
     /// Upper bound for the memory per row, shortly before the table grows.
     public static final int ROW_BYTES = 24;
 
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class,
-            ByteOrder.LITTLE_ENDIAN);
     private static final int SLOTS_MIN = 16;
     /// The only part is split when it is full at this size.
     private static final int SLOTS_MAX_IN_ONE = 1 << 14;
@@ -33,8 +28,6 @@ public final class RowIndex {
     private static final int LINE_BYTES = 64;
     private static final int WARM_BYTES = 4 * LINE_BYTES;
     private static final long MARK = 1L << 31;
-    /// An odd number with well-mixed bits: the golden ratio.
-    private static final long MULTIPLIER = 0x9e3779b97f4a7c15L;
 
     private final FlatRecords records;
     private final long seed = ThreadLocalRandom.current().nextLong();
@@ -274,18 +267,6 @@ public final class RowIndex {
 
     /// The lowest bit is always set, so that no entry is 0.
     private int hash(byte[] bytes, int from, int end) {
-        long hash = seed ^ end - from;
-        int at = from;
-        for (; at <= end - Long.BYTES; at += Long.BYTES)
-            hash = mix(hash ^ (long) LONGS.get(bytes, at));
-        long rest = 0;
-        for (; at < end; at++)
-            rest = rest << Byte.SIZE | bytes[at] & 0xff;
-        hash = mix(hash ^ rest);
-        return (int) (hash >>> Integer.SIZE) | 1;
-    }
-
-    private static long mix(long bits) {
-        return bits * MULTIPLIER ^ Math.unsignedMultiplyHigh(bits, MULTIPLIER);
+        return (int) (KeyHash.of(seed, bytes, from, end) >>> Integer.SIZE) | 1;
     }
 }

@@ -20,6 +20,11 @@ final class BatchRecord {
         return 1 + LENGTH_BYTES_MAX + first + LENGTH_BYTES_MAX + second;
     }
 
+    /// Returns the size of a string together with its length.
+    static int stringBytes(int length) {
+        return Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(length | 1), 7) + length;
+    }
+
     static void putLength(int length, ByteBuffer to) {
         int rest = length;
         for (; rest > Byte.MAX_VALUE; rest >>>= 7)

@@ -30,6 +30,7 @@ final class CommitBuffer {
     private long expiriesBytes;
 
     void add(List<Change> changes) {
+        rows.beginCommit();
         for (var change : changes) {
             var key = change.key();
             var value = change.value();

@@ -39,7 +39,7 @@ final class CompactionPace {
     private final long memtableBytes;
     /// 0 until RocksDB has accepted the options.
     private long stepBytes;
-    private boolean hasLittleSpace;
+    private volatile boolean hasLittleSpace;
     private boolean mergesAtOnce;
     private long errorsSeen;
     private long errorNanos = System.nanoTime() - PATIENCE_NANOS;
@@ -60,6 +60,11 @@ final class CompactionPace {
     /// Returns the size of all files with rows, as of the last check.
     long fileBytes() {
         return fileBytes;
+    }
+
+    /// Whether the disk has room for only a few more memtables.
+    boolean hasLittleSpace() {
+        return hasLittleSpace;
     }
 
     /// Whether the space that merges need may soon be lacking.

@@ -31,8 +31,12 @@ import org.rocksdb.WriteOptions;
 /// *Threads.* The event loop commits and reads the newest rows. It neither writes to RocksDB nor waits for writes:
 /// one other thread at a time does that, in [#drain]. All other methods can be called on any thread.
 final class Database {
-    /// Number of buffers that together fill one memtable.
+    /// Number of the smallest buffers that together fill one memtable.
     private static final int BUFFERS_PER_MEMTABLE = 5;
+    /// A buffer may be as large as this fraction of the row cache, which follows the spare heap.
+    private static final int BUFFER_SHARE = 8;
+    /// Two buffers stay well below [Backlog#BYTES_MAX].
+    private static final long BUFFER_BYTES_MAX = 40 << 20;
 
     /// A larger buffer goes to RocksDB as a [NativeBatch].
     private static final long HEAP_BATCH_BYTES_MAX = 24 << 20;
@@ -143,11 +147,15 @@ final class Database {
         return backlog.bytes();
     }
 
+    /// [CompactionPace#fileBytes]
+    long fileBytes() {
+        return pace.fileBytes();
+    }
+
+    /// [Backlog#findBuffer]
     @Nullable
-    Versioned get(Bytes key) {
-        requireWorking();
-        var newest = backlog.findBuffer(key);
-        return newest == null ? read(key) : newest.get(key);
+    CommitBuffer findBuffer(Bytes key) {
+        return backlog.findBuffer(key);
     }
 
     /// Reads a row from RocksDB, which may be outdated. On any thread.
@@ -211,10 +219,16 @@ final class Database {
     /// Freezes the buffer if it is large enough and no other one is being written. While that is the case, a larger
     /// buffer collects more neighbouring keys.
     private void freezeIfLarge() {
-        if (backlog.isFrozen()
-                || backlog.fillingBytes() < config.memtableBytes() / BUFFERS_PER_MEMTABLE)
-            return;
-        freezeAll();
+        if (!backlog.isFrozen() && backlog.fillingBytes() >= bufferBytes()) freezeAll();
+    }
+
+    /// RocksDB gets a row once per buffer, however often it has changed. So a buffer that holds all busy rows saves
+    /// most of RocksDB's work. A nearly full disk must not get that much at once.
+    private long bufferBytes() {
+        long least = config.memtableBytes() / BUFFERS_PER_MEMTABLE;
+        return pace.hasLittleSpace()
+                ? least
+                : Math.max(least, Math.min(config.rowBytes() / BUFFER_SHARE, BUFFER_BYTES_MAX));
     }
 
     /// Passes all commits so far to the thread that writes them.
@@ -327,7 +341,7 @@ final class Database {
     boolean isCongested() {
         // Also reports a failure while there are no requests, so that the node stops early.
         requireWorking();
-        boolean isLong = backlog.bytes() >= config.memtableBytes();
+        boolean isLong = backlog.bytes() >= Math.max(config.memtableBytes(), 2 * bufferBytes());
         if (!isLong && !health.isCheckDue() && !pace.lacksSpace()) return false;
         health.check();
         freezeIfLarge();

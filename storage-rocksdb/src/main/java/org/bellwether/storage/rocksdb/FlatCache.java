@@ -1,5 +1,6 @@
 package org.bellwether.storage.rocksdb;
 
+import java.util.BitSet;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
@@ -9,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// A cache for short rows, stored as [RowRecords] in a ring of arrays, so that changes create no garbage. When an
 /// array is reused, rows that were used in the meantime stay, up to half of its size, and the others are evicted.
 /// This approximates LRU.
+///
+/// An array whose rows are mostly outdated is reused first, and keeps all its other rows. So the cache grows with the
+/// data, and not with the number of writes.
 final class FlatCache {
     private final int chunkBytes;
     private final int chunksMax;
@@ -17,7 +21,13 @@ final class FlatCache {
     private final RowRecords records = new RowRecords();
     /// A mark means that the row was used since it was added or last kept.
     private final RowIndex rows = new RowIndex(records);
+    /// For each chunk, the size of the rows that are not outdated.
+    private final int[] liveBytes;
+    /// The chunks that have few such rows.
+    private final BitSet sparse = new BitSet();
     private int filling = -1;
+    /// The chunk from which rows were evicted last.
+    private int evicted = -1;
     private int rowsInFilling;
 
     FlatCache(long bytesMax) {
@@ -26,6 +36,7 @@ final class FlatCache {
                 ? 0
                 : (int) Math.min(RowRecords.CHUNKS_MAX, bytesMax / 5 * 4 / chunkBytes);
         this.rowsMax = chunksMax == 0 ? 0 : (int) (bytesMax / 5 / RowIndex.ROW_BYTES / chunksMax);
+        this.liveBytes = new int[chunksMax];
     }
 
     boolean accepts(Bytes key, Versioned row) {
@@ -55,32 +66,48 @@ final class FlatCache {
         while (filling < 0 || rowsInFilling >= rowsMax || records.freeBytes(filling) < bytes)
             nextChunk();
         int place = records.append(filling, key, row);
+        liveBytes[filling] += records.length(place);
         // The row may have been moved or evicted in the meantime.
         slot = rows.find(key);
-        if (slot < 0)
+        if (slot < 0) {
             rows.add(key, place);
-        else
+        } else {
+            outdate(rows.place(slot));
             rows.move(slot, place);
+        }
         rowsInFilling++;
     }
 
     void remove(Bytes key) {
         int slot = rows.find(key);
-        if (slot >= 0) rows.remove(slot);
+        if (slot < 0) return;
+        outdate(rows.place(slot));
+        rows.remove(slot);
+    }
+
+    private void outdate(int place) {
+        int chunk = RowRecords.chunkOf(place);
+        liveBytes[chunk] -= records.length(place);
+        if (liveBytes[chunk] <= records.filledBytes(chunk) / 3) sparse.set(chunk);
     }
 
     private void nextChunk() {
-        int next = filling + 1;
         rowsInFilling = 0;
-        if (next == records.chunks() && next < chunksMax) {
+        int reused = sparse.nextSetBit(0);
+        if (reused >= 0) {
+            filling = reused;
+            compact(true);
+        } else if (records.chunks() < chunksMax) {
             filling = records.addChunk(chunkBytes);
         } else {
-            filling = next % records.chunks();
-            evict();
+            evicted = (evicted + 1) % chunksMax;
+            filling = evicted;
+            compact(false);
         }
     }
 
-    private void evict() {
+    /// @param keepsUnused whether rows without a mark stay too
+    private void compact(boolean keepsUnused) {
         int kept = 0;
         int end = records.filledBytes(filling);
         for (int at = 0, next; at < end; at = next) {
@@ -89,9 +116,11 @@ final class FlatCache {
             next = at + length;
             int slot = rows.at(place);
             if (slot < 0) continue;
-            if (rows.isMarked(slot) && kept + length <= chunkBytes / 2
+            boolean isUsed = rows.isMarked(slot);
+            if (keepsUnused || isUsed && kept + length <= chunkBytes / 2
                     && rowsInFilling < rowsMax / 2) {
                 rows.move(slot, records.move(place, kept));
+                if (keepsUnused && isUsed) rows.mark(slot);
                 kept += length;
                 rowsInFilling++;
             } else {
@@ -99,6 +128,8 @@ final class FlatCache {
             }
         }
         records.setFilledBytes(filling, kept);
+        liveBytes[filling] = kept;
+        sparse.clear(filling);
     }
 
     /// Estimates the memory that this cache uses.

@@ -1,5 +1,7 @@
 package org.bellwether.storage.rocksdb;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,19 +20,30 @@ import org.jspecify.annotations.Nullable;
 final class FlatRows {
     /// Longer rows get an array of their own, to leave little unused space.
     private static final int SHARING_BYTES_MAX = RowRecords.CHUNK_BYTES_MAX / 4;
-    /// Above this size, values of more than [#COPIED_BYTES_MAX] count as long, too.
+    /// Once a commit has added this much, values of more than [#COPIED_BYTES_MAX] count as long, too.
     private static final long LARGE_BYTES = 8 << 20;
     private static final int COPIED_BYTES_MAX = 1024;
+    /// Blocks of collections grow and shrink between these sizes, in a few steps. So the next one often fits into
+    /// the place that one has left.
+    private static final int REUSED_BYTES_MIN = 256;
+    private static final int REUSED_BYTES_MAX = 2 * 1024;
     /// The objects of a long row, and its entry in the map.
     private static final int KEPT_ROW_BYTES = 200;
 
     /// The long rows, by the places of their records.
     private final Map<Integer, Versioned> keptRows = new HashMap<>();
+    /// The places of outdated records, by their size.
+    private final Map<Integer, Deque<Integer>> vacant = new HashMap<>();
     private final RowRecords records = new RowRecords();
     private final RowIndex places = new RowIndex(records);
     private int shared = -1;
     private long bytes;
+    private long bytesBeforeCommit;
     private volatile @Nullable RowOrder order;
+
+    void beginCommit() {
+        bytesBeforeCommit = bytes;
+    }
 
     /// @param value null for a deleted row
     void put(Bytes key, @Nullable Versioned value) {
@@ -43,26 +56,46 @@ final class FlatRows {
             if (keptBefore != null) bytes -= heapBytes(keptBefore);
             if (recorded != null && records.overwrite(before, recorded)) return;
         }
-        int bytesMax = RowRecords.bytesMax(key, recorded);
-        int number = bytesMax > SHARING_BYTES_MAX
-                ? records.addChunk(bytesMax)
-                : sharedWith(bytesMax);
-        int place = records.append(number, key, recorded);
+        int place = record(key, recorded);
         if (value != null && isKept) {
             keptRows.put(place, value);
             bytes += heapBytes(value);
         }
-        bytes += records.length(place);
         if (slot < 0) {
             places.add(key, place);
             bytes += RowIndex.ROW_BYTES;
         } else {
+            vacate(places.place(slot));
             places.move(slot, place);
         }
     }
 
+    /// @return the place of the new record
+    private int record(Bytes key, @Nullable Versioned value) {
+        int length = RowRecords.bytes(key, value);
+        var reused = length < REUSED_BYTES_MIN ? null : vacant.get(length);
+        if (reused != null && !reused.isEmpty()) {
+            int place = reused.pop();
+            records.replace(place, key, value);
+            return place;
+        }
+        bytes += length;
+        return records.append(
+                length > SHARING_BYTES_MAX ? records.addChunk(length) : sharedWith(length), key,
+                value);
+    }
+
+    private void vacate(int place) {
+        int length = records.length(place);
+        if (length >= REUSED_BYTES_MIN && length <= REUSED_BYTES_MAX)
+            vacant.computeIfAbsent(length, _ -> new ArrayDeque<>(2)).push(place);
+    }
+
     private boolean isLong(Versioned row) {
-        return row.value().length() > (bytes < LARGE_BYTES ? SHARING_BYTES_MAX : COPIED_BYTES_MAX);
+        return row.value()
+                .length() > (bytes - bytesBeforeCommit < LARGE_BYTES
+                        ? SHARING_BYTES_MAX
+                        : COPIED_BYTES_MAX);
     }
 
     private static long heapBytes(Versioned kept) {
@@ -75,7 +108,7 @@ final class FlatRows {
         return shared;
     }
 
-    /// Estimates the heap that all rows take, including replaced ones that were not overwritten in place.
+    /// Estimates the heap that all rows take, including replaced ones whose place was not used again.
     long bytes() {
         return bytes;
     }

@@ -26,7 +26,7 @@ import org.rocksdb.Options;
 /// contains the applied index, so the recovered state is always consistent and its index is known.
 ///
 /// Details that the contract leaves open:
-/// * Rows that are read or written often are kept in a cache of the event loop.
+/// * Rows that are read or written often are kept in caches of the event loop, which also know most absent keys.
 /// * A [#get] of a row that is in no cache reads a file on the event loop. Usually the page cache has it, and this
 ///   takes microseconds. After slow reads, [#isSlow] returns true for a while, and [#isInMemory] tells which rows are
 ///   in memory.
@@ -37,6 +37,9 @@ import org.rocksdb.Options;
 ///   next call reports any other error of these threads, at the latest [#isCongested] or [#flush].
 /// * [#close] waits for a file that is being written, and for a buffer that is being passed to RocksDB.
 public final class RocksStorage implements Storage {
+    /// [RecentRows] and [AbsentKeys] may each take this fraction of the memory for rows.
+    private static final int SMALL_CACHE_SHARE = 16;
+
     private final TablesFolder folder;
     private final RocksConfig config;
     private final Tuning tuning;
@@ -44,7 +47,9 @@ public final class RocksStorage implements Storage {
     private final Readers readers = new Readers();
     private final BacklogThread drain = new BacklogThread();
     private final DatabaseReplacement replacement;
+    private final RecentRows recent;
     private final RowCache rows;
+    private final AbsentKeys absent;
     /// Held by every user of files in the folder.
     final References references;
     private final Queue<Database> retired = new ConcurrentLinkedQueue<>();
@@ -74,7 +79,10 @@ public final class RocksStorage implements Storage {
         this.config = config;
         this.tuning = tuning;
         this.slowDiskDetector = new SlowDiskDetector(config.patience());
-        this.rows = new RowCache(config.rowBytes());
+        long share = config.rowBytes() / SMALL_CACHE_SHARE;
+        this.recent = new RecentRows(share);
+        this.absent = new AbsentKeys(share);
+        this.rows = new RowCache(config.rowBytes() - 2 * share);
         this.replacement = new DatabaseReplacement(this, drain);
         this.references = new References(() -> {
             tuning.close();
@@ -137,10 +145,21 @@ public final class RocksStorage implements Storage {
     public @Nullable Versioned get(Bytes key) {
         requireOpen();
         database.requireWorking();
-        var known = rows.get(key);
-        if (known != null) return known;
-        var found = database.get(key);
-        if (found != null) rows.put(key, found);
+        var known = recent.get(key);
+        if (known != null) return known.row();
+        if (absent.isAbsent(key)) return null;
+        var found = rows.get(key);
+        if (found == null) found = readAndCache(key);
+        recent.put(key, found);
+        return found;
+    }
+
+    private @Nullable Versioned readAndCache(Bytes key) {
+        var buffer = database.findBuffer(key);
+        var found = buffer == null ? database.read(key) : buffer.get(key);
+        if (found != null)
+            rows.put(key, found);
+        else if (buffer == null) absent.missed(database);
         return found;
     }
 
@@ -158,7 +177,8 @@ public final class RocksStorage implements Storage {
     @Override
     public boolean isInMemory(Bytes key) {
         requireOpen();
-        return rows.get(key) != null || database.hasInMemory(key);
+        return recent.get(key) != null || absent.isAbsent(key) || rows.get(key) != null
+                || database.hasInMemory(key);
     }
 
     @Override
@@ -206,8 +226,16 @@ public final class RocksStorage implements Storage {
                     "applied index " + metadata.appliedIndex() + " does not follow " + before);
         }
         database.commit(changes, metadata, replaces);
-        if (replaces) rows.clear();
+        if (replaces) clearCaches();
+        recent.changed(changes);
         rows.changed(changes);
+        absent.committed(changes);
+    }
+
+    private void clearCaches() {
+        recent.clear();
+        rows.clear();
+        absent.forget();
     }
 
     @Override
@@ -351,7 +379,7 @@ public final class RocksStorage implements Storage {
         var installed = restored.take(this);
         replaceBy(installed);
         durable = Math.min(durable, installed.writtenMetadata().appliedIndex());
-        rows.clear();
+        clearCaches();
     }
 
     @Override
@@ -366,6 +394,7 @@ public final class RocksStorage implements Storage {
         if (closed) return;
         closed = true;
         readers.close();
+        absent.close();
         drain.close();
         database.reclaimer.close();
         replacement.close();

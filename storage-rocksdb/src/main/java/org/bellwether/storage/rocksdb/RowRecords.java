@@ -25,6 +25,10 @@ final class RowRecords implements FlatRecords {
         return number << PLACE_BITS | at;
     }
 
+    static int chunkOf(int place) {
+        return place >>> PLACE_BITS;
+    }
+
     @Override
     public int at(int place) {
         return place & (CHUNK_BYTES_MAX - 1);
@@ -32,7 +36,7 @@ final class RowRecords implements FlatRecords {
 
     @Override
     public byte[] bytes(int place) {
-        return arrays[place >>> PLACE_BITS];
+        return arrays[chunkOf(place)];
     }
 
     int chunks() {
@@ -66,6 +70,17 @@ final class RowRecords implements FlatRecords {
     /// Returns an upper bound for the size of a record.
     static int bytesMax(Bytes key, @Nullable Versioned value) {
         return BatchRecord.bytesMax(Rows.keyBytes(key), value == null ? 0 : Rows.valueBytes(value));
+    }
+
+    /// Returns the size of a record.
+    static int bytes(Bytes key, @Nullable Versioned value) {
+        return 1 + BatchRecord.stringBytes(Rows.keyBytes(key))
+                + (value == null ? 0 : BatchRecord.stringBytes(Rows.valueBytes(value)));
+    }
+
+    /// Replaces a record by one of the same [size][#bytes].
+    void replace(int place, Bytes key, @Nullable Versioned value) {
+        write(ByteBuffer.wrap(bytes(place), at(place), length(place)), key, value);
     }
 
     /// @param value null for a deleted row

@@ -153,4 +153,19 @@ class RowCacheTest {
         }
         assertTrue(found > 10_000, "found " + found);
     }
+
+    @Test
+    void memoryFollowsTheData_notTheNumberOfWrites() {
+        var random = new SplittableRandom(13);
+        var cache = new RowCache(64 << 20);
+        var known = new HashMap<Bytes, Versioned>();
+        for (int i = 0; i < 50_000; i++) {
+            var key = key(random.nextInt(KEYS));
+            var row = row(random.nextInt(2_000), i);
+            known.put(key, row);
+            cache.put(key, row);
+        }
+        known.forEach((key, row) -> assertEquals(row, cache.get(key)));
+        assertTrue(cache.bytes() < 1 << 20, () -> cache.bytes() + " bytes");
+    }
 }

@@ -199,7 +199,7 @@ class TableDamageTest {
             });
             for (Executable call : List.<Executable>of(tables.database::isCongested,
                     () -> tables.commit(row(ROWS, Versioned.NEVER)),
-                    () -> tables.database.get(key(1)))) {
+                    () -> tables.database.read(key(1)))) {
                 var told = assertThrows(StorageException.class, call);
                 assertFalse(told instanceof StorageCongestedException, told::toString);
                 assertTrue(told.toString().contains("no room for a batch"), told::toString);

@@ -1,0 +1,117 @@
+package org.bellwether.storage.rocksdb;
+
+import org.bellwether.storage.RowStorage.Change;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.storage.StorageException;
+import org.bellwether.storage.View;
+import org.jspecify.annotations.Nullable;
+
+/// Tells that a key is absent without a call into RocksDB. The scripts of job queues ask for more
+/// absent keys than for present ones, and each write of a new key asks too.
+///
+/// A [KeyFilter] contains at least all keys of the tables: those of a view, which another thread
+/// scans, and each key that was committed since that view. It never forgets a key, so it lets ever more
+/// absent ones pass. A new one is built when lookups in vain have cost more than a scan will. So a
+/// node that seldom looks for absent keys has no filter.
+///
+/// *Threads.* The event loop.
+final class AbsentKeys implements AutoCloseable {
+    static final int MISSES_MIN = 4_096;
+    /// A scan reads about this much in the time of one lookup.
+    private static final int SCANNED_BYTES_PER_MISS = 4_096;
+    /// A scan of larger tables would keep the disk busy for too long.
+    private static final long SCANNED_BYTES_MAX = 4L << 30;
+    private static final int CAPACITY_MIN = 256 * 1024;
+    private static final int CAPACITY_PER_KEY = 3;
+    /// The keys of a larger commit would take too long to add.
+    private static final int CHANGES_MAX = 100_000;
+
+    private final int capacityMax;
+    private @Nullable KeyFilter filter;
+    private @Nullable Scan scan;
+    private long misses;
+
+    /// The next filter, while it is built.
+    private static final class Scan {
+        final KeyFilter filter;
+        final View view;
+        final Thread thread = Thread.ofPlatform().name("key-filter").daemon().unstarted(this::run);
+        volatile boolean isComplete;
+        boolean isCancelled;
+
+        Scan(KeyFilter filter, View view) {
+            this.filter = filter;
+            this.view = view;
+        }
+
+        private void run() {
+            try (view) {
+                view.scan(Bytes.EMPTY, (key, _) -> {
+                    filter.add(key);
+                    return true;
+                });
+                isComplete = true;
+            } catch (IllegalStateException | StorageException ended) {
+                // The scan was cancelled, or a row is damaged. A read of that row reports it.
+            }
+        }
+    }
+
+    /// @param bytesMax for one filter; two exist while the next is built
+    AbsentKeys(long bytesMax) {
+        this.capacityMax = (int) Math.min(bytesMax / KeyFilter.BYTES_PER_KEY, Integer.MAX_VALUE);
+    }
+
+    /// Returns true only if the tables have no such key.
+    boolean isAbsent(Bytes key) {
+        return filter != null && !filter.mayContain(key);
+    }
+
+    /// Called when RocksDB was asked for a key that it does not have.
+    void missed(Database database) {
+        finishScan();
+        if (scan != null || ++misses < MISSES_MIN) return;
+        long keys = database.metadata().keys();
+        long bytes = database.fileBytes();
+        if (misses < keys + bytes / SCANNED_BYTES_PER_MISS) return;
+        misses = 0;
+        if (keys >= capacityMax || bytes > SCANNED_BYTES_MAX) return;
+        int capacity = (int) Math.min(capacityMax, Math.max(CAPACITY_MIN, CAPACITY_PER_KEY * keys));
+        scan = new Scan(new KeyFilter(capacity), new RocksView(database));
+        scan.thread.start();
+    }
+
+    private void finishScan() {
+        if (scan == null || scan.thread.isAlive()) return;
+        if (scan.isComplete && !scan.isCancelled) filter = scan.filter;
+        scan = null;
+    }
+
+    /// Must get every commit.
+    void committed(List<Change> changes) {
+        if (changes.size() > CHANGES_MAX) forget();
+        if (filter != null) add(changes, filter);
+        if (scan != null && !scan.isCancelled) add(changes, scan.filter);
+    }
+
+    private static void add(List<Change> changes, KeyFilter to) {
+        for (var change : changes)
+            if (change.value() != null) to.add(change.key());
+    }
+
+    /// Called when the tables get keys in another way than by a commit.
+    void forget() {
+        filter = null;
+        if (scan == null) return;
+        scan.isCancelled = true;
+        scan.view.close();
+    }
+
+    /// Waits until a scan has let go of the files.
+    @Override
+    public void close() {
+        forget();
+        if (scan != null) BacklogThread.awaitEnd(scan.thread::join);
+    }
+}
