@@ -308,7 +308,7 @@ public final class ChangedKeyspace implements Keyspace {
 
     private static long timerOf(@Nullable Versioned row) {
         return row != null && CollectionRow.isIn(row)
-                ? CollectionRow.decode(row.value()).timer()
+                ? CollectionRow.timerIn(row.value())
                 : Versioned.NEVER;
     }
 

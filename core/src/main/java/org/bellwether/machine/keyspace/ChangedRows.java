@@ -26,7 +26,8 @@ final class ChangedRows {
     /// The [Versioned#version] of the rows that are no keys.
     static final long OWN_ROW = 0;
     /// The entry forgets a replaced value above this size. A short command such as `DEL` can replace more than the heap holds.
-    private static final int KEPT_BYTES_MAX = 4 * 1024;
+    /// And the checksum of a block is cheapest at once, while the processor's cache has it.
+    private static final int KEPT_BYTES_MAX = 256;
 
     /// After so many rows, it forgets all replaced values.
     private static final int KEEPING_ROWS_MAX = 1024;

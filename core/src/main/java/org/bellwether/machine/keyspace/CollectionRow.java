@@ -44,15 +44,23 @@ public record CollectionRow(ValueType type, Block root, boolean isLarge, long ti
     public Bytes encode() {
         boolean hasTimer = timer != Versioned.NEVER;
         int length = root.length() + 3 + Long.BYTES * (numbers.length + (hasTimer ? 1 : 0));
-        var out = ByteBuffer.allocate(Block.padded(length)).put(root.array(), 0, root.length())
+        var rest = ByteBuffer.allocate(Block.padded(length) - root.length())
                 .put((byte) TYPES.indexOf(type))
                 .put((byte) (lengthBits << FLAG_BITS | (isLarge ? LARGE : 0)
                         | (hasTimer ? HAS_TIMER : 0)));
-        if (hasTimer) out.putLong(timer);
-        out.put((byte) numbers.length);
+        if (hasTimer) rest.putLong(timer);
+        rest.put((byte) numbers.length);
         for (long number : numbers)
-            out.putLong(number);
-        return Bytes.wrap(out.array());
+            rest.putLong(number);
+        return Bytes.wrap(root.arrayEndingWith(rest.array()));
+    }
+
+    /// Returns the [#timer] of an encoded row.
+    static long timerIn(Bytes value) {
+        int flagsAt = new Block(value.array()).length() + 1;
+        return (value.array()[flagsAt] & HAS_TIMER) == 0
+                ? Versioned.NEVER
+                : ByteBuffer.wrap(value.array()).getLong(flagsAt + 1);
     }
 
     /// Returns an estimate of the size of all rows of the collection.

@@ -87,6 +87,18 @@ public final class Block {
         return bytes;
     }
 
+    /// Returns an array with this block and then these bytes. It is [#array] if that has them already.
+    public byte[] arrayEndingWith(byte[] rest) {
+        int length = length();
+        if (Arrays.equals(bytes, length, bytes.length, rest, 0, rest.length)) {
+            isNew = false;
+            return bytes;
+        }
+        var all = Arrays.copyOf(bytes, length + rest.length);
+        System.arraycopy(rest, 0, all, length, rest.length);
+        return all;
+    }
+
     public int length() {
         return start(count);
     }
@@ -224,10 +236,28 @@ public final class Block {
 
     /// Returns this block or a copy, with another ID and size for one child.
     Block withChild(int index, long id, long size) {
-        var block = isNew ? this : slice(0, count);
+        var block = isNew ? this : copied();
         int end = block.start(index + 1);
         LONGS.set(block.bytes, end - CHILD_BYTES, id);
         LONGS.set(block.bytes, end - Long.BYTES, size);
+        return block;
+    }
+
+    /// Returns a copy with another value for an element.
+    Block withValue(int index, Element element) {
+        int at = valueAt(index);
+        var value = element.value();
+        if (value.length != start(index + 1) - at)
+            return splice(index, index + 1, List.of(element));
+        var block = copied();
+        System.arraycopy(value, 0, block.bytes, at, value.length);
+        return block;
+    }
+
+    /// Keeps what follows the block in its array: zeros, or the rest of a key's row.
+    private Block copied() {
+        var block = new Block(bytes.clone());
+        block.isNew = true;
         return block;
     }
 
@@ -235,8 +265,16 @@ public final class Block {
         int at = start(index);
         int sourceAt = source.start(from);
         System.arraycopy(source.bytes, sourceAt, bytes, at, source.start(to) - sourceAt);
-        for (int i = from; i < to; i++)
-            setEnd(index + i - from, at + source.start(i + 1) - sourceAt);
+        int shift = at - dataAt - (sourceAt - source.dataAt);
+        int ends = HEADER_BYTES + END_BYTES * index;
+        int sourceEnds = HEADER_BYTES + END_BYTES * from;
+        int endsBytes = END_BYTES * (to - from);
+        if (shift == 0) {
+            System.arraycopy(source.bytes, sourceEnds, bytes, ends, endsBytes);
+            return;
+        }
+        for (int i = 0; i < endsBytes; i += END_BYTES)
+            INTS.set(bytes, ends + i, (int) INTS.get(source.bytes, sourceEnds + i) + shift);
     }
 
     private void write(int index, Element element) {

@@ -122,7 +122,9 @@ public final class Tree {
             previous = found < 0 ? null : block.value(found);
             int index = found < 0 ? ~found : found;
             setGrowth(isFirst && index == 0, isLast && index == block.count());
-            return block.splice(index, found < 0 ? index : index + 1, List.of(element));
+            return found < 0
+                    ? block.splice(index, index, List.of(element))
+                    : block.withValue(index, element);
         }
         int index = block.childFor(element.key());
         var child = child(block, index);

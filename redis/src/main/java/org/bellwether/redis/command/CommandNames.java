@@ -58,8 +58,8 @@ public final class CommandNames<C extends CommandTable.Entry<C>> {
 
     private static boolean hasName(CommandTable.Entry<?> command, byte[] name) {
         var known = command.spec().name();
-        int from = known.indexOf('|') + 1;
-        if (known.length() - from != name.length) return false;
+        int from = known.length() - name.length;
+        if (from < 0 || from > 0 && known.charAt(from - 1) != '|') return false;
         for (int i = 0; i < name.length; i++) {
             if (Arguments.lower(name[i]) != known.charAt(from + i)) return false;
         }
