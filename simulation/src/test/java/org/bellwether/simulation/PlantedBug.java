@@ -135,7 +135,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                 new PlantedBug("half of a large write after a crash", 1,
                         "elsewhere it was|reports wrong tables",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))),
-                new PlantedBug("half of a large write after a snapshot", 7,
+                new PlantedBug("half of a large write after a snapshot", 8,
                         "elsewhere it was|reports wrong tables",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))
                                 .withScenario(Scenario.Kind.SNAPSHOT_OVERTAKEN)),

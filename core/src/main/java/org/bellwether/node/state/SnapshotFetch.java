@@ -41,8 +41,6 @@ final class SnapshotFetch {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     /// Much shorter than the time after which the sender closes an idle transfer.
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
-    /// Limit for received slices that are not stored yet.
-    private static final int UNSTORED_MAX = 2;
 
     private final SnapshotStorage storage;
     private final Loop loop;
@@ -86,8 +84,9 @@ final class SnapshotFetch {
         final SliceDecoder slices = new SliceDecoder(this::store);
         long heardNanos;
         long askedNanos;
-        int part;
-        boolean awaitsPart;
+        /// Null until the head has arrived.
+        @Nullable
+        SliceWindow window;
         int unstored;
         boolean hasArrived;
         boolean finishing;
@@ -103,6 +102,10 @@ final class SnapshotFetch {
             this.from = from;
             this.transfer = transfer;
             this.heardNanos = now;
+        }
+
+        boolean awaitsPart() {
+            return window == null || !window.isEmpty();
         }
 
         private boolean store(Bytes key, Versioned value) {
@@ -142,7 +145,7 @@ final class SnapshotFetch {
     private void begin(NodeId from, boolean repair) {
         if (current != null || failures > 0 && loop.nanoTime() - retryNanos < 0) return;
         current = new Transfer(senderFor(from), ++transfers, repair, loop.nanoTime());
-        requestPart(current);
+        repeatRequests(current);
     }
 
     /// Returns the offering node, or another one if its last transfer failed: every node has the
@@ -167,12 +170,20 @@ final class SnapshotFetch {
         return isNewer || now.repair && owner.mayRevertTo(index);
     }
 
-    private void requestPart(Transfer now) {
-        // The time limit for the answer begins now.
-        if (!now.awaitsPart) now.heardNanos = loop.nanoTime();
-        now.awaitsPart = true;
+    private void request(Transfer now, int part) {
         now.askedNanos = loop.nanoTime();
-        context.send(now.from, new PeerMessage.SnapshotRequest(now.transfer, now.part));
+        context.send(now.from, new PeerMessage.SnapshotRequest(now.transfer, part));
+    }
+
+    /// Requests the head, or all slices that are on their way.
+    private void repeatRequests(Transfer now) {
+        var window = now.window;
+        if (window == null) {
+            request(now, 0);
+            return;
+        }
+        for (int part = window.lastReceived() + 1; part <= window.lastRequested(); part++)
+            request(now, part);
     }
 
     void received(NodeId from, PeerMessage.SnapshotBegin begin) {
@@ -182,7 +193,7 @@ final class SnapshotFetch {
             giveUp(now);
             return;
         }
-        now.awaitsPart = false;
+        now.window = new SliceWindow(begin.head());
         now.head = begin.head();
         background.run(() -> {
             now.restore = storage.restore();
@@ -192,34 +203,37 @@ final class SnapshotFetch {
 
     void received(NodeId from, PeerMessage.SnapshotSlice slice) {
         var now = current(from, slice.transfer());
-        if (now == null || !now.awaitsPart || slice.part() != now.part) return;
-        now.awaitsPart = false;
-        now.heardNanos = loop.nanoTime();
+        var window = now == null ? null : now.window;
+        if (now == null || window == null || !window.receive(slice.part(), loop.nanoTime())) return;
+        // The earlier requests are being answered.
+        now.askedNanos = loop.nanoTime();
         now.hasArrived = slice.last();
+        if (now.hasArrived) window.end();
         now.unstored++;
         background.run(() -> {
             now.slices.decode(slice.rows());
             return now;
         }, _ -> {
             now.unstored--;
-            if (!now.ended) next(now);
+            next(now);
         }, failed -> failed(now, failed));
-        if (now.unstored < UNSTORED_MAX) next(now);
+        next(now);
     }
 
     private void next(Transfer now) {
-        if (now.ended || now.awaitsPart) return;
-        if (!now.hasArrived) {
-            now.part++;
-            requestPart(now);
-        } else if (now.unstored == 0 && !now.finishing) {
-            finish(now);
+        var window = now.window;
+        if (now.ended || window == null) return;
+        while (!now.hasArrived && window.hasRoom(now.unstored)) {
+            // The time limit for the answer begins now.
+            if (window.isEmpty()) now.heardNanos = loop.nanoTime();
+            request(now, window.request(loop.nanoTime()));
         }
+        if (now.hasArrived && now.unstored == 0 && !now.finishing) finish(now);
     }
 
     void received(NodeId from, PeerMessage.SnapshotGone gone) {
         var now = current(from, gone.transfer());
-        if (now != null && now.awaitsPart) giveUp(now);
+        if (now != null && now.awaitsPart()) giveUp(now);
     }
 
     private @Nullable Transfer current(NodeId from, long transfer) {
@@ -338,24 +352,23 @@ final class SnapshotFetch {
     void expire(long nowNanos) {
         var now = current;
         if (now == null || now.finishing) return;
-        if (!now.awaitsPart) {
+        var window = now.window;
+        if (window != null && window.isEmpty()) {
             // Received slices still wait to be stored, so no answer is due. But the sender would
             // close an idle transfer, so this node requests the last slice once more.
-            if (!now.hasArrived && nowNanos - now.askedNanos > KEEP_ALIVE.toNanos()) {
-                now.askedNanos = nowNanos;
-                context.send(now.from, new PeerMessage.SnapshotRequest(now.transfer, now.part));
-            }
+            if (!now.hasArrived && nowNanos - now.askedNanos > KEEP_ALIVE.toNanos())
+                request(now, window.lastReceived());
         } else if (nowNanos - now.heardNanos > PATIENCE.toNanos()) {
             giveUp(now);
-        } else if (now.awaitsPart && nowNanos - now.askedNanos > ANSWER_MAX.toNanos()) {
-            requestPart(now);
+        } else if (nowNanos - now.askedNanos > ANSWER_MAX.toNanos()) {
+            repeatRequests(now);
         }
     }
 
     /// A new link was opened. A request on the old one may be lost.
     void connected(NodeId peer) {
         var now = current;
-        if (now != null && now.from.equals(peer) && now.awaitsPart) requestPart(now);
+        if (now != null && now.from.equals(peer) && now.awaitsPart()) repeatRequests(now);
     }
 
     void close() {

@@ -1,6 +1,8 @@
 package org.bellwether.node.state;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// node can send, not only the leader.
 ///
 /// The view is kept for as long as the peer continues to request slices. After a lost link it
-/// requests the missing slice again.
+/// requests the missing slices again, so the last ones are kept.
 ///
 /// Each row is read once, in order. So this node notices if its own tables are damaged, and says so
 /// instead of sending the last slice.
@@ -57,7 +59,10 @@ public final class SnapshotSource {
         boolean hasSentAll;
         /// Number of the last slice that was sent.
         int part;
-        PeerMessage lastSent;
+        /// Number of the last slice that was requested.
+        int requested;
+        /// The last parts, up to [#part].
+        final List<PeerMessage> sent = new ArrayList<>();
         boolean reading;
         boolean closed;
         long usedNanos;
@@ -74,7 +79,7 @@ public final class SnapshotSource {
             this.startedNanos = loop.nanoTime();
             this.bytesApplied = bytesApplied;
             this.usedNanos = startedNanos;
-            this.lastSent = new PeerMessage.SnapshotBegin(transfer, head);
+            sent.add(new PeerMessage.SnapshotBegin(transfer, head));
         }
     }
 
@@ -103,9 +108,11 @@ public final class SnapshotSource {
             return;
         }
         sending.usedNanos = loop.nanoTime();
-        if (request.part() == sending.part) {
-            context.send(from, sending.lastSent);
-        } else if (request.part() == sending.part + 1 && !sending.hasSentAll) {
+        long ahead = (long) request.part() - sending.part;
+        if (ahead <= 0 && -ahead < sending.sent.size()) {
+            context.send(from, sending.sent.get(sending.sent.size() - 1 + (int) ahead));
+        } else if (ahead > 0 && ahead <= SliceWindow.sizeMax(sending.head)) {
+            sending.requested = Math.max(sending.requested, request.part());
             readNext(sending);
         }
     }
@@ -130,11 +137,11 @@ public final class SnapshotSource {
                 view.metadata());
         var sending = new OutgoingTransfer(from, transfer, view, head, bytesApplied);
         transfers.put(from, sending);
-        context.send(from, sending.lastSent);
+        context.send(from, sending.sent.getLast());
     }
 
     private void readNext(OutgoingTransfer sending) {
-        if (sending.reading) return;
+        if (sending.reading || sending.hasSentAll || sending.part >= sending.requested) return;
         sending.reading = true;
         background.run(sending.slices::next, slice -> {
             long wait = nextSliceNanos - loop.nanoTime();
@@ -174,9 +181,11 @@ public final class SnapshotSource {
         sending.keys += slice.keys();
         sending.bytes += slice.bytes().length;
         sending.usedNanos = loop.nanoTime();
-        sending.lastSent = new PeerMessage.SnapshotSlice(sending.transfer, sending.part,
-                slice.isLast(), slice.bytes());
-        context.send(sending.to, sending.lastSent);
+        if (sending.sent.size() == SliceWindow.sizeMax(sending.head)) sending.sent.removeFirst();
+        sending.sent.add(new PeerMessage.SnapshotSlice(sending.transfer, sending.part,
+                slice.isLast(), slice.bytes()));
+        context.send(sending.to, sending.sent.getLast());
+        readNext(sending);
     }
 
     private static boolean isIntact(OutgoingTransfer sending) {
