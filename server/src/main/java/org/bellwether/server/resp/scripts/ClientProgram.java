@@ -82,6 +82,7 @@ public final class ClientProgram {
         if (command.source() != EvalCommand.Source.SHA || scripts.loaded(store).script(sha) != null)
             return new ProgramCode.Call(session.database(), arguments, sha, null);
         var local = scripts.find(store, sha);
+        if (local != null) scripts.onCarried(store, local);
         var text = local == null ? loadedTexts.get(sha) : local.text();
         // A transaction may call one long script a thousand times.
         boolean isRepeated = text != null && !sentTexts.add(sha);

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class EditedScripts {
     /// Memory of a decoded script or function beside its bytes. It counts for the limit of the tables.
     private static final int OBJECT_BYTES = 256;
+    private static final int SPARE_SHARE = 4;
 
     private final LoadedScripts loaded;
     private final boolean isForTables;
@@ -48,10 +49,20 @@ final class EditedScripts {
 
     /// Adds a script if it fits.
     void add(Script script) {
+        add(script, bytesMax);
+    }
+
+    /// Adds a script that no client has asked to load, if most of the space stays free for those that
+    /// clients do load.
+    void addIfSpare(Script script) {
+        if (isForTables && !isFlushed()) add(script, bytesMax / SPARE_SHARE);
+    }
+
+    private void add(Script script, int weightMax) {
         var sha = script.sha();
         if (added.containsKey(sha) || !isFlushed() && loaded.script(sha) != null) return;
         long more = ScriptsCodec.bytesOf(script);
-        if (weightWith(libraries) + more + objectBytes() > bytesMax) return;
+        if (weightWith(libraries) + more + objectBytes() > weightMax) return;
         added.put(sha, script);
         scriptBytes += more;
     }

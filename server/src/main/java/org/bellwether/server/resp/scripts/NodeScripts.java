@@ -15,6 +15,9 @@ import org.slf4j.LoggerFactory;
 public final class NodeScripts {
     private static final Logger log = LoggerFactory.getLogger(NodeScripts.class);
 
+    /// The script that reaches this sum is replicated, so the more a script costs, the sooner it is.
+    private static final long CARRIED_BYTES_MAX = 1 << 20;
+
     private final RateLimitedLogger stopLog = new RateLimitedLogger(log);
     private final ShaCache<Script> local = new ShaCache<>();
     private final ScriptChanges changes = new ScriptChanges(this);
@@ -22,6 +25,8 @@ public final class NodeScripts {
     private final LoadedScripts loaded = new LoadedScripts();
     private final ShaCache<ScriptEngine.Compiled> compiled = new ShaCache<>();
     private final AtomicReference<@Nullable ScriptEngine> idleEngine = new AtomicReference<>();
+    private long carriedBytes;
+    private boolean isReplicating;
 
     /// @param timeMax for which this node runs a script when it leads
     public NodeScripts(Duration timeMax) {
@@ -64,6 +69,23 @@ public final class NodeScripts {
         boolean isNew = find(store, script.sha()) == null;
         if (isNew) local.put(script.sha(), script, script.text().length());
         return isNew;
+    }
+
+    /// Called when a program carries the text of a script that only this node has. Many clients send a
+    /// script once with `EVAL`, and then call it by its SHA-1 for ever. Its text can be far longer than
+    /// its arguments, so a script that is carried often is replicated, as by `SCRIPT LOAD`.
+    void onCarried(KeyValueStore store, Script script) {
+        carriedBytes += script.text().length();
+        if (carriedBytes < CARRIED_BYTES_MAX || isReplicating || !store.executesOnLeader()) return;
+        isReplicating = true;
+        changes.make(store, edited -> {
+            // After `SCRIPT FLUSH`, the script must stay unknown.
+            if (local.get(script.sha()) != null) edited.addIfSpare(script);
+        }, (_, _) -> {
+            if (loaded(store).script(script.sha()) != null) dropLocal(script.sha());
+            carriedBytes = 0;
+            isReplicating = false;
+        });
     }
 
     /// Drops this node's own copy of a script that is replicated.
