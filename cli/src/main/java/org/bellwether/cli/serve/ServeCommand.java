@@ -31,6 +31,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.Server;
+import org.bellwether.server.config.HeapSizer;
 import org.bellwether.server.config.MemoryBudget;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
@@ -261,6 +262,7 @@ public final class ServeCommand implements Runnable {
                 : new JoinCheck(dir, NodeUrl.addresses(join), hasToken(), log));
         owner.ignoreSignals();
         if (host != null) ListenHost.remember(dir, host);
+        HeapSizer.start();
         var signals = StopSignals.install();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             log.info("stopping");
