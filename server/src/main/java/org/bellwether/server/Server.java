@@ -42,6 +42,7 @@ import org.bellwether.server.connections.ClientDescriptors;
 import org.bellwether.server.connections.ClientPort;
 import org.bellwether.server.connections.RefusedWrites;
 import org.bellwether.server.connections.SharedMemory;
+import org.bellwether.server.connections.SocketLoops;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.FolderCluster;
 import org.bellwether.server.folder.NodeFolder;
@@ -291,8 +292,19 @@ public final class Server implements AutoCloseable {
         securityTasks.writeAccess();
         if (folder.http().port() != 0) http.bind(folder.http(), loops.serverChannels());
         warnAboutUnderscores(config);
-        for (int i = 0; i < resp.size(); i++)
-            resp.get(i).bind(config.endpoints().resp().get(i).address(), loops.serverChannels());
+        var sockets = loops.openSocketLoops(resp.isEmpty() ? 0 : socketLoopCount());
+        for (int i = 0; i < resp.size(); i++) {
+            resp.get(i).bind(config.endpoints().resp().get(i).address(), loops.serverChannels(),
+                    sockets);
+        }
+    }
+
+    private static int socketLoopCount() throws StartException {
+        try {
+            return SocketLoops.count();
+        } catch (IllegalArgumentException invalid) {
+            throw new StartException(String.valueOf(invalid.getMessage()), invalid);
+        }
     }
 
     /// Lettuce's pattern for addresses does not match such hosts.

@@ -38,6 +38,7 @@ public final class ClientPort<C extends ClientConnection> {
     private final RateLimitedLogger evicted = new RateLimitedLogger(log);
     private final RateLimitedLogger refusals = new RateLimitedLogger(log);
     private @Nullable Channel listening;
+    private boolean hasStopped;
     private final RequestStatistics requests = new RequestStatistics();
     private final RefusedWrites refusedWrites;
     /// Connections since the start.
@@ -220,8 +221,14 @@ public final class ClientPort<C extends ClientConnection> {
         return allClosed;
     }
 
+    /// Whether [#stopListening] was called. A connection can still arrive from one of the [SocketLoops].
+    public boolean hasStopped() {
+        return hasStopped;
+    }
+
     /// Accepts no more connections; the open ones stay.
     public void stopListening() {
+        hasStopped = true;
         if (listening != null) {
             var _ = listening.close();
         }

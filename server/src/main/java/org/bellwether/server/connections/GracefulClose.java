@@ -52,7 +52,7 @@ public final class GracefulClose {
         var loop = channel.eventLoop();
         loop.execute(() -> tls.closeOutbound().addListener(notified -> loop.execute(() -> {
             if (channel.pipeline().get(SslHandler.class) != null) channel.pipeline().remove(tls);
-            endSocket(channel, notified);
+            ClientSocket.of(channel).onNodeLoop(() -> endSocket(channel, notified));
         })));
     }
 
@@ -62,7 +62,7 @@ public final class GracefulClose {
             discardingInput = true;
             startNanos = System.nanoTime();
             var _ = duplex.shutdownOutput();
-            channel.config().setAutoRead(true);
+            ClientSocket.of(channel).setReading(true);
         } else {
             var _ = channel.close();
         }

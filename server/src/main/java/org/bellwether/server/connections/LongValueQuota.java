@@ -1,16 +1,16 @@
 package org.bellwether.server.connections;
 
 import io.netty.buffer.Unpooled;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The part of [LongValueMemory] that one connection uses or waits for.
 public final class LongValueQuota {
     /// A reservation counts at least as this part of the memory. That limits the reads that wait for the background thread.
     private static final int SMALLEST_PART = 32;
-    private static final long CHECK_INTERVAL_SECONDS = 5;
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
     private final ClientMemory memory;
     private final ClientConnection connection;
@@ -38,8 +38,9 @@ public final class LongValueQuota {
         if (answered.isEmpty()) return;
         var sent = List.copyOf(answered);
         answered.clear();
-        connection.channel().writeAndFlush(Unpooled.EMPTY_BUFFER)
-                .addListener(_ -> sent.forEach(Reservation::release));
+        var channel = connection.channel();
+        ClientSocket.of(channel).whenDone(channel.writeAndFlush(Unpooled.EMPTY_BUFFER),
+                () -> sent.forEach(Reservation::release));
     }
 
     /// Releases all reservations. Requests that wait continue, so that they are answered.
@@ -94,11 +95,11 @@ public final class LongValueQuota {
         }
 
         private void checkLater() {
-            var _ = connection.channel().eventLoop().schedule(() -> {
+            ClientSocket.of(connection.channel()).schedule(CHECK_INTERVAL, () -> {
                 if (reserved == null || bytes == 0) return;
                 memory.longValues().evictOverdue(System.nanoTime());
                 checkLater();
-            }, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS);
+            });
         }
 
         /// Releases the memory, or stops waiting for it.

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.PendingWriteQueue;
 import io.netty.handler.ssl.SslHandler;
 import java.nio.channels.ClosedChannelException;
+import java.util.NoSuchElementException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +33,12 @@ public final class SlicedWrites extends ChannelOutboundHandlerAdapter {
         var tls = pipeline.context(SslHandler.class);
         if (tls == null) {
             pipeline.addFirst(new SlicedWrites());
-        } else {
+            return;
+        }
+        try {
             pipeline.addAfter(tls.name(), null, new SlicedWrites());
+        } catch (NoSuchElementException closed) {
+            // One of the socket loops has closed the channel meanwhile, so the write fails.
         }
     }
 

@@ -2,7 +2,7 @@ package org.bellwether.server.connections;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /// Notices that a client sends requests without reading the replies.
 ///
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /// time; a client that reads slowly is slowed down instead. If there is little memory, such clients
 /// [take turns][ClientMemory#mayReadOn].
 public final class UnreadReplies {
-    private static final long PATIENCE_MILLIS = 100;
+    private static final Duration PATIENCE = Duration.ofMillis(100);
 
     private final ClientMemory memory;
     private final ClientMemory.Client client;
@@ -44,8 +44,7 @@ public final class UnreadReplies {
 
     private void watch(Channel channel) {
         lastState = sendState(channel);
-        var _ = channel.eventLoop().schedule(() -> check(channel), PATIENCE_MILLIS,
-                TimeUnit.MILLISECONDS);
+        ClientSocket.of(channel).schedule(PATIENCE, () -> check(channel));
     }
 
     private void check(Channel channel) {
@@ -66,7 +65,8 @@ public final class UnreadReplies {
         ignored = false;
     }
 
-    /// Changes with every byte that the client takes.
+    /// Changes with every byte that the client takes. If the socket is on another loop, the number may be outdated; then
+    /// the connection reads on a little early or late.
     private static long sendState(Channel channel) {
         var unsent = channel.unsafe().outboundBuffer();
         if (unsent == null) return 0;

@@ -28,6 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Limits;
+import org.bellwether.server.connections.SocketLoops;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +79,7 @@ public final class EventLoops implements AutoCloseable {
     private final Kind kind;
     private final MultiThreadIoEventLoopGroup group;
     private final List<TurnTimer> timers = new CopyOnWriteArrayList<>();
+    private final List<EventLoops> socketLoops = new CopyOnWriteArrayList<>();
 
     private EventLoops(Kind kind, String name, int threads) {
         this.kind = kind;
@@ -141,6 +143,16 @@ public final class EventLoops implements AutoCloseable {
         return group.next();
     }
 
+    /// Starts further loops for the sockets of clients, which end with these.
+    ///
+    /// @param count 0 leaves the sockets on the only loop
+    public SocketLoops openSocketLoops(int count) {
+        if (count == 0) return new SocketLoops(next(), next());
+        var more = new EventLoops(kind, "sockets", count);
+        socketLoops.add(more);
+        return new SocketLoops(next(), more.group);
+    }
+
     /// Creates listening sockets for these loops.
     public ChannelFactory<ServerChannel> serverChannels() {
         return () -> {
@@ -178,6 +190,8 @@ public final class EventLoops implements AutoCloseable {
     /// the loops.
     @Override
     public void close() {
+        // Their last events are for these loops.
+        socketLoops.forEach(EventLoops::close);
         group.shutdownGracefully(0, CLOSE_MAX.toMillis(), TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly(CLOSE_MAX.toMillis());
     }

@@ -1,6 +1,5 @@
 package org.bellwether.server.resp;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelInitializer;
@@ -19,6 +18,7 @@ import org.bellwether.api.Messages;
 import org.bellwether.server.connections.ClientPort;
 import org.bellwether.server.connections.KeepAlive;
 import org.bellwether.server.connections.RateLimitedLogger;
+import org.bellwether.server.connections.SocketLoops;
 import org.bellwether.server.resp.cluster.ClusterCommands;
 import org.bellwether.server.resp.cluster.Replicas;
 import org.bellwether.server.resp.cluster.SentinelEvents;
@@ -32,8 +32,8 @@ import org.bellwether.server.tls.TlsDetector;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// Serves Redis clients on one port of a node. Requests, log, state and replies run on the node's own event loop, so no
-/// request changes threads.
+/// Serves Redis clients on one port of a node. Requests, log, state and replies run on the node's own event loop. The
+/// sockets may be on others.
 public final class RespServer implements AutoCloseable {
     private static final long SECOND_MILLIS = 1_000;
     private static final long LEADER_CHECK_MILLIS = 10;
@@ -82,18 +82,16 @@ public final class RespServer implements AutoCloseable {
     ///
     /// @return the bound address, with the real port if 0 was requested
     /// @throws IOException if the address cannot be bound; the message names it
-    public Address bind(Address address, ChannelFactory<? extends ServerChannel> channels)
-            throws IOException {
-        var bootstrap = new ServerBootstrap().group(loop).channelFactory(channels)
+    public Address bind(Address address, ChannelFactory<? extends ServerChannel> channels,
+            SocketLoops sockets) throws IOException {
+        var bootstrap = sockets.newBootstrap().channelFactory(channels)
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        // Otherwise the next check would close a connection that came after a lost leadership.
-                        checkLeader();
                         // Idle connections stay open, as in Redis; this finds those whose client is gone.
                         KeepAlive.start(channel);
                         if (tls != null) TlsDetector.addTo(channel, tls, PLAIN_REFUSED);
-                        channel.pipeline().addLast(new RespConnection(state));
+                        sockets.addConnection(channel, RespServer.this::newConnection);
                     }
                 });
         var bound = state.clientPort().bind(address, bootstrap);
@@ -102,6 +100,12 @@ public final class RespServer implements AutoCloseable {
                 every(LEADER_CHECK_MILLIS, this::checkLeader));
         loop.execute(() -> state.messages().listen(state.channels()));
         return bound;
+    }
+
+    private RespConnection newConnection() {
+        // Otherwise the next check would close a connection that came after a lost leadership.
+        checkLeader();
+        return new RespConnection(state);
     }
 
     private ScheduledFuture<?> every(long millis, Runnable check) {

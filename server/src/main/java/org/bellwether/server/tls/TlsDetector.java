@@ -49,8 +49,9 @@ public final class TlsDetector extends ByteToMessageDecoder {
     /// does not, its first byte is checked against the settings of that time.
     public static boolean isPlain(Channel channel) {
         var pipeline = channel.pipeline();
-        return pipeline.get(SslHandler.class) == null && pipeline.get(SniHandler.class) == null
-                && pipeline.get(TlsDetector.class) == null;
+        // In the order in which they replace each other, because another thread may do that meanwhile.
+        return pipeline.get(TlsDetector.class) == null && pipeline.get(SniHandler.class) == null
+                && pipeline.get(SslHandler.class) == null;
     }
 
     /// Returns null if the connection has no TLS.

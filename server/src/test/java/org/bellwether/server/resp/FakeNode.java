@@ -23,6 +23,8 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.disk.Folders;
+import org.bellwether.server.connections.ClientSocket;
+import org.bellwether.server.connections.SocketLoops;
 import org.bellwether.server.loop.EventLoops;
 import org.bellwether.server.resp.connection.RespBounds;
 import org.bellwether.server.resp.connection.RespConfig;
@@ -91,7 +93,17 @@ public final class FakeNode implements AutoCloseable {
         this(new FakeStore(Limits.DEFAULT), LOOPBACK, new Setup(config, bounds), loops);
     }
 
-    private record Setup(RespConfig config, RespBounds bounds) {}
+    private record Setup(RespConfig config, RespBounds bounds, int socketLoops) {
+        Setup(RespConfig config, RespBounds bounds) {
+            this(config, bounds, SocketLoops.count());
+        }
+    }
+
+    /// Returns a node whose sockets are on further loops, whatever the number of cores.
+    static FakeNode withSocketLoops(EventLoops.Kind kind) throws Exception {
+        return new FakeNode(new FakeStore(Limits.DEFAULT), LOOPBACK,
+                new Setup(RespConfig.DEFAULT, BOUNDS, 2), EventLoops.open("resp-test", 1, kind));
+    }
 
     private FakeNode(FakeStore store, Address listen, Setup setup, EventLoops loops)
             throws Exception {
@@ -111,7 +123,7 @@ public final class FakeNode implements AutoCloseable {
             var channel = loops.serverChannels().newChannel();
             listening = channel;
             return channel;
-        });
+        }, loops.openSocketLoops(setup.socketLoops()));
     }
 
     public RespClient connect() throws Exception {
@@ -152,7 +164,7 @@ public final class FakeNode implements AutoCloseable {
 
     /// Whether the node reads from the client with this port.
     boolean isRead(int port) {
-        return anyConnection(port, each -> each.channel().config().isAutoRead());
+        return anyConnection(port, each -> ClientSocket.of(each.channel()).isReading());
     }
 
     /// Whether the client with this port must read its replies before the node writes more.
@@ -164,7 +176,7 @@ public final class FakeNode implements AutoCloseable {
     long stoppedConnections() {
         try {
             return loop.submit(() -> server.state().connections().stream()
-                    .filter(each -> !each.channel().config().isAutoRead()).count()).get();
+                    .filter(each -> !ClientSocket.of(each.channel()).isReading()).count()).get();
         } catch (Exception broken) {
             throw new AssertionError(broken);
         }

@@ -31,6 +31,7 @@ import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.Platform;
 import org.bellwether.raft.Membership;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.server.connections.SocketLoops;
 import org.bellwether.server.loop.EventLoops;
 import org.bellwether.server.loop.NettyLoop;
 import org.bellwether.server.resp.connection.RespConfig;
@@ -88,7 +89,8 @@ final class RealNode implements AutoCloseable {
         var _ = halted.thenAccept(started::completeExceptionally);
         loop.execute(() -> node.start(() -> started.complete(null)));
         started.get(FakeNode.HANG.toSeconds(), TimeUnit.SECONDS);
-        address = server.bind(new Address("127.0.0.1", 0), loops.serverChannels());
+        address = server.bind(new Address("127.0.0.1", 0), loops.serverChannels(),
+                loops.openSocketLoops(SocketLoops.count()));
         var store = new StoreFutures(node.store(), loop, Runnable::run);
         FakeNode.await("a leader that is ready", () -> {
             var view = store.node().join();
@@ -117,5 +119,12 @@ final class RealNode implements AutoCloseable {
         loops.close();
         disk.shutdown();
         folder.close();
+    }
+
+    boolean hasReplicatedScript() {
+        return CompletableFuture.supplyAsync(() -> {
+            var stored = node.store().scriptsAfter(0, 0);
+            return stored != null && stored.content().length() > 1_000;
+        }, loops.next()).join();
     }
 }

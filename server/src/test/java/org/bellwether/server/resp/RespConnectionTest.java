@@ -447,6 +447,7 @@ class RespConnectionTest {
         try (var node = new FakeNode("::1");
                 var client = node.connect();
                 var other = node.connect()) {
+            assertEquals("+PONG", other.say("PING"));
             var address = "[::1]:" + other.port();
             var list = (String) client.say("CLIENT LIST");
             assertTrue(list.contains(" addr=" + address + " laddr=[::1]:" + node.address.port()),

@@ -49,7 +49,7 @@ final class ConnectionTimeouts {
             stalledSinceNanos = nowNanos;
         }
         long silence = nowNanos - lastReadNanos;
-        boolean partialRequest = reader.isUnderway() && channel.config().isAutoRead()
+        boolean partialRequest = reader.isUnderway() && connection.socket().isReading()
                 && silence > silenceMax;
         boolean idle = !idleTimeout.isZero() && !connection.hasSubscriptions() && pending.isEmpty()
                 && !connection.writes().stopsReading() && silence > idleTimeout.toNanos();

@@ -108,10 +108,10 @@ final class ReplySender {
             if (replies != null) replies.release();
         } else if (isLast) {
             hasSentLast = true;
-            ctx.writeAndFlush(replies == null ? Unpooled.EMPTY_BUFFER : replies)
-                    .addListener(sent -> gracefulClose.start(ctx.channel(), sent));
+            var sent = ctx.writeAndFlush(replies == null ? Unpooled.EMPTY_BUFFER : replies);
+            connection.socket().whenDone(sent, () -> gracefulClose.start(ctx.channel(), sent));
         } else if (replies != null && replies.readableBytes() > RECOUNTED_BYTES) {
-            ctx.writeAndFlush(replies).addListener(_ -> connection.activate());
+            connection.socket().whenDone(ctx.writeAndFlush(replies), connection::activate);
         } else if (replies != null) {
             var _ = ctx.writeAndFlush(replies, ctx.voidPromise());
         }

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.bellwether.server.connections.ClientConnection;
 import org.bellwether.server.connections.ClientMemory;
 import org.bellwether.server.connections.ClientQuota;
+import org.bellwether.server.connections.ClientSocket;
 import org.bellwether.server.connections.ClientWrites;
 import org.bellwether.server.connections.GracefulClose;
 import org.bellwether.server.connections.LongValueQuota;
@@ -46,6 +47,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private final LongValueQuota longValues;
     private final CeleryDetector celery = new CeleryDetector();
     private @Nullable ChannelHandlerContext context;
+    private @Nullable ClientSocket socket;
     private @Nullable RespWriter writer;
     private @Nullable MessageOrder order;
     private @Nullable Session session;
@@ -78,6 +80,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
+        socket = ClientSocket.of(ctx.channel());
         var out = new RespWriter(ctx.alloc());
         writer = out;
         order = new MessageOrder(out);
@@ -89,6 +92,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         setLimits(session().isAuthenticated());
+        if (server.clientPort().hasStopped()) {
+            close();
+            return;
+        }
         if (server.onOpened(this)) return;
         ending = true;
         out().error("ERR max number of clients reached");
@@ -122,7 +129,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         reader.read(bytes);
         writes.received(reader.isReceivingLargeRequest() ? 0 : reader.heldBytes());
         activate();
-        if (!ending && isFull()) ctx.channel().config().setAutoRead(false);
+        if (!ending && isFull()) socket().setReading(false);
         server.onRead();
     }
 
@@ -315,10 +322,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         sender().send(ending && pending.isEmpty());
         longValues.onRepliesWritten();
         // An ending connection discards what it reads, so that a client that still sends can read the replies.
-        if ((ending || !isFull()) && !ctx.channel().config().isAutoRead()
+        if ((ending || !isFull()) && !socket().isReading()
                 && ctx.channel().isActive()) {
             timeouts.restartSilence();
-            ctx.channel().config().setAutoRead(true);
+            socket().setReading(true);
         }
     }
 
@@ -408,7 +415,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     /// @param idleTimeout zero for none
     void closeIfStale(long nowNanos, Duration idleTimeout) {
         blocking.onSecond();
-        if (blocking.isBlocked() && !channel().config().isAutoRead()) activate();
+        if (blocking.isBlocked() && !socket().isReading()) activate();
         if (timeouts.isExceeded(nowNanos, idleTimeout)) close();
     }
 
@@ -516,6 +523,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     public long idleSeconds(long nowNanos) {
         return (nowNanos - timeouts.lastReadNanos()) / 1_000_000_000;
+    }
+
+    ClientSocket socket() {
+        return initialized(socket);
     }
 
     ChannelHandlerContext context() {
