@@ -6,13 +6,6 @@ pids=()
 work=""
 data=""
 
-need() { # PROGRAM PACKAGE
-  command -v "$1" >/dev/null || {
-    echo "$1 is needed and not installed (Debian: apt install $2)" >&2
-    exit 2
-  }
-}
-
 make_folders() { # DIR NAME
   work="$(mktemp -d "${TMPDIR:-/tmp}/bell-$2.XXXXXX")"
   data="$1/$2-$$"
@@ -46,7 +39,7 @@ await() {
 
 # Builds the program first, so that no waiting time includes the build.
 build_bell() {
-  "$bell_home/bell" version >"$work/build.log" 2>&1 || {
+  "$root/bell" version >"$work/build.log" 2>&1 || {
     cat "$work/build.log" >&2
     exit 1
   }
@@ -56,12 +49,10 @@ bell_http=17401
 bell_peer=17501
 bell_resp=16401
 
-# Starts three new nodes, and sets `leader` to the number of the leader. To start several clusters, change the ports above
-# and $bell_name before each call. $bell_home can name another checkout, whose program then runs.
+# Starts three new nodes, and sets `leader` to the number of the leader.
 bell_name=bellwether
-bell_home="$root"
 start_bell() { # [OPTION OF bell dev …]
-  BELLWETHER_NODE_FLAGS="" "$bell_home/bell" dev --fresh --dir "$data/$bell_name" --http-port $((bell_http + 1)) \
+  BELLWETHER_NODE_FLAGS="" "$root/bell" dev --fresh --dir "$data/$bell_name" --http-port $((bell_http + 1)) \
     --resp-port $((bell_resp + 1)) --peer-port $((bell_peer + 1)) "$@" >"$work/$bell_name.log" 2>&1 &
   pids+=($!)
   leader="$(await bell_leader)"
@@ -69,7 +60,7 @@ start_bell() { # [OPTION OF bell dev …]
 
 # Starts a cluster of one node, which serves Redis clients on $bell_resp.
 start_one_node() { # [OPTION OF bell serve …]
-  "$bell_home/bell" serve --new --dir "$data/$bell_name" --http "127.0.0.1:$bell_http" --peer "127.0.0.1:$bell_peer" \
+  "$root/bell" serve --new --dir "$data/$bell_name" --http "127.0.0.1:$bell_http" --peer "127.0.0.1:$bell_peer" \
     --resp "127.0.0.1:$bell_resp" "$@" >"$work/$bell_name.log" 2>&1 &
   pids+=($!)
   await curl -sf "http://127.0.0.1:$bell_http/readyz" >/dev/null
@@ -84,10 +75,6 @@ spent() { # PID…
   local pid
   for pid in "$@"; do cat "/proc/$pid/stat"; done |
     awk '{ sub(/.*\) /, ""); all += $12 + $13 } END { print all }'
-}
-
-median() { # FILE COLUMN
-  cut -d ' ' -f "$2" "$1" | sort -g | awk '{ all[NR] = $1 } END { print all[int((NR + 1) / 2)] }'
 }
 
 # Lease reads must be switched on for the cluster.
@@ -107,36 +94,8 @@ find_redis() { # PROGRAM PACKAGE
   exit 2
 }
 
-# Starts one primary and two replicas of Redis, all with appendfsync always. Uses $server (redis-server) and $client
-# (redis-cli).
-redis_port=16379
-start_redis() {
-  local i
-  for i in 1 2 3; do
-    run_redis "$i"
-    [ "$i" = 1 ] || await redis_cli "$i" REPLICAOF 127.0.0.1 $((redis_port + 1)) >/dev/null
-  done
-  await redis_replicated >/dev/null
-}
-
-run_redis() { # NUMBER [OPTION …]
-  mkdir -p "$data/redis/r$1"
-  "$server" --port $((redis_port + $1)) --bind 127.0.0.1 --dir "$data/redis/r$1" --save "" --appendonly yes \
-    --appendfsync always --repl-diskless-sync-delay 0 "${@:2}" >"$work/redis$1.log" 2>&1 &
-  pids+=($!)
-}
-
-redis_cli() { # NUMBER ARGUMENT …
-  "$client" -p $((redis_port + $1)) "${@:2}" 2>&1 | grep -v '^Could not connect'
-}
-
-redis_replicated() {
-  [ "$(redis_cli 1 INFO replication | grep -c 'state=online')" = 2 ] && echo yes
-}
-
 # Runs $benchmark (redis-benchmark) once, with values of 128 bytes and random keys out of $keys. Prints
-# "throughput p50 p99", with latencies in milliseconds. $client_options can add TLS and a login.
-client_options=()
+# "throughput p50 p99", with latencies in milliseconds.
 redis_load() { # PORT set|get|hset|… c50|c200|P16 REQUESTS
   local options command value
   printf -v value '%0128d' 0
@@ -162,7 +121,7 @@ redis_load() { # PORT set|get|hset|… c50|c200|P16 REQUESTS
   esac
   # shellcheck disable=SC2086
   "$benchmark" -h 127.0.0.1 -p "$1" -n "$4" -d 128 -r "$keys" $options --csv \
-    ${client_options[@]+"${client_options[@]}"} "${command[@]}" >"$work/run.out" 2>&1 || {
+    "${command[@]}" >"$work/run.out" 2>&1 || {
     cat "$work/run.out" >&2
     return 1
   }

@@ -91,7 +91,7 @@
               <outputDirectory>${project.build.directory}/jmh</outputDirectory>
             </configuration>
           </execution>
-          <!-- For bench/redis.sh. -->
+          <!-- For bench/run. -->
           <execution>
             <id>ratis</id>
             <phase>package</phase>

@@ -1,4 +1,4 @@
-package org.bellwether.bench;
+package org.bellwether.bench.run;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package org.bellwether.bench;
+package org.bellwether.bench.run;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

@@ -1,4 +1,4 @@
-package org.bellwether.bench;
+package org.bellwether.bench.run;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;

@@ -1,0 +1,100 @@
+package org.bellwether.bench.run;
+
+import java.util.List;
+import java.util.ArrayList;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import java.util.regex.Pattern;
+
+/// Three nodes of Bellwether, started as a user does: one with `--new`, and two with `--join`.
+final class BellNodes {
+    static final String MEMORY_LIMIT = "4g";
+    private static final Duration START_MAX = Duration.ofMinutes(2);
+
+    private final Launcher launcher;
+    private final Path bell;
+    private final Path folder;
+    private final int http;
+    private final int resp;
+    private final int peer;
+    /// The first of the ports at which the nodes reach each other.
+    private int advertisedPeer;
+    private final List<Process> processes = new ArrayList<>();
+
+    /// Builds the checkout if necessary, and starts nothing yet.
+    BellNodes(Launcher launcher, Path checkout) {
+        this.launcher = launcher;
+        this.bell = checkout.resolve("bell");
+        this.folder = launcher.newFolder();
+        this.http = launcher.newPorts();
+        this.resp = launcher.newPorts();
+        this.peer = launcher.newPorts();
+        this.advertisedPeer = peer;
+        launcher.run(bell, "version");
+    }
+
+    /// Puts a delay between the nodes. Called before they start.
+    void setRoundTrip(Duration time) {
+        advertisedPeer = launcher.newPorts();
+        var routes = IntStream.range(0, 3).mapToObj(i -> advertisedPeer + i + ":" + (peer + i));
+        var proxy = launcher.start(Peers.java(), DelayProxy.class.getName(), time.toMillis(),
+                routes.toList());
+        BenchCluster.await("the proxy", START_MAX, () -> proxy.output().contains("ready"));
+    }
+
+    ServerGroup startAll(String name) {
+        for (int node = 0; node < 3; node++)
+            processes.add(start(node, node == 0 ? List.of("--new") : List.of("--join", at(http))));
+        BenchCluster.await("three voters", START_MAX, () -> launcher
+                .run(bell, "status", "--json", "--node", at(http))
+                .split("\"voter\": ?true", -1).length == 4);
+        return new ServerGroup(name, resp, List.copyOf(processes), List.of(), true);
+    }
+
+    /// Starts a node, and returns when it has answered a linearizable read.
+    Process start(int node, List<String> how) {
+        var program = launcher.start(bell, "serve", how, "--dir", folder.resolve("n" + node),
+                "--memory-limit", MEMORY_LIMIT, "--http", at(http + node), "--resp",
+                at(resp + node),
+                "--peer", at(peer + node), "--advertise-peer", at(advertisedPeer + node));
+        BenchCluster.await("a node", START_MAX, () -> {
+            if (!program.process().isAlive()) throw new IllegalStateException(program.output());
+            return RedisLine.answers(resp + node, "EXISTS", "absent").equals(":0");
+        });
+        return program.process();
+    }
+
+    /// Stops the last node, and returns the time from its next start until it serves.
+    Duration restartReplica() {
+        var old = processes.removeLast();
+        old.destroy();
+        old.onExit().join();
+        long began = System.nanoTime();
+        processes.add(start(2, List.of()));
+        return Duration.ofNanos(System.nanoTime() - began);
+    }
+
+    /// Requires TLS and logins, and returns the nodes for a user with a prefix.
+    ServerGroup secure(ServerGroup open) {
+        var admin = List.of("--node", at(http), "--timeout", "30s");
+        launcher.run(bell, "secure", "--require", admin);
+        var password = Pattern.compile("password (\\S+)")
+                .matcher(launcher.run(bell, "user", "add", "bench", "--prefix", "key:", admin));
+        if (!password.find()) throw new IllegalStateException("`bell user add` shows no password");
+        // A link that was dialed again may have moved the leadership.
+        launcher.run(bell, "transfer", "n1", admin);
+        return new ServerGroup(open.name(), resp, open.processes(),
+                List.of("--tls", "--cacert", folder.resolve("n0/ca.pem").toString(), "--user",
+                        "bench", "-a", password.group(1)),
+                true);
+    }
+
+    int httpPort() {
+        return http;
+    }
+
+    private static String at(int port) {
+        return "127.0.0.1:" + port;
+    }
+}

@@ -1,0 +1,138 @@
+package org.bellwether.bench.run;
+
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Collections;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.File;
+import java.time.Duration;
+import java.net.ServerSocket;
+import java.net.InetAddress;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import java.util.stream.IntStream;
+import java.util.regex.Pattern;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+/// Starts the programs of one part of the run, each with a log in a folder of its own. Closing it ends
+/// them and deletes the folder.
+final class Launcher implements AutoCloseable {
+    private static final Duration HANG = Duration.ofMinutes(5);
+    private static final int PORTS_PER_BLOCK = 4;
+
+    private final Path folder;
+    private final List<Process> started = Collections.synchronizedList(new ArrayList<>());
+    private final Thread onInterrupt = new Thread(this::cleanUp);
+    /// Below the ports that the system gives to clients.
+    private int nextPort = 21_000;
+
+    Launcher(Path parent) {
+        try {
+            this.folder = Files.createTempDirectory(Files.createDirectories(parent), "run-");
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        Runtime.getRuntime().addShutdownHook(onInterrupt);
+    }
+
+    static boolean isInstalled(String program) {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .anyMatch(each -> Files.isExecutable(Path.of(each, program)));
+    }
+
+    /// Returns a new, empty folder.
+    Path newFolder() {
+        try {
+            return Files.createTempDirectory(folder, "data-");
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /// Returns the first of four free ports.
+    int newPorts() {
+        while (!IntStream.range(nextPort, nextPort + PORTS_PER_BLOCK).allMatch(Launcher::isFree))
+            nextPort += PORTS_PER_BLOCK;
+        nextPort += PORTS_PER_BLOCK;
+        return nextPort - PORTS_PER_BLOCK;
+    }
+
+    private static boolean isFree(int port) {
+        try (var _ = new ServerSocket(port, 0, InetAddress.getLoopbackAddress())) {
+            return true;
+        } catch (IOException taken) {
+            return false;
+        }
+    }
+
+    /// A process with the file that gets its output.
+    record Program(Process process, Path log) {
+        String output() {
+            try {
+                return Files.readString(log, ISO_8859_1);
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
+    }
+
+    /// @param words a list among them stands for its elements
+    Program start(Object... words) {
+        var command = Stream.of(words)
+                .flatMap(word -> word instanceof List<?> list ? list.stream() : Stream.of(word))
+                .map(String::valueOf).toList();
+        try {
+            var log = Files.createTempFile(folder, "output-", ".log");
+            var builder = new ProcessBuilder(command).directory(folder.toFile())
+                    .redirectErrorStream(true).redirectOutput(log.toFile());
+            // Each checkout chooses the flags of its own nodes.
+            builder.environment().remove("BELLWETHER_NODE_FLAGS");
+            var process = builder.start();
+            started.add(process);
+            return new Program(process, log);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /// Runs a program to its end, and returns its output.
+    ///
+    /// @throws IllegalStateException if it fails or hangs
+    String run(Object... words) {
+        var program = start(words);
+        var process = program.process.onExit()
+                .completeOnTimeout(program.process, HANG.toSeconds(), TimeUnit.SECONDS).join();
+        if (!process.isAlive() && process.exitValue() == 0) return program.output();
+        process.destroyForcibly();
+        throw new IllegalStateException(words[0] + " has failed: " + program.output());
+    }
+
+    /// Returns the first version number in the output of a command.
+    String version(Object... words) {
+        var found = Pattern.compile("[0-9]+\\.[0-9]+\\.[0-9]+").matcher(run(words));
+        return found.find() ? found.group() : "";
+    }
+
+    @Override
+    public void close() {
+        Runtime.getRuntime().removeShutdownHook(onInterrupt);
+        cleanUp();
+    }
+
+    private void cleanUp() {
+        for (var process : List.copyOf(started)) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly().onExit().join();
+        }
+        try (var files = Files.walk(folder)) {
+            for (var file : files.sorted(Comparator.reverseOrder()).toList())
+                Files.delete(file);
+        } catch (IOException failed) {
+            System.err.println("cannot delete " + folder + ": " + failed);
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package org.bellwether.bench.run;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/// One kind of work that a client gives to a system.
+record Load(String name, Generator generator) {
+    interface Generator {
+        /// @param requests how many fit into the time, as far as the last turn tells
+        Speed run(ServerGroup servers, Duration time, int requests) throws IOException;
+    }
+
+    /// What the client has seen.
+    ///
+    /// @param p99Millis NaN if it measures no latencies
+    record Speed(long requests, double perSecond, double p99Millis) {}
+}

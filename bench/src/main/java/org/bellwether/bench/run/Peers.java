@@ -1,0 +1,106 @@
+package org.bellwether.bench.run;
+
+import java.util.List;
+import java.util.ArrayList;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
+
+/// Starts three servers of each system that Bellwether is compared with.
+final class Peers {
+    private static final Duration START_MAX = Duration.ofMinutes(1);
+    private static final String HOST = "127.0.0.1";
+
+    private final Launcher launcher;
+
+    Peers(Launcher launcher) {
+        this.launcher = launcher;
+    }
+
+    /// Returns the command that runs a class of the benchmarks.
+    static List<String> java() {
+        return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx2g",
+                "-XX:+UseG1GC", "-XX:+UseCompactObjectHeaders",
+                "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "-cp",
+                System.getProperty("java.class.path"));
+    }
+
+    /// @param program `redis-server` or `valkey-server`
+    /// @param sync    the value of `appendfsync`
+    ServerGroup redis(String name, String program, String sync) {
+        return primaryWithReplicas(name, List.of(program, "--save", "", "--appendonly", "yes",
+                "--appendfsync", sync, "--repl-diskless-sync-delay", "0"));
+    }
+
+    ServerGroup kvrocks(String name) {
+        return primaryWithReplicas(name, List.of("kvrocks", "--rocksdb.write_options.sync", "yes"));
+    }
+
+    private ServerGroup primaryWithReplicas(String name, List<String> command) {
+        int port = launcher.newPorts();
+        var processes = new ArrayList<Process>();
+        for (int i = 0; i < 3; i++) {
+            int own = port + i;
+            processes.add(launcher
+                    .start(command, "--port", own, "--bind", HOST, "--dir", launcher.newFolder())
+                    .process());
+            var first = i == 0
+                    ? new String[]{"PING"}
+                    : new String[]{"SLAVEOF", HOST, Integer.toString(port)};
+            BenchCluster.await(name, START_MAX,
+                    () -> RedisLine.answers(own, first).startsWith("+"));
+        }
+        BenchCluster.await("the replicas of " + name, START_MAX,
+                () -> IntStream.of(port + 1, port + 2).allMatch(each -> RedisLine
+                        .answers(each, "INFO", "replication").contains("master_link_status:up")));
+        return new ServerGroup(name, port, processes, List.of(), false);
+    }
+
+    ServerGroup ratis(String name) {
+        int peer = launcher.newPorts();
+        int resp = launcher.newPorts();
+        var nodes = IntStream.rangeClosed(1, 3).mapToObj(i -> launcher.start(java(),
+                "org.bellwether.bench.ratis.RatisNode", i, launcher.newFolder(), peer, resp,
+                "netty"))
+                .toList();
+        int leader = leaderAmong(name, nodes, "leads");
+        return new ServerGroup(name, resp + 1 + leader, leaderFirst(nodes, leader), List.of(),
+                true);
+    }
+
+    ServerGroup etcd(String name) {
+        int client = launcher.newPorts();
+        int peer = launcher.newPorts();
+        var cluster = IntStream.range(0, 3).mapToObj(i -> "e" + i + "=" + url(peer + i))
+                .collect(Collectors.joining(","));
+        var nodes = IntStream.range(0, 3)
+                .mapToObj(i -> launcher.start("etcd", "--name", "e" + i, "--data-dir",
+                        launcher.newFolder(), "--listen-client-urls", url(client + i),
+                        "--advertise-client-urls", url(client + i), "--listen-peer-urls",
+                        url(peer + i), "--initial-advertise-peer-urls", url(peer + i),
+                        "--initial-cluster", cluster))
+                .toList();
+        int leader = leaderAmong(name, nodes, "became leader");
+        BenchCluster.await(name, START_MAX,
+                () -> nodes.get(leader).output().contains("ready to serve client requests"));
+        return new ServerGroup(name, client + leader, leaderFirst(nodes, leader), List.of(), false);
+    }
+
+    static String url(int port) {
+        return "http://" + HOST + ":" + port;
+    }
+
+    private static int leaderAmong(String name, List<Launcher.Program> nodes, String logLine) {
+        Predicate<Launcher.Program> leads = node -> node.output().contains(logLine);
+        BenchCluster.await("a leader of " + name, START_MAX, () -> nodes.stream().anyMatch(leads));
+        return nodes.indexOf(nodes.stream().filter(leads).findFirst().orElseThrow());
+    }
+
+    private static List<Process> leaderFirst(List<Launcher.Program> nodes, int leader) {
+        return IntStream.range(0, 3).mapToObj(i -> nodes.get((leader + i) % 3).process()).toList();
+    }
+}

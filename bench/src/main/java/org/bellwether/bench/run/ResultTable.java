@@ -1,0 +1,48 @@
+package org.bellwether.bench.run;
+
+import java.util.List;
+import java.util.Locale;
+
+/// A table in Markdown: a column of names, and columns of figures.
+final class ResultTable {
+    private final StringBuilder text = new StringBuilder();
+
+    ResultTable(List<String> heads) {
+        add(heads);
+        text.append("|---|").append("---:|".repeat(heads.size() - 1)).append('\n');
+    }
+
+    ResultTable(String... heads) {
+        this(List.of(heads));
+    }
+
+    ResultTable add(List<String> cells) {
+        text.append('|').append(String.join("|", cells)).append("|\n");
+        return this;
+    }
+
+    ResultTable add(String... cells) {
+        return add(List.of(cells));
+    }
+
+    static String whole(double figure) {
+        return format("%,.0f", figure);
+    }
+
+    static String tenths(double figure) {
+        return format("%.1f", figure);
+    }
+
+    static String hundredths(double figure) {
+        return format("%.2f", figure);
+    }
+
+    private static String format(String pattern, double figure) {
+        return Double.isNaN(figure) ? "–" : String.format(Locale.ROOT, pattern, figure);
+    }
+
+    @Override
+    public String toString() {
+        return text.toString().stripTrailing();
+    }
+}

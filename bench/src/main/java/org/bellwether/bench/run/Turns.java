@@ -1,0 +1,112 @@
+package org.bellwether.bench.run;
+
+import java.util.List;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Collections;
+import java.util.HashMap;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import java.util.stream.DoubleStream;
+
+/// Gives loads to systems in turns, so that a change in the machine's speed meets all of them alike.
+/// Each round begins with another system. A result is the median of the rounds.
+final class Turns {
+    private static final int FIRST_REQUESTS = 2_000;
+    private static final int WARM_UP_PASSES_MAX = 6;
+    /// A system is warm if its compiler took less than this share of a pass.
+    private static final double COMPILING_SHARE = 0.1;
+
+    private final RunOptions options;
+    private final Map<ServerGroup, List<Load>> loads = new LinkedHashMap<>();
+    private final Map<Turn, List<Sample>> samples = new HashMap<>();
+    private final Map<Turn, Double> lastRates = new HashMap<>();
+
+    private record Turn(ServerGroup servers, Load load) {}
+
+    /// @param micros     processor time of all three servers for one request
+    /// @param loopMicros that of the leader's event loop or main thread
+    record Sample(double perSecond, double p99Millis, double micros, double loopMicros) {}
+
+    Turns(RunOptions options) {
+        this.options = options;
+    }
+
+    /// Adds a system, and warms it up.
+    void add(ServerGroup servers, List<Load> itsLoads) throws IOException {
+        loads.put(servers, itsLoads);
+        for (int pass = 0; pass < (servers.compiles() ? WARM_UP_PASSES_MAX : 1); pass++) {
+            System.err.println("warming up " + servers.name());
+            var compiled = servers.compilerTime();
+            long began = System.nanoTime();
+            for (var load : itsLoads)
+                measure(new Turn(servers, load),
+                        pass == 0 ? Duration.ofMillis(300) : options.turn());
+            long compiling = servers.compilerTime().minus(compiled).toNanos();
+            if (pass > 1 && compiling < COMPILING_SHARE * (System.nanoTime() - began)) break;
+        }
+    }
+
+    void run() throws IOException {
+        var order = new ArrayList<>(loads.keySet());
+        var all = loads.values().stream().flatMap(List::stream).distinct().toList();
+        for (int round = 1; round <= options.rounds(); round++) {
+            for (var load : all) {
+                for (var servers : order) {
+                    if (!loads.getOrDefault(servers, List.of()).contains(load)) continue;
+                    var turn = new Turn(servers, load);
+                    var sample = measure(turn, options.turn());
+                    samples.computeIfAbsent(turn, _ -> new ArrayList<>()).add(sample);
+                    System.err.printf(Locale.ROOT,
+                            "round %d, %s, %s: %.0f/s, p99 %.1f ms, processor %.1f us, loop %.1f us%n",
+                            round, load.name(), servers.name(), sample.perSecond, sample.p99Millis,
+                            sample.micros, sample.loopMicros);
+                }
+            }
+            Collections.rotate(order, -Math.ceilDiv(order.size(), options.rounds()));
+        }
+    }
+
+    private Sample measure(Turn turn, Duration time) throws IOException {
+        var servers = turn.servers;
+        var rate = lastRates.get(turn);
+        int requests = rate == null ? FIRST_REQUESTS : (int) (rate * time.toMillis() / 1_000);
+        var processorBefore = servers.processorTime();
+        var loopBefore = servers.loopTime();
+        var speed = turn.load.generator().run(servers, time, requests);
+        servers.awaitQuiet();
+        lastRates.put(turn, speed.perSecond());
+        return new Sample(speed.perSecond(), speed.p99Millis(),
+                servers.processorTime().minus(processorBefore).toNanos() / 1e3 / speed.requests(),
+                servers.loopTime().minus(loopBefore).toNanos() / 1e3 / speed.requests());
+    }
+
+    /// Returns NaN if the system did not get this load.
+    double median(ServerGroup servers, Load load, ToDoubleFunction<Sample> figure) {
+        return median(samplesOf(servers, load).stream().mapToDouble(figure));
+    }
+
+    /// Returns the median of the ratios within each round.
+    double ratio(ServerGroup servers, ServerGroup base, Load load,
+            ToDoubleFunction<Sample> figure) {
+        var ours = samplesOf(servers, load);
+        var theirs = samplesOf(base, load);
+        return median(IntStream.range(0, Math.min(ours.size(), theirs.size())).mapToDouble(
+                i -> figure.applyAsDouble(ours.get(i)) / figure.applyAsDouble(theirs.get(i))));
+    }
+
+    private List<Sample> samplesOf(ServerGroup servers, Load load) {
+        return samples.getOrDefault(new Turn(servers, load), List.of());
+    }
+
+    static double median(DoubleStream values) {
+        var sorted = values.sorted().toArray();
+        return sorted.length == 0
+                ? Double.NaN
+                : (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+    }
+}

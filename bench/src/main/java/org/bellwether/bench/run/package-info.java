@@ -1,0 +1,5 @@
+/// `bench/run`: measures Bellwether beside its peers, and writes `bench/RESULTS.md` with its charts.
+@NullMarked
+package org.bellwether.bench.run;
+
+import org.jspecify.annotations.NullMarked;
