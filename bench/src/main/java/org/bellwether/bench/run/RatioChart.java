@@ -32,11 +32,12 @@ final class RatioChart {
         for (var each : ratios.entrySet()) {
             double ratio = each.getValue();
             svg.append(
-                    format("""
-                            <text x="%d" y="%d" text-anchor="end">%s</text>
-                            <rect x="%d" y="%d" width="%.0f" height="14" fill="#2166ac"/>
-                            <text x="%.0f" y="%d" stroke="#fff" stroke-width="4" paint-order="stroke">%.2f</text>
-                            """,
+                    String.format(Locale.ROOT,
+                            """
+                                    <text x="%d" y="%d" text-anchor="end">%s</text>
+                                    <rect x="%d" y="%d" width="%.0f" height="14" fill="#2166ac"/>
+                                    <text x="%.0f" y="%d" stroke="#fff" stroke-width="4" paint-order="stroke">%.2f</text>
+                                    """,
                             BARS_AT - 8, y + 12, escape(each.getKey()), BARS_AT, y, unit * ratio,
                             BARS_AT + unit * ratio + 6, y + 12, ratio));
             y += ROW;
