@@ -35,8 +35,6 @@ final class Database {
     private static final int BUFFERS_PER_MEMTABLE = 5;
     /// A buffer may be as large as this fraction of the row cache, which follows the spare heap.
     private static final int BUFFER_SHARE = 8;
-    /// Two buffers stay well below [Backlog#BYTES_MAX].
-    private static final long BUFFER_BYTES_MAX = 40 << 20;
 
     /// A larger buffer goes to RocksDB as a [NativeBatch].
     private static final long HEAP_BATCH_BYTES_MAX = 24 << 20;
@@ -226,9 +224,11 @@ final class Database {
     /// most of RocksDB's work. A nearly full disk must not get that much at once.
     private long bufferBytes() {
         long least = config.memtableBytes() / BUFFERS_PER_MEMTABLE;
+        // Two buffers stay well below the limit of the backlog.
+        long most = config.memtableBytes() + config.memtableBytes() / 4;
         return pace.hasLittleSpace()
                 ? least
-                : Math.max(least, Math.min(config.rowBytes() / BUFFER_SHARE, BUFFER_BYTES_MAX));
+                : Math.clamp(config.rowBytes() / BUFFER_SHARE, least, most);
     }
 
     /// Passes all commits so far to the thread that writes them.

@@ -40,7 +40,8 @@ class OverloadTest {
     private static final Duration HANGING = Duration.ofSeconds(60);
     /// Between two checks of a condition, so that they leave the processor to RocksDB.
     private static final long POLL_NANOS = 100_000;
-    private static final RocksConfig SMALL = KilledWriter.small();
+    /// A small row cache keeps the buffers of commits small, too.
+    private static final RocksConfig SMALL = KilledWriter.small().withRowBytes(64 << 10);
     /// About 10 MB in rows of 1,000 bytes, several times the memory that [#SMALL] allows.
     private static final int KEYS = 10_000;
 
