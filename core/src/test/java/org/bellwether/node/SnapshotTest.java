@@ -226,7 +226,8 @@ class SnapshotTest {
         }
     }
 
-    /// The receiver keeps the parts that it has, so only the lost part is sent again.
+    /// The receiver keeps the parts that it has, so only the lost part and those on their way behind it are
+    /// sent again.
     @Test
     void interruptedTransferContinuesAtTheLostPart() throws Exception {
         try (var cluster = cluster(1)) {
@@ -246,8 +247,10 @@ class SnapshotTest {
             await("the new node to catch up", () -> newNode.view().notReady() == null);
             assertEquals(1, transfers.size());
             assertTrue(sent.size() > 10, sent::toString);
-            sent.forEach((part, times) -> assertEquals(part == 5 ? 3 : 1, times,
-                    () -> "part " + part));
+            assertEquals(3, sent.get(5));
+            assertEquals(3, sent.get(6), "several parts are on their way");
+            sent.forEach((part, times) -> assertTrue(times == 1 || part >= 5 && part < 10,
+                    () -> "part " + part + " was sent " + times + " times"));
             for (int i = 200; i < 400; i++)
                 assertHolds(newNode, i);
         }
