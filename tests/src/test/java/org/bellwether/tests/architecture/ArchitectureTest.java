@@ -121,7 +121,8 @@ class ArchitectureTest {
                     "log", "disk",
                     "raft", "api").outside(JDK, SLF4J),
             module("node.state")
-                    .uses("node.log", "node.requests", "node.context", "node.config", "node.loop",
+                    .uses("request",
+                            "node.log", "node.requests", "node.context", "node.config", "node.loop",
                             "transport", "machine", "machine.keyspace", "machine.tree", "storage",
                             "raft", "api")
                     .outside(JDK, SLF4J),
