@@ -37,9 +37,6 @@ final class RedisComparison {
 
     void measure(ResultPage page) throws IOException {
         var peers = new Peers(launcher);
-        var ours = add(new BellNodes(launcher, options.home()).startAll("Bellwether"), loads);
-        var redis = add(peers.redis("Redis", "redis-server", "always"), loads);
-        var others = startOthers(peers);
         var secureNodes = new BellNodes(launcher, options.home());
         var open = secureNodes.startAll("Bellwether with TLS");
         RedisLoads.fillKeys(open, 0, RedisLoads.KEYS);
@@ -50,6 +47,9 @@ final class RedisComparison {
         new RedisLoads(launcher).set(RedisLoads.Clients.PIPELINED, RedisLoads.KEYS).generator()
                 .run(ratis, options.turn(), 3 * RedisLoads.KEYS);
         turns.add(ratis, plain);
+        var others = startOthers(peers);
+        var redis = add(peers.redis("Redis", "redis-server", "always"), loads);
+        var ours = add(new BellNodes(launcher, options.home()).startAll("Bellwether"), loads);
         turns.run();
 
         page.put("redis", launcher.version("redis-server", "--version"));
@@ -65,11 +65,6 @@ final class RedisComparison {
 
     private List<ServerGroup> startOthers(Peers peers) throws IOException {
         var others = new ArrayList<ServerGroup>();
-        var against = options.against();
-        if (against != null) {
-            var commit = BenchRun.commitOf(launcher, against);
-            others.add(add(new BellNodes(launcher, against).startAll(commit), loads));
-        }
         // The last load has `WAIT`.
         var withoutWait = loads.subList(0, loads.size() - 1);
         if (Launcher.isInstalled("valkey-server")) {
@@ -78,11 +73,19 @@ final class RedisComparison {
         }
         if (Launcher.isInstalled("kvrocks")) {
             var name = "Kvrocks " + launcher.version("kvrocks", "--version");
-            others.add(add(peers.kvrocks(name),
-                    withoutWait.stream().filter(load -> !load.name().startsWith("BullMQ"))
-                            .toList()));
+            var kvrocks = peers.kvrocks(name);
+            RedisLoads.fillKeys(kvrocks, 0, RedisLoads.KEYS);
+            RedisLoads.fillCollections(kvrocks);
+            turns.addAccepted(kvrocks, withoutWait.stream()
+                    .filter(load -> !load.name().startsWith("BullMQ")).toList());
+            others.add(kvrocks);
         }
         others.add(add(peers.redis("Redis, `everysec`", "redis-server", "everysec"), withoutWait));
+        var against = options.against();
+        if (against != null) {
+            var commit = BenchRun.commitOf(launcher, against);
+            others.addFirst(add(new BellNodes(launcher, against).startAll(commit), loads));
+        }
         return others;
     }
 

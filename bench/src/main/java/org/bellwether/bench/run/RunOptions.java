@@ -31,7 +31,7 @@ record RunOptions(Path home, @Nullable Path against, Set<Part> parts, int rounds
             wrk, and node with npm for BullMQ.""";
 
     enum Part {
-        REDIS, HTTP, SIZE, DISTANCE, FAILOVER, START
+        START, DISTANCE, FAILOVER, HTTP, REDIS, SIZE
     }
 
     /// @throws IllegalArgumentException with a message for the user

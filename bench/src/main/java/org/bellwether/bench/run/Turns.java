@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.stream.DoubleStream;
 /// Each round begins with another system. A result is the median of the rounds.
 final class Turns {
     private static final int FIRST_REQUESTS = 2_000;
+    private static final Duration FIRST_TURN = Duration.ofMillis(300);
     private static final int WARM_UP_PASSES_MAX = 6;
     /// A system is warm if its compiler took less than this share of a pass.
     private static final double COMPILING_SHARE = 0.1;
@@ -36,6 +38,21 @@ final class Turns {
         this.options = options;
     }
 
+    /// Adds a peer with those of the loads whose commands it accepts.
+    void addAccepted(ServerGroup servers, List<Load> offered) throws IOException {
+        var accepted = new ArrayList<Load>();
+        for (var load : offered) {
+            try {
+                measure(new Turn(servers, load), FIRST_TURN);
+                accepted.add(load);
+            } catch (IllegalStateException refused) {
+                System.err.println(servers.name() + " gets no " + load.name() + ": "
+                        + refused.getMessage());
+            }
+        }
+        loads.put(servers, accepted);
+    }
+
     /// Adds a system, and warms it up.
     void add(ServerGroup servers, List<Load> itsLoads) throws IOException {
         loads.put(servers, itsLoads);
@@ -45,7 +62,7 @@ final class Turns {
             long began = System.nanoTime();
             for (var load : itsLoads)
                 measure(new Turn(servers, load),
-                        pass == 0 ? Duration.ofMillis(300) : options.turn());
+                        pass == 0 ? FIRST_TURN : options.turn());
             long compiling = servers.compilerTime().minus(compiled).toNanos();
             if (pass > 1 && compiling < COMPILING_SHARE * (System.nanoTime() - began)) break;
         }
@@ -53,7 +70,8 @@ final class Turns {
 
     void run() throws IOException {
         var order = new ArrayList<>(loads.keySet());
-        var all = loads.values().stream().flatMap(List::stream).distinct().toList();
+        // The longest list has all loads, in their order.
+        var all = Collections.max(loads.values(), Comparator.comparingInt(List::size));
         for (int round = 1; round <= options.rounds(); round++) {
             for (var load : all) {
                 for (var servers : order) {
