@@ -10,7 +10,7 @@ record Load(String name, Generator generator) {
         Speed run(ServerGroup servers, Duration time, int requests) throws IOException;
     }
 
-    /// What the client has seen.
+    /// The result of one turn, as the client has measured it.
     ///
     /// @param p99Millis NaN if it measures no latencies
     record Speed(long requests, double perSecond, double p99Millis) {}
