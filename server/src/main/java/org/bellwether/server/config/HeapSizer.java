@@ -19,6 +19,8 @@ public final class HeapSizer {
     private static final int BUSY_PERCENT_MIN = 60;
     private static final int BUSY_PERCENT_MAX = 90;
     private static final long BUSY_FREE_BYTES = 256 << 20;
+    /// A node with a smaller heap would exceed its memory limit if it always used all of it.
+    private static final long HEAP_BYTES_MIN = 512 << 20;
     private static final Duration CHECK_EVERY = Duration.ofSeconds(2);
     /// A node is busy from this many collections between two checks on.
     private static final int BUSY_COLLECTIONS = 2;
@@ -32,6 +34,7 @@ public final class HeapSizer {
 
     /// Starts a thread that sizes the heap of this process.
     public static void start() {
+        if (Runtime.getRuntime().maxMemory() < HEAP_BYTES_MIN) return;
         Thread.ofPlatform().daemon().name("heap").start(() -> {
             try {
                 new HeapSizer().run();
