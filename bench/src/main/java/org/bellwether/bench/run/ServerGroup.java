@@ -35,11 +35,6 @@ record ServerGroup(String name, int port, List<Process> processes, List<String> 
         return compiles ? threadTime(leader, "node-") : timeOf(main);
     }
 
-    /// Returns the processor time of the leader's optimizing compiler.
-    Duration compilerTime() {
-        return threadTime(processes.getFirst(), "C2 Compiler");
-    }
-
     private static Duration threadTime(Process process, String namePrefix) {
         try (var threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
             return threads.filter(thread -> read(thread.resolve("comm")).startsWith(namePrefix))

@@ -19,9 +19,10 @@ import java.util.stream.DoubleStream;
 final class Turns {
     private static final int FIRST_REQUESTS = 2_000;
     private static final Duration FIRST_TURN = Duration.ofMillis(300);
-    private static final int WARM_UP_PASSES_MAX = 6;
-    /// A system is warm if its compiler took less than this share of a pass.
-    private static final double COMPILING_SHARE = 0.1;
+    /// The same for every JVM. The time of its compiler does not show whether it is warm, because the
+    /// compiler of a busy node yields to the requests.
+    private static final int WARM_UP_PASSES = 6;
+    private static final Duration WARM_UP_TURN = Duration.ofSeconds(1);
 
     private final RunOptions options;
     private final Map<ServerGroup, List<Load>> loads = new LinkedHashMap<>();
@@ -56,15 +57,10 @@ final class Turns {
     /// Adds a system, and warms it up.
     void add(ServerGroup servers, List<Load> itsLoads) throws IOException {
         loads.put(servers, itsLoads);
-        for (int pass = 0; pass < (servers.compiles() ? WARM_UP_PASSES_MAX : 1); pass++) {
-            System.err.println("warming up " + servers.name());
-            var compiled = servers.compilerTime();
-            long began = System.nanoTime();
+        System.err.println("warming up " + servers.name());
+        for (int pass = 0; pass < (servers.compiles() ? WARM_UP_PASSES : 1); pass++) {
             for (var load : itsLoads)
-                measure(new Turn(servers, load),
-                        pass == 0 ? FIRST_TURN : options.turn());
-            long compiling = servers.compilerTime().minus(compiled).toNanos();
-            if (pass > 1 && compiling < COMPILING_SHARE * (System.nanoTime() - began)) break;
+                measure(new Turn(servers, load), pass == 0 ? FIRST_TURN : WARM_UP_TURN);
         }
     }
 
