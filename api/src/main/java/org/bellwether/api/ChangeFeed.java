@@ -1,5 +1,7 @@
 package org.bellwether.api;
 
+import java.util.function.Consumer;
+
 /// The changes that this node applies.
 ///
 /// *Threads.* As in [KeyValueStore]: everything is called on the node's event loop.
@@ -18,6 +20,10 @@ public interface ChangeFeed {
         return 0;
     }
 
+    /// Tells the listener the cluster's settings now, and whenever they change: before the changes of
+    /// the next log entry are collected. It may add and remove followers.
+    default void followSettings(Consumer<? super Settings> listener) {}
+
     /// Receives changes. It must not write to the store from these methods. If one of them throws, the node stops.
     interface Follower {
         /// One key of database 0 was changed. A key that holds a collection counts as absent.
@@ -25,6 +31,9 @@ public interface ChangeFeed {
 
         /// A key of any type and in any database was changed. This includes the changes that [#changed] reports.
         default void happened(KeyEvent event) {}
+
+        /// An absent key was created. This comes before the event of the command.
+        default void created(int database, Bytes key) {}
 
         /// All keys of one database were deleted, or exchanged with those of another one. For database 0, [#cleared] or
         /// [#jumped] is called too.

@@ -181,4 +181,15 @@ public interface KeyValueStore {
     default long writeDelayNanos() {
         return 0;
     }
+
+    /// Returns the cluster's settings, as far as this node has applied them. A [SettingsEdit] changes
+    /// them.
+    default Settings settings() {
+        return Settings.DEFAULT;
+    }
+
+    /// Returns figures about the keys; null if this store has none.
+    default @Nullable KeyStatistics statistics() {
+        return null;
+    }
 }

@@ -98,14 +98,17 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int RESP_UNSENT_BYTES_MAX = 16 * 1024 * 1024;
     /// Scans of Redis clients that one node can continue.
     public static final int RESP_CURSORS_MAX = 4_096;
-    /// Channels and patterns that one Redis client can subscribe to.
+    /// Channels and patterns that a Redis client can subscribe to on any node, if their names are
+    /// short. The limit is half of the memory for clients.
     public static final int RESP_SUBSCRIPTIONS_MAX = 4_096;
+
+    /// The names of those channels and patterns, together.
+    public static final int RESP_SUBSCRIPTION_BYTES_MAX = 1024 * 1024;
+
     /// Names under which Redis clients ask for the leader, and under which they are told about a new one.
     public static final int RESP_MASTER_NAMES_MAX = 16;
-    /// Names of the channels and patterns of one client, and the tables that some patterns need, together.
-    public static final int RESP_SUBSCRIPTION_BYTES_MAX = 1024 * 1024;
     /// Memory that one subscription takes in addition to its name.
-    public static final int RESP_SUBSCRIPTION_BYTES = 400;
+    public static final int RESP_SUBSCRIPTION_BYTES = 640;
     /// Different patterns of all Redis clients of one port. The event loop compares every message with each of them. A
     /// pattern counts once more for every 64 wildcards and bytes between its literal ends.
     public static final int RESP_PATTERNS_MAX = 16_384;
@@ -231,6 +234,9 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final long SCRIPT_CACHE_BYTES_MAX = 64L * 1024 * 1024;
     /// After this much work of programs, a node starts no other in the same turn of its loop.
     public static final int TURN_PROGRAM_STEPS = 200_000;
+    /// Keys that one log entry evicts.
+    public static final int EVICTED_KEYS_MAX = 2_048;
+
     /// Expired keys that one log entry removes, and that [Read.Size] subtracts.
     public static final int DUE_KEYS_MAX = 256;
     /// Largest distance of an expiry time from 1970, or from the present, that every version of the state machine's rules
@@ -244,6 +250,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final Duration BATCH_WAIT = Duration.ofMillis(1);
     /// How long the leader delays the news of a commit, so that the next batch can carry it.
     public static final Duration COMMIT_NEWS_WAIT = Duration.ofMillis(1);
+    private static final Refusal EMPTY_KEY = new Refusal.Malformed("the key is empty");
     private static final int NAME_CHARS_MAX = 64;
     private static final int HEAP_PER_PART = 2_000;
     /// Memory of a waiting write beside its bytes, rounded up.
@@ -320,6 +327,11 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static boolean isSmallHeap(long heapBytes) {
         // Some garbage collectors report less than the heap that they were given.
         return heapBytes < HEAP_BYTES_MIN / 8 * 7;
+    }
+
+    /// Returns limits that allow the empty key, and no more keys and no longer values than these.
+    public Limits withEmptyKey() {
+        return forWritesOf(WRITE_BYTES_MIN, batchCommandsMax, valueBytesMax);
     }
 
     private Limits forWritesOf(int writeBytes, int parts, int valueBytes) {
@@ -425,6 +437,11 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
         return firstRefusal(keys, this::checkKey);
     }
 
+    /// Refuses the empty key, which only Redis clients may use.
+    public static @Nullable Refusal checkNoEmptyKey(StoreRequest request) {
+        return request.keys().contains(Bytes.EMPTY) ? EMPTY_KEY : null;
+    }
+
     /// Checks the size of a value.
     ///
     /// @param bytes length of a given or computed value
@@ -443,7 +460,7 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
 
     @Nullable
     Refusal checkKey(Bytes key) {
-        if (key.isEmpty()) return new Refusal.Malformed("the key is empty");
+        if (key.isEmpty() && !isForLeader()) return EMPTY_KEY;
         return key.length() <= keyBytesMax
                 ? null
                 : new Refusal.OverLimit(Subject.KEY, key.length(), keyBytesMax, "bytes");

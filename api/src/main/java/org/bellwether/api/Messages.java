@@ -20,4 +20,9 @@ public interface Messages {
         /// A message was published on any node.
         void published(Bytes channel, Bytes message);
     }
+
+    /// Returns the links for notices to the other nodes.
+    default NodeLinks links() {
+        return NodeLinks.NONE;
+    }
 }

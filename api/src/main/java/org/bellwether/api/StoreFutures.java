@@ -59,7 +59,7 @@ public final class StoreFutures implements KeyValueClient {
         Objects.requireNonNull(command, "command");
         Objects.requireNonNull(ack, "ack");
         Objects.requireNonNull(timeout, "timeout");
-        return call(reply -> store.write(command, ack, timeout, reply.andThen(onWritten)));
+        return call(command, reply -> store.write(command, ack, timeout, reply.andThen(onWritten)));
     }
 
     @Override
@@ -67,7 +67,7 @@ public final class StoreFutures implements KeyValueClient {
         Objects.requireNonNull(read, "read");
         Objects.requireNonNull(consistency, "consistency");
         Objects.requireNonNull(timeout, "timeout");
-        return call(reply -> store.read(read, consistency, timeout, reply));
+        return call(read, reply -> store.read(read, consistency, timeout, reply));
     }
 
     /// Returns the state of the node: [KeyValueStore#node].
@@ -115,5 +115,11 @@ public final class StoreFutures implements KeyValueClient {
         } catch (RejectedExecutionException stopped) {
             Thread.startVirtualThread(callback);
         }
+    }
+
+    private CompletableFuture<Outcome> call(StoreRequest request,
+            Consumer<Consumer<Outcome>> start) {
+        var refusal = Limits.checkNoEmptyKey(request);
+        return call(refusal == null ? start::accept : reply -> reply.accept(new Outcome.Refused(refusal)));
     }
 }

@@ -17,10 +17,12 @@ import org.bellwether.cli.keys.PutCommand;
 import org.bellwether.cli.membership.LeaseCommand;
 import org.bellwether.cli.membership.LeaveCommand;
 import org.bellwether.cli.membership.RemoveCommand;
+import org.bellwether.cli.membership.SettingsCommand;
 import org.bellwether.cli.membership.TransferCommand;
 import org.bellwether.cli.membership.UpgradeCommand;
 import org.bellwether.cli.membership.VotersCommand;
 import org.bellwether.cli.monitoring.EventsCommand;
+import org.bellwether.cli.monitoring.KeysCommand;
 import org.bellwether.cli.monitoring.StatusCommand;
 import org.bellwether.cli.monitoring.TopCommand;
 import org.bellwether.cli.options.Flags;
@@ -62,7 +64,7 @@ import picocli.CommandLine.ScopeType;
                 "130, 143 stopped by Ctrl-C or SIGTERM"})
 final class Bell {
     static final List<Class<?>> COMMANDS = List.of(ServeCommand.class, DevCommand.class,
-            GetCommand.class, PutCommand.class, DeleteCommand.class, ListCommand.class,
+            GetCommand.class, PutCommand.class, DeleteCommand.class, ListCommand.class, KeysCommand.class, SettingsCommand.class,
             StatusCommand.class, TopCommand.class, EventsCommand.class, InitCommand.class,
             LeaveCommand.class, RemoveCommand.class, TransferCommand.class, UpgradeCommand.class,
             VotersCommand.class, LeaseCommand.class, SecureCommand.class, ConnectCommand.class,

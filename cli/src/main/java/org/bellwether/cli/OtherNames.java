@@ -11,7 +11,7 @@ final class OtherNames {
             Map.entry("join", "serve --join"), Map.entry("add", "serve --join"),
             Map.entry("info", "status"), Map.entry("members", "status"),
             Map.entry("nodes", "status"), Map.entry("cluster", "status"),
-            Map.entry("keys", "list"), Map.entry("ls", "list"), Map.entry("scan", "list"),
+            Map.entry("ls", "list"), Map.entry("scan", "list"),
             Map.entry("users", "user list"), Map.entry("acl", "user"), Map.entry("token", "invite"),
             Map.entry("log", "events"), Map.entry("logs", "events"),
             Map.entry("snapshot", "backup"), Map.entry("save", "backup"));

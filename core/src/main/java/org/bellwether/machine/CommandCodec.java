@@ -1,6 +1,8 @@
 package org.bellwether.machine;
 
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import org.bellwether.api.Address;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
@@ -13,6 +15,8 @@ import org.bellwether.api.RespAddresses;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Setting;
+import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.Upload;
 import org.bellwether.api.Watch;
@@ -53,6 +57,7 @@ public final class CommandCodec {
     private static final int SET_SCRIPTS = 25;
     private static final int STOP_PROGRAM = 26;
     private static final int EDIT_SCRIPTS = 27;
+    private static final int EDIT_SETTINGS = 28;
     private static final int UPLOAD_PIECE = 30;
     private static final int UPLOAD_FINISH = 31;
 
@@ -148,6 +153,10 @@ public final class CommandCodec {
                     .bytes(next.content());
             case ScriptEdit(long version, var kind, var content) -> into.u8(EDIT_SCRIPTS)
                     .i64(version).u8(SCRIPT_EDITS.indexOf(kind)).bytes(content);
+            case SettingsEdit(var values) -> {
+                into.u8(EDIT_SETTINGS).i32(values.size());
+                values.forEach((setting, value) -> into.text(setting.word()).text(value));
+            }
             case Command.Upgrade _ -> into.u8(UPGRADE);
             case Command.StopProgram _ -> into.u8(STOP_PROGRAM);
             case Command.SetSecurity(var next) -> into.u8(SET_SECURITY).i64(next.version())
@@ -283,6 +292,7 @@ public final class CommandCodec {
                     from.list(1, "steps", () -> readStep(from.u8(), from, calls)));
             case PROGRAM -> new Command.Program(from.bytes());
             case EDIT_SCRIPTS -> new ScriptEdit(from.i64(), readScriptEditKind(from), from.bytes());
+            case EDIT_SETTINGS -> readSettingsEdit(from);
             case UPLOAD_PIECE -> new Upload.Piece(from.uuid(), from.i32(), from.bytes());
             case UPLOAD_FINISH ->
                 new Upload.Finish(from.uuid(), from.i32(), from.u8(), readPut(from));
@@ -302,6 +312,16 @@ public final class CommandCodec {
 
     private static @Nullable Address optional(FieldReader from) {
         return from.bool() ? from.address() : null;
+    }
+
+    private static SettingsEdit readSettingsEdit(FieldReader from) {
+        var values = new EnumMap<Setting, String>(Setting.class);
+        for (var each : from.list(4, "settings", () -> Map.entry(from.text(), from.text()))) {
+            var setting = Setting.named(each.getKey());
+            if (setting == null) throw new IllegalArgumentException("a setting is unknown here");
+            values.put(setting, each.getValue());
+        }
+        return new SettingsEdit(values);
     }
 
     private static ScriptEdit.Kind readScriptEditKind(FieldReader from) {

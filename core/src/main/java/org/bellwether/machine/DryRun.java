@@ -35,7 +35,10 @@ public final class DryRun {
     private final EntryExecution execution;
     private final CallTable calls;
     private final Limits limits;
+    /// For the reads of programs. They allow the empty key if the rules do.
+    private final Limits readLimits;
     private final long heldBytesMax;
+    private final UsedKeys usedKeys;
     private final TurnBudget budget = TurnBudget.unlimited();
     private boolean isSpoiled;
 
@@ -47,11 +50,14 @@ public final class DryRun {
     public record Run(Outcome outcome, Command.@Nullable Transaction effects, long steps) {}
 
     /// @param heldBytesMax for each command of a program
-    DryRun(ChangedKeyspace keyspace, CallTable calls, Limits limits, long heldBytesMax) {
+    DryRun(ChangedKeyspace keyspace, CallTable calls, Limits limits, Limits readLimits, long heldBytesMax,
+            UsedKeys usedKeys) {
+        this.usedKeys = usedKeys;
         this.keyspace = keyspace;
         this.execution = new EntryExecution(keyspace, calls, limits, budget);
         this.calls = calls;
         this.limits = limits;
+        this.readLimits = readLimits;
         this.heldBytesMax = heldBytesMax;
     }
 
@@ -163,6 +169,7 @@ public final class DryRun {
             steps += (long) KEY_STEPS * step.parts() + step.bytes() / STEP_BYTES;
             var refusal = refusal(step);
             if (refusal != null) return new Outcome.Refused(refusal);
+            usedKeys.note(step);
             try {
                 var before = execution.revision();
                 long touched = execution.touchedBytes();
@@ -202,7 +209,7 @@ public final class DryRun {
 
         /// The changes must become a valid transaction, of which every step is performed.
         private @Nullable Refusal refusal(Step step) {
-            if (!(step instanceof Command command)) return step.check(limits);
+            if (!(step instanceof Command command)) return step.check(readLimits);
             if (!mayWrite) return new Refusal.Malformed("this program may only read");
             var refusal = limits.check(command);
             if (refusal == null) refusal = execution.refusalByBlocks(step);

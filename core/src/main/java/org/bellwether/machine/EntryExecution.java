@@ -17,6 +17,7 @@ import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.Upload;
@@ -28,6 +29,7 @@ import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.ScriptPages;
 import org.bellwether.machine.keyspace.StagedBlocks;
+import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.machine.keyspace.UploadedPieces;
 import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.mutation.KeyMutator;
@@ -100,6 +102,15 @@ final class EntryExecution {
         calls.runTimers(keyspace, keys.removeDue(rowKeys));
     }
 
+    /// Evicts a key, unless it was written after the leader had chosen it.
+    void evict(StoredKey chosen) {
+        var key = chosen.location();
+        var row = keyspace.stored(key.database(), key.key());
+        if (row != null && row.modified().equals(chosen.modified())
+                && keys.apply(new Mutation.Evict(key)))
+            keys.advance();
+    }
+
     boolean publish(Bytes channel, Bytes message) {
         return keys.apply(new Mutation.Publish(channel, message));
     }
@@ -119,6 +130,12 @@ final class EntryExecution {
                     : new Outcome.Refused(Upload.INCOMPLETE);
             case Upload.Finish finish -> finish(finish);
             case ScriptEdit edit -> edit(edit);
+            case SettingsEdit edit -> {
+                var before = keyspace.catalog().settings();
+                var after = before.with(edit);
+                if (!after.equals(before)) keys.apply(new Mutation.Configure(after));
+                yield reader.applied(Result.Done.DONE);
+            }
             case Command.Change _, Command.Program _ ->
                 throw new IllegalArgumentException("not a command for the tables: " + command);
         };

@@ -2,10 +2,12 @@ package org.bellwether.machine;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Command;
+import org.bellwether.api.KeyStatistics;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Messages;
@@ -15,6 +17,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.Settings;
 import org.bellwether.api.Step;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.call.CallTable;
@@ -54,6 +57,12 @@ public final class Machine implements ChangeFeed {
     private final long heldBytesMax;
     private final AppliedKeyspace applied;
     private final KeyReader reader;
+    private final Limits limitsWithEmptyKey;
+    private final RunningTotals totals = new RunningTotals();
+    private final UsedKeys usedKeys = new UsedKeys();
+    private final List<Consumer<? super Settings>> settingsListeners = new ArrayList<>();
+    private Settings reportedSettings = Settings.DEFAULT;
+    private long evictedKeys;
     private long expiredKeys;
     private long publishedThrough;
     private Messages.Listener subscriber = (_, _) -> {
@@ -78,6 +87,7 @@ public final class Machine implements ChangeFeed {
         this.calls = calls;
         this.versionMax = versionMax;
         this.limits = limits;
+        this.limitsWithEmptyKey = limits.withEmptyKey();
         this.applied = new AppliedKeyspace(storage);
         this.reader = new KeyReader(applied, runner(TurnBudget.unlimited()));
     }
@@ -184,7 +194,10 @@ public final class Machine implements ChangeFeed {
         entry.rows().commitTo(storage);
         if (keepsRules) applied.committed(entry.catalog());
         expiredKeys += entry.expiredKeys();
+        evictedKeys += entry.notifier().evictedKeys();
+        totals.committed(entry.rows());
         entry.notifier().sendTo(List.copyOf(followers));
+        reportSettings(entry.catalog().settings());
         // A repair can install older tables, and apply entries a second time.
         if (storage.appliedIndex() <= publishedThrough) return;
         publishedThrough = storage.appliedIndex();
@@ -232,7 +245,7 @@ public final class Machine implements ChangeFeed {
     private DryRun dryRunAt(Stamp now) {
         var keyspace = new ChangedKeyspace(storage, applied.catalog(), 0, now,
                 new ChangeNotifier(false, now));
-        return new DryRun(keyspace, calls, limits, heldBytesLeft());
+        return new DryRun(keyspace, calls, limits, keyLimits(), heldBytesLeft(), usedKeys);
     }
 
     @Override
@@ -250,8 +263,47 @@ public final class Machine implements ChangeFeed {
         return expiredKeys;
     }
 
+    @Override
+    public void followSettings(Consumer<? super Settings> listener) {
+        reportSettings(catalog().settings());
+        settingsListeners.add(listener);
+        listener.accept(reportedSettings);
+    }
+
+    private void reportSettings(Settings settings) {
+        if (settings.equals(reportedSettings)) return;
+        reportedSettings = settings;
+        for (var listener : settingsListeners)
+            listener.accept(settings);
+    }
+
+    /// See [KeyStatistics#evictedKeys].
+    public long evictedKeys() {
+        return evictedKeys;
+    }
+
+    public RunningTotals totals() {
+        return totals;
+    }
+
+    public UsedKeys usedKeys() {
+        return usedKeys;
+    }
+
+    /// Returns the usual limits, which allow the empty key from version 5 of the rules on.
+    public Limits keyLimits() {
+        return version() >= RulesVersion.V5 ? limitsWithEmptyKey : limits;
+    }
+
+    /// See [AppliedKeyspace#takeEarliestEnd].
+    public long takeEarliestEnd() {
+        return applied.takeEarliestEnd();
+    }
+
     /// Tells the followers that the tables were replaced.
     public void tablesReplaced() {
+        totals.tablesReplaced();
+        if (!settingsListeners.isEmpty()) reportSettings(catalog().settings());
         for (var follower : List.copyOf(followers))
             follower.jumped(revision());
     }
@@ -353,6 +405,11 @@ public final class Machine implements ChangeFeed {
     /// Returns the number of keys in database 0, as defined for [Read.Size].
     public long size() {
         return applied.size(0);
+    }
+
+    /// Returns the number of keys in a database, including expired ones.
+    public long keysIn(int database) {
+        return catalog().keys(database, storage.metadata().keys());
     }
 
     /// Returns a scope to look at collections in the current state, without a limit of work. It is

@@ -1,5 +1,6 @@
 package org.bellwether.machine;
 
+import java.util.Deque;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -7,8 +8,11 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Settings;
+import org.bellwether.api.StoreRequest;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.PieceReader;
@@ -47,6 +51,8 @@ public final class OpenEntry {
     private long rowWritesBefore;
     private long replyBytes;
     private boolean hasOnlyRemoved = true;
+    private boolean hasGrown;
+    private @Nullable UsedKeys usedKeys;
     private boolean isTick;
     private boolean isSpoiled;
     private @Nullable Executed finished;
@@ -92,6 +98,7 @@ public final class OpenEntry {
             var outcome = write.perform(command, runner);
             if (write.isDiscarded()) takeBack();
             hasOnlyRemoved = write.hasOnlyRemoved();
+            hasGrown = write.hasGrown();
             replyBytes += outcome.valueBytes();
             return outcome;
         } catch (WorkLimitException tooMuch) {
@@ -113,6 +120,37 @@ public final class OpenEntry {
         begin();
         isTick = true;
         execution.removeDue(rowKeys);
+    }
+
+    /// Evicts keys from the front of the queue, as many as fit. It must be all that the entry does.
+    ///
+    /// @param chosenBy nothing is evicted if the log has other settings, which may protect the keys
+    /// @param bytes    how much to free
+    public void evict(Deque<StoredKey> chosen, Settings chosenBy, long bytes) {
+        begin();
+        if (!keyspace.catalog().settings().equals(chosenBy)) return;
+        long freed = 0;
+        for (int i = 0; i < Limits.EVICTED_KEYS_MAX && freed < bytes && !chosen.isEmpty()
+                && !isFull() && keyspace.touchedBytes() < Limits.TURN_WORK_BYTES; i++) {
+            var key = chosen.removeFirst();
+            long before = bytes();
+            execution.evict(key);
+            if (bytes() > before) freed += key.size().bytes();
+        }
+    }
+
+    /// Reports the keys of the following writes. Only for an entry that is made on the loop.
+    public void noteKeysIn(UsedKeys used) {
+        usedKeys = used;
+    }
+
+    void onStep(StoreRequest step) {
+        if (usedKeys != null) usedKeys.note(step);
+    }
+
+    /// Whether the last write has added data, and not only removed, renamed or timed keys.
+    public boolean hasGrown() {
+        return hasGrown && hasChanged();
     }
 
     private void begin() {

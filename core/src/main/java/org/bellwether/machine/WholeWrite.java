@@ -37,6 +37,7 @@ final class WholeWrite implements Draft {
     private final long rowBytesBefore;
     private final int rowsBefore;
     private boolean hasOnlyRemoved = true;
+    private boolean hasGrown;
     private boolean isDiscarded;
     /// What has ended a program. Its runner may have caught or wrapped it.
     private @Nullable RuntimeException interruption;
@@ -65,6 +66,17 @@ final class WholeWrite implements Draft {
         return hasOnlyRemoved;
     }
 
+    /// See [OpenEntry#hasGrown].
+    boolean hasGrown() {
+        return hasGrown;
+    }
+
+    private static boolean mayGrow(Command command) {
+        if (command instanceof Command.InDatabase it) return mayGrow(it.command());
+        return !(command instanceof Command.Expire || command instanceof Command.Rename
+                || command.onlyRemoves());
+    }
+
     /// @throws WorkLimitException if the write exceeds a limit
     /// @throws TurnOverException  if it has used up its budget
     Outcome perform(Command command, ProgramRunner runner) {
@@ -88,7 +100,11 @@ final class WholeWrite implements Draft {
         long writes = keyspace.rowWrites();
         long touched = keyspace.touchedBytes();
         var outcome = execution.perform(command);
-        if (keyspace.rowWrites() != writes) hasOnlyRemoved &= command.onlyRemoves();
+        if (keyspace.rowWrites() != writes) {
+            hasOnlyRemoved &= command.onlyRemoves();
+            hasGrown |= mayGrow(command);
+        }
+        entry.onStep(command);
         work.addBytes(keyspace.touchedBytes() - touched);
         return outcome;
     }
@@ -97,7 +113,10 @@ final class WholeWrite implements Draft {
         work.add(STEP_STEPS);
         var outcome = switch (step) {
             case Command.Plain command -> change(command);
-            case Read.Plain read -> execution.answer(read);
+            case Read.Plain read -> {
+                entry.onStep(read);
+                yield execution.answer(read);
+            }
         };
         return outcome;
     }

@@ -1,9 +1,9 @@
 package org.bellwether.node;
 
-import java.util.function.BooleanSupplier;
-import org.bellwether.node.membership.MemberHeaps;
+import java.util.Deque;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.bellwether.api.Bytes;
@@ -16,8 +16,10 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Settings;
 import org.bellwether.log.LogStore.LogSpace;
 import org.bellwether.log.Recovered;
+import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
@@ -27,6 +29,7 @@ import org.bellwether.node.log.Startup;
 import org.bellwether.node.loop.GuardedLoop;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
+import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.node.membership.PendingTransfers;
 import org.bellwether.node.reads.Reads;
 import org.bellwether.node.requests.Deadlines;
@@ -149,7 +152,7 @@ public final class Node {
         });
         this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
                 () -> waits.hasClaims() || sender.hasWaitingMessages());
-        this.broadcast = new Broadcast(self, limits, context);
+        this.broadcast = new Broadcast(self, limits, context, transport, local.machine());
         local.machine().onMessage(broadcast::deliver);
         var views = new NodeViews(settings, loop, local, cluster, reads, time, events,
                 () -> driver == null ? null : driver.core(), this::whyNotReady);
@@ -409,6 +412,21 @@ public final class Node {
         }
 
         @Override
+        public boolean proposeEviction(Deque<StoredKey> chosen, Settings chosenBy, long bytes) {
+            return driver().proposeEviction(chosen, chosenBy, bytes);
+        }
+
+        @Override
+        public boolean refusesGrowth() {
+            return maintenance.eviction().refusesGrowth();
+        }
+
+        @Override
+        public Stamp now() {
+            return time.now();
+        }
+
+        @Override
         public boolean logHasRoom() {
             return !logWriter.isFull() && !cluster.isMajorityFull(raft());
         }
@@ -483,6 +501,7 @@ public final class Node {
         cluster.onTick(raft());
         driver().onTick();
         terms.onTick(raft());
+        maintenance.eviction().onTick(raft());
         waits.onTick();
         assembler.acceptOffers();
         delays.onTick(awaitsTransfer());

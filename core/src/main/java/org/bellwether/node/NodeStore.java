@@ -13,10 +13,12 @@ import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
 import org.bellwether.api.Comparison;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyStatistics;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
 import org.bellwether.api.Messages;
+import org.bellwether.api.NodeLinks;
 import org.bellwether.api.NodeView;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
@@ -26,6 +28,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Settings;
 import org.bellwether.api.Wait;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.Machine;
@@ -109,7 +112,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public void readAll(List<Bytes> keys, Consistency consistency, Duration timeout,
             ReadCaller reply) {
-        read(new Read.GetMany(keys), limits.checkEach(keys), consistency, timeout, reply);
+        read(new Read.GetMany(keys), machine.keyLimits().checkEach(keys), consistency, timeout, reply);
     }
 
     @Override
@@ -117,7 +120,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
             ReadCaller reply) {
         boolean isValid = getMany.read() instanceof Read.GetMany && getMany.database() >= 0
                 && getMany.database() < Limits.DATABASES;
-        read(getMany, isValid ? limits.checkEach(getMany.keys()) : writeLimits().check(getMany),
+        read(getMany, isValid ? machine.keyLimits().checkEach(getMany.keys()) : writeLimits().check(getMany),
                 consistency, timeout, reply);
     }
 
@@ -129,6 +132,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
             reply.accept(context.notReady());
         } else {
             try {
+                machine.usedKeys().note(read);
                 reads.add(read, consistency, timeout, reply);
             } catch (StorageException broken) {
                 context.fail(broken);
@@ -158,6 +162,31 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public void listen(Listener listener) {
         broadcast.listen(listener);
+    }
+
+    @Override
+    public NodeLinks links() {
+        return broadcast;
+    }
+
+    @Override
+    public void followSettings(Consumer<? super Settings> listener) {
+        machine.followSettings(listener);
+    }
+
+    @Override
+    public Settings settings() {
+        try {
+            return isRunning() ? machine.catalog().settings() : Settings.DEFAULT;
+        } catch (StorageException broken) {
+            context.fail(broken);
+            return Settings.DEFAULT;
+        }
+    }
+
+    @Override
+    public KeyStatistics statistics() {
+        return maintenance.statistics();
     }
 
     @Override

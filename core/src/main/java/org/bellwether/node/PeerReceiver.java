@@ -42,6 +42,8 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                     time.received(driver.core(), from, status);
                 }
                 case PeerMessage.Published published -> broadcast.received(published);
+                case PeerMessage.Notice notice -> broadcast.received(from, notice);
+                case PeerMessage.KeysRead report -> maintenance.eviction().received(report);
                 case PeerMessage.OfWaits about -> waits.received(from, about);
                 case PeerMessage.OfSnapshot part -> maintenance.received(from, part);
                 case PeerMessage.PieceOffer offer -> assembler.received(from, offer);

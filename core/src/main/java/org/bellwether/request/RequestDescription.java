@@ -5,6 +5,7 @@ import java.util.List;
 import org.bellwether.api.Command;
 import org.bellwether.api.Read;
 import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Upload;
@@ -39,7 +40,7 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
             }
             case Upload.Finish finish -> parts.add(new RequestPart(finish.database(), finish));
             case Read.ScanDatabase(int other, var scan) -> add(other, scan, parts);
-            case Command.Rename _, Command.Copy _, Command.Clear _, Command.Change _, Command.Program _, Upload.Piece _, ScriptEdit _, Read _ ->
+            case Command.Rename _, Command.Copy _, Command.Clear _, Command.Change _, Command.Program _, Upload.Piece _, ScriptEdit _, SettingsEdit _, Read _ ->
                 parts.add(new RequestPart(database, request));
         }
     }

@@ -7,6 +7,7 @@ import org.bellwether.api.Condition;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.Read;
 import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Upload;
@@ -47,7 +48,7 @@ public record RequestPart(int database, StoreRequest request) {
             // The number of all keys tells something about each.
             case Read.Size _, Read.Scan _, Read.ScanDatabase _ ->
                 KeyUse.NONE.with(KeyUse.Reach.READS_ANY);
-            case Command.Change _, Command.Program _, Read.Program _, Upload.Piece _, ScriptEdit _ ->
+            case Command.Change _, Command.Program _, Read.Program _, Upload.Piece _, ScriptEdit _, SettingsEdit _ ->
                 KeyUse.NONE;
             case Command.Batch _, Command.Transaction _, Command.InDatabase _, Read.InDatabase _ ->
                 throw new IllegalStateException("a part contains other requests");

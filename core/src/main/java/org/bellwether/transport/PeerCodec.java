@@ -54,6 +54,8 @@ public final class PeerCodec {
     static final int PIECE = 52;
     static final int HEAPS = 53;
     static final int LEADER_BUSY = 54;
+    static final int NOTICE = 55;
+    static final int KEYS_READ = 56;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -120,12 +122,7 @@ public final class PeerCodec {
                 head.write(out.u8(SNAPSHOT_BEGIN).i64(transfer));
                 yield finish(out, List.of());
             }
-            case PeerMessage.SnapshotSlice(long transfer, int part, boolean last, var rows) -> {
-                var out = begin(64);
-                out.u8(SNAPSHOT_SLICE).i64(transfer).i32(part).bool(last);
-                writePayloads(out, List.of(rows));
-                yield finish(out, List.of(rows));
-            }
+            case PeerMessage.SnapshotSlice(long transfer, int part, boolean last, var rows) -> withPayload(begin(64).u8(SNAPSHOT_SLICE).i64(transfer).i32(part).bool(last), rows);
             case PeerMessage.SnapshotGone(long transfer) ->
                 finish(begin(32).u8(SNAPSHOT_GONE).i64(transfer), List.of());
             case PeerMessage.Published(var channel, var said) -> {
@@ -158,6 +155,8 @@ public final class PeerCodec {
                 heaps.forEach((node, bytes) -> out.node(node).i64(bytes));
                 yield finish(out, List.of());
             }
+            case PeerMessage.Notice(var content) -> withPayload(begin(32).u8(NOTICE), content);
+            case PeerMessage.KeysRead(var hashes) -> withPayload(begin(32).u8(KEYS_READ), hashes);
             case PeerMessage.LeaderBusy(int millis) ->
                 finish(begin(32).u8(LEADER_BUSY).i32(millis), List.of());
             case PeerMessage.Report(int versionMax, var newest) -> {
@@ -176,12 +175,13 @@ public final class PeerCodec {
                 finish(begin(32).u8(PIECE_OFFER).i64(id).i32(bytes), List.of());
             case PeerMessage.PieceRequest(long id, int untilBytes) ->
                 finish(begin(32).u8(PIECE_REQUEST).i64(id).i32(untilBytes), List.of());
-            case PeerMessage.Piece(long id, int offset, var content) -> {
-                var out = begin(64).u8(PIECE).i64(id).i32(offset);
-                writePayloads(out, List.of(content));
-                yield finish(out, List.of(content));
-            }
+            case PeerMessage.Piece(long id, int offset, var content) -> withPayload(begin(64).u8(PIECE).i64(id).i32(offset), content);
         };
+    }
+
+    private static Frame withPayload(FieldWriter out, byte[] payload) {
+        writePayloads(out, List.of(payload));
+        return finish(out, List.of(payload));
     }
 
     private static Frame encodeStatus(PeerMessage.StatusBroadcast status) {
@@ -271,6 +271,8 @@ public final class PeerCodec {
             case PIECE_REQUEST -> new PeerMessage.PieceRequest(in.i64(), in.i32());
             case PIECE -> new PeerMessage.Piece(in.i64(), in.i32(), readPayload(in, payloads));
             case HEAPS -> readHeaps(in);
+            case NOTICE -> new PeerMessage.Notice(readPayload(in, payloads));
+            case KEYS_READ -> new PeerMessage.KeysRead(readPayload(in, payloads));
             case LEADER_BUSY -> new PeerMessage.LeaderBusy(in.i32());
             default ->
                 new PeerMessage.Consensus(MessageFields.read(type, in, payloads));

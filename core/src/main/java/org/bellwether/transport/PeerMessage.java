@@ -99,6 +99,15 @@ public sealed interface PeerMessage {
     /// A published message for the subscribers of the receiving node. It may be lost.
     record Published(byte[] channel, byte[] message) implements PeerMessage {}
 
+    /// See [org.bellwether.api.NodeLinks]. Sent only under version 5 of the rules.
+    record Notice(byte[] content) implements PeerMessage {}
+
+    /// The keys that a replica has read, for the leader's choice of those to evict. Sent only under
+    /// version 5 of the rules.
+    ///
+    /// @param hashes four bytes for each read
+    record KeysRead(byte[] hashes) implements PeerMessage {}
+
     /// Messages about calls that wait for elements (ADR 17). They are sent only under version 4 of the state machine's rules.
     sealed interface OfWaits extends PeerMessage {}
 

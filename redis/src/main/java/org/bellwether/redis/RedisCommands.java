@@ -33,6 +33,7 @@ import org.bellwether.redis.set.SetAlgebraCommands;
 import org.bellwether.redis.set.SetCommands;
 import org.bellwether.redis.sort.SortCommands;
 import org.bellwether.redis.stream.ConsumerGroupCommands;
+import org.bellwether.redis.stream.EntryDeletion;
 import org.bellwether.redis.stream.PendingEntryCommands;
 import org.bellwether.redis.stream.StreamCommands;
 import org.bellwether.redis.stream.StreamInfoCommands;
@@ -55,7 +56,7 @@ public final class RedisCommands implements CallTable {
             ListCommands.definitions(), SetCommands.definitions(), SetAlgebraCommands.definitions(),
             SortedSetCommands.definitions(), StreamCommands.definitions(),
             ConsumerGroupCommands.definitions(), PendingEntryCommands.definitions(),
-            StreamInfoCommands.definitions(), GeoCommands.definitions(),
+            StreamInfoCommands.definitions(), EntryDeletion.definitions(), GeoCommands.definitions(),
             BitmapCommands.definitions(), HyperLogLogCommands.definitions())
             .flatMap(List::stream).toList());
     private final Map<String, HandledCommand> calls = table.all()

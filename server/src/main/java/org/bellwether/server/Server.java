@@ -54,8 +54,10 @@ import org.bellwether.server.http.routes.NodeSecurity;
 import org.bellwether.server.loop.EventLoops;
 import org.bellwether.server.loop.NettyLoop;
 import org.bellwether.server.metrics.Metrics;
+import org.bellwether.server.resp.RespBackend;
 import org.bellwether.server.resp.RespScripts;
 import org.bellwether.server.resp.RespServer;
+import org.bellwether.server.resp.connection.RespNode;
 import org.bellwether.server.security.ClusterSecurity;
 import org.bellwether.server.security.SecuritySettings;
 import org.bellwether.server.tls.NodeTls;
@@ -88,6 +90,7 @@ public final class Server implements AutoCloseable {
     private final NodeStore store;
     private final SecurityTasks securityTasks;
     private final HttpServer http;
+    private final RespBackend respBackend;
     private final List<RespServer> resp;
     private final Metrics metrics;
     private final RefusedWrites refusedOfJava = new RefusedWrites("Java callers");
@@ -127,9 +130,9 @@ public final class Server implements AutoCloseable {
                 () -> ports().values().stream().mapToInt(ClientPort::openConnections).sum()));
         var scripts = new RespScripts(store, security, config.maintenance().programTime());
         node.runPrograms(scripts);
-        var backend = new RespServer.Backend(store, store, store, scripts);
+        this.respBackend = new RespBackend(new RespNode(store, store, store, loop), scripts);
         this.resp = config.endpoints().resp().stream()
-                .map(endpoint -> new RespServer(backend, loop, BuildVersion.number(),
+                .map(endpoint -> new RespServer(respBackend, BuildVersion.number(),
                         endpoint.config()))
                 .toList();
         resp.forEach(server -> server.secure(security, tls));
@@ -149,6 +152,7 @@ public final class Server implements AutoCloseable {
         http.reportWarnings(returned);
         metrics.countReturnedNodes(() -> returned.get().size());
         metrics.countRefusedWritesOfJava(refusedOfJava);
+        metrics.countRedisCommands(respBackend.node().statistics());
         http.allowBrowsers(config.endpoints().browsers());
         http.reportMemory(config.memory().shares());
     }
@@ -288,6 +292,7 @@ public final class Server implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new StartException("interrupted", interrupted);
         }
+        loop.execute(respBackend::start);
         writeTablesOwner(folder);
         securityTasks.writeAccess();
         if (folder.http().port() != 0) http.bind(folder.http(), loops.serverChannels());
@@ -443,6 +448,7 @@ public final class Server implements AutoCloseable {
             // The node closes first, because it answers the pending requests on these connections.
             node.close(() -> ended.complete(null));
             http.close();
+            respBackend.node().close();
             resp.forEach(RespServer::close);
             var _ = CompletableFuture
                     .allOf(ports().values().stream().map(port -> port.closed(LAST_REPLIES_MAX))

@@ -56,7 +56,12 @@ public final class NodeOptions {
 
     /// Returns a client that asks only this node.
     public NodeClient clientOfOnly(Address node) {
-        return new NodeClient(List.of(node), timeout, login().credentials());
+        return clientOfOnly(node, Duration.ZERO);
+    }
+
+    /// @param work that the request asks for, which adds to the timeout
+    public NodeClient clientOfOnly(Address node, Duration work) {
+        return new NodeClient(List.of(node), timeout.plus(work), login().credentials());
     }
 
     public NodeClient client() {

@@ -1,9 +1,12 @@
 package org.bellwether.cli.monitoring;
 
+import java.util.regex.Pattern;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 
@@ -92,5 +95,13 @@ record MetricsText(long nanos, Map<String, Double> series) {
         int start = series.indexOf(BOUND) + BOUND.length();
         var bound = series.substring(start, series.indexOf('"', start));
         return bound.equals("+Inf") ? Double.POSITIVE_INFINITY : Double.parseDouble(bound);
+    }
+
+    /// Returns the values that one label has in the series of a metric.
+    Set<String> labelValues(String metric, String label) {
+        var pattern = Pattern.compile("[{,]" + label + "=\"([^\"]*)\"");
+        return series.keySet().stream().filter(each -> matches(each, metric))
+                .flatMap(each -> pattern.matcher(each).results()).map(found -> found.group(1))
+                .collect(Collectors.toSet());
     }
 }

@@ -96,17 +96,19 @@ public final class TopCommand implements Runnable {
     private void show(Screen screen, ClusterStatus status, boolean isRecent) {
         var loads = status.members().stream()
                 .map(row -> NodeLoad.of(row, answers(row.http()))).toList();
+        var data = DataLoad.of(status.members().stream().map(row -> answers(row.http())).toList());
         if (json) {
             var fields = new LinkedHashMap<String, @Nullable Object>();
             fields.put("time", Instant.now().toString());
             fields.put("cluster_id", status.cluster());
             fields.put("nodes", loads.stream().map(NodeLoad::fields).toList());
+            fields.put("data", data.fields());
             System.out.println(NodeJson.write(fields));
             return;
         }
         var text = new StringBuilder("cluster " + status.cluster() + ", term " + status.term()
                 + (isRecent ? "" : "; no node answers, this is the last known state") + "\n\n"
-                + NodeLoad.table(loads));
+                + NodeLoad.table(loads) + data.text());
         for (var warning : status.warnings())
             text.append("warning: ").append(warning).append('\n');
         screen.show(text.toString());

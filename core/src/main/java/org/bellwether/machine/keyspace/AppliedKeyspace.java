@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class AppliedKeyspace implements Keyspace {
     private final RowStorage storage;
     private long lookedUpBytes;
+    private long earliestEndMillis = Long.MAX_VALUE;
     private Catalog catalog = Catalog.read(1, _ -> null);
     /// The state that the catalog belongs to. A snapshot can replace the tables at any time.
     private @Nullable CommitMetadata catalogAt;
@@ -24,8 +25,25 @@ public final class AppliedKeyspace implements Keyspace {
     @Override
     public @Nullable Versioned row(Bytes rowKey) {
         var row = storage.get(rowKey);
-        if (row != null) lookedUpBytes += row.value().length();
+        if (row == null) return null;
+        lookedUpBytes += row.value().length();
+        if (row.expires() != Versioned.NEVER) noteEnd(row.expires());
         return row;
+    }
+
+    private void noteEnd(long deadline) {
+        var now = now();
+        long leftMillis = now.expiryOf(deadline) - now.clockMillis();
+        if (leftMillis > 0 && leftMillis < earliestEndMillis - now.elapsedMillis())
+            earliestEndMillis = now.elapsedMillis() + leftMillis;
+    }
+
+    /// Returns when the first of the keys expires that were found since the last call, as
+    /// [Stamp#elapsedMillis]; [Long#MAX_VALUE] if none does.
+    public long takeEarliestEnd() {
+        long earliest = earliestEndMillis;
+        earliestEndMillis = Long.MAX_VALUE;
+        return earliest;
     }
 
     /// Returns the size of all values that were looked up so far.

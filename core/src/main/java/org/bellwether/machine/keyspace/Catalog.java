@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Settings;
 import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
@@ -35,6 +36,7 @@ public final class Catalog {
     /// The ID of the first row of [Garbage]; 0 if there is none.
     long garbage;
     ScriptPages scripts = ScriptPages.NONE;
+    Settings settings = Settings.DEFAULT;
 
     private Catalog() {
         Arrays.setAll(spaces, database -> database);
@@ -62,6 +64,7 @@ public final class Catalog {
         }
         if (row.length() > BYTES_WITHOUT_SCRIPTS)
             catalog.scripts = new ScriptPages(in.i64(), in.i64(), in.i32());
+        if (!in.isAtEnd()) catalog.settings = SettingsFields.decode(in.bytes());
         return catalog;
     }
 
@@ -70,13 +73,37 @@ public final class Catalog {
                 .i64(nextBlock).i64(garbage).i32(nextSpace);
         for (int i = 0; i < Limits.DATABASES; i++)
             out.i32(spaces[i]).i64(keys[i]);
-        if (scripts.version() > 0)
+        if (hasLastingParts())
             out.i64(scripts.version()).i64(scripts.replacedAt()).i32(scripts.length());
+        if (hasSettings()) out.bytes(SettingsFields.encode(settings));
         return Bytes.wrap(out.toBytes());
     }
 
     Catalog copy() {
-        return decode(encode());
+        var copy = new Catalog();
+        System.arraycopy(spaces, 0, copy.spaces, 0, spaces.length);
+        System.arraycopy(keys, 0, copy.keys, 0, keys.length);
+        copy.nextSpace = nextSpace;
+        copy.otherRows = otherRows;
+        copy.flushedKeys = flushedKeys;
+        copy.nextBlock = nextBlock;
+        copy.garbage = garbage;
+        copy.scripts = scripts;
+        copy.settings = settings;
+        return copy;
+    }
+
+    private boolean hasSettings() {
+        return !settings.values().isEmpty();
+    }
+
+    /// Whether there are scripts or settings, which stay when all keys are deleted.
+    boolean hasLastingParts() {
+        return scripts.version() > 0 || hasSettings();
+    }
+
+    public Settings settings() {
+        return settings;
     }
 
     /// Returns the catalog of tables without rows, under the same rules.

@@ -26,6 +26,7 @@ public final class ChangeNotifier {
     private final List<Message> messages = new ArrayList<>(0);
 
     private long valueBytes;
+    private int evictedKeys;
 
     private record Message(Bytes channel, Bytes content) {}
 
@@ -56,7 +57,7 @@ public final class ChangeNotifier {
 
     /// Reports a change to the followers that know only the plain values of database 0.
     public void addChange(Kind kind, Location key, Revision at, @Nullable Versioned after) {
-        if (!isCollecting || key.database() != 0) return;
+        if (!isCollecting || key.database() != 0 || key.key().isEmpty()) return;
         boolean isLong = LongStrings.length(after) != LongStrings.NONE;
         boolean isCollection = !isLong && CollectionRow.isIn(after);
         // The collection may have replaced a plain value.
@@ -73,6 +74,21 @@ public final class ChangeNotifier {
 
     public void addEvent(KeyEvent event) {
         if (isCollecting) notifications.add(follower -> follower.happened(event));
+    }
+
+    void created(int database, Bytes key) {
+        if (isCollecting) notifications.add(follower -> follower.created(database, key));
+    }
+
+    public void evicted(Location key, Revision at) {
+        evictedKeys++;
+        addChange(Kind.DELETED, key, at, null);
+        addEvent(new KeyEvent(key.database(), key.key(), 'e', "evicted", at));
+    }
+
+    /// Returns the number of evicted keys, also if there is no follower.
+    public int evictedKeys() {
+        return evictedKeys;
     }
 
     /// @param timed whether the command set an expiry time

@@ -6,6 +6,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.Revision;
+import org.bellwether.api.Settings;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.machine.tree.WorkLimitException;
@@ -262,6 +263,7 @@ public final class ChangedKeyspace implements Keyspace {
         // The old row has expired but is still stored, and this write replaces it.
         if (hasExpired(rowKey)) removeExpired(database, rowKey);
         var current = rows.get(rowKey);
+        if (current == null) notifier.created(database, key);
         var at = revision.next();
         long version = current == null ? 1 : Math.abs(current.version()) + 1;
         put(rowKey, new Versioned(value.bytes, current == null ? at : current.created(), at,
@@ -351,12 +353,28 @@ public final class ChangedKeyspace implements Keyspace {
 
     /// Deletes all keys of all databases.
     public void clear() {
-        var scripts = catalog().scripts;
-        boolean changes = rows.count() > scripts.rows() || catalog().allKeys(rows.count()) > 0;
-        if (changes || scripts.rows() == 0) scripts.clearOtherRows(rows);
+        int lastingRows = catalog().hasLastingParts() ? catalog().scripts.pages() + 1 : 0;
+        boolean changes = rows.count() > lastingRows || catalog().allKeys(rows.count()) > 0;
+        if (changes || lastingRows == 0) clearKeys();
         if (!changes) return;
         advance();
         notifier.cleared(revision);
+    }
+
+    /// The tables can drop all rows at once, but cannot spare some, so scripts and settings are written
+    /// again.
+    private void clearKeys() {
+        var kept = catalog();
+        var pages = kept.scripts.read(rows);
+        rows.clear();
+        if (!kept.hasLastingParts()) return;
+        kept.scripts.write(pages, rows);
+        rows.editCatalog().settings = kept.settings;
+    }
+
+    /// Replaces the cluster's settings. That takes no revision.
+    public void configure(Settings settings) {
+        rows.editCatalog().settings = settings;
     }
 
     /// Deletes all keys of one database. If others have keys too, its rows stay until the leader names them.
@@ -364,7 +382,7 @@ public final class ChangedKeyspace implements Keyspace {
         long keys = catalog().keys(database, rows.count());
         if (keys == 0) return;
         if (keys == catalog().allKeys(rows.count())) {
-            catalog().scripts.clearOtherRows(rows);
+            clearKeys();
         } else {
             rows.editCatalog().flush(database);
         }

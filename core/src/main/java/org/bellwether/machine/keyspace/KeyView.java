@@ -2,7 +2,7 @@ package org.bellwether.machine.keyspace;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
@@ -20,14 +20,26 @@ public record KeyView(View rows, Catalog catalog) implements AutoCloseable {
         return catalog.allKeys(rows.metadata().keys());
     }
 
-    /// Like [View#scanPrefix], for the keys of one database. The visitor gets the rows as they are stored, expired ones too.
+    /// Like [View#scanPrefix], for the keys of one database, without the empty key. The visitor gets the rows as they are stored, expired ones too.
     public @Nullable Bytes scan(int database, Bytes prefix, Bytes from, View.Visitor visitor) {
+        return scanFrom(database, prefix, from.isEmpty() ? View.after(from) : from, visitor);
+    }
+
+    private @Nullable Bytes scanFrom(int database, Bytes prefix, Bytes from, View.Visitor visitor) {
         if (!catalog.hasSpaces())
             return database == 0 ? rows.scanPrefix(prefix, from, visitor) : null;
         int space = catalog.space(database);
         return space == 0
                 ? scanFirstSpace(prefix, from, visitor)
                 : scanWithSpace(space, prefix, from, visitor);
+    }
+
+    /// Like [#scan], with the empty key, which only Redis clients have.
+    public @Nullable Bytes scanAll(int database, Bytes prefix, Bytes from, View.Visitor visitor) {
+        var row = catalog.hasSpaces() && from.isEmpty() ? rows.get(catalog.rowKey(database, from)) : null;
+        return row != null && !visitor.visit(from, row)
+                ? View.after(from)
+                : scan(database, prefix, from, visitor);
     }
 
     private @Nullable Bytes scanWithSpace(int space, Bytes prefix, Bytes from,
@@ -62,15 +74,15 @@ public record KeyView(View rows, Catalog catalog) implements AutoCloseable {
 
     /// Answers a [Read.Scan].
     public Result.Page page(Read.Scan scan) {
-        return new Result.Page(page(0, scan, row -> !CollectionRow.isIn(row)).keys());
+        return new Result.Page(page(0, scan, (key, row) -> !key.isEmpty() && !CollectionRow.isIn(row)).keys());
     }
 
     /// Answers a [Read.ScanDatabase].
     public Result.TypedPage page(Read.ScanDatabase read) {
-        return page(read.database(), read.scan(), _ -> true);
+        return page(read.database(), read.scan(), (_, _) -> true);
     }
 
-    private Result.TypedPage page(int database, Read.Scan scan, Predicate<Versioned> isWanted) {
+    private Result.TypedPage page(int database, Read.Scan scan, BiPredicate<Bytes, Versioned> isWanted) {
         var prefix = scan.prefix();
         var after = scan.after();
         var from = after == null || after.compareTo(prefix) < 0 ? prefix : View.after(after);
@@ -78,8 +90,8 @@ public record KeyView(View rows, Catalog catalog) implements AutoCloseable {
         var keys = new ArrayList<Bytes>();
         var types = new ArrayList<String>();
         if (from.startsWith(prefix)) {
-            scan(database, prefix, from, (key, row) -> {
-                if (now.isPast(row.expires()) || !isWanted.test(row)) return true;
+            scanAll(database, prefix, from, (key, row) -> {
+                if (now.isPast(row.expires()) || !isWanted.test(key, row)) return true;
                 keys.add(key);
                 types.add(typeOf(row).redisName());
                 return keys.size() < scan.count();
@@ -103,6 +115,8 @@ public record KeyView(View rows, Catalog catalog) implements AutoCloseable {
         int space = after == null ? 0 : RowKeys.spaceOf(after);
         var from = after == null ? Bytes.EMPTY : View.after(RowKeys.keyOf(after));
         if (space == 0 && catalog.databaseWith(0) == Catalog.NO_DATABASE) {
+            var empty = RowKeys.ofKey(0, Bytes.EMPTY);
+            if (after == null && rows.get(empty) != null) found.add(empty);
             scanFirstSpace(Bytes.EMPTY, from,
                     (key, _) -> found.add(RowKeys.ofKey(0, key)) && found.size() < countMax);
         }

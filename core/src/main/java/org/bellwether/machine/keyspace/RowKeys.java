@@ -14,7 +14,7 @@ public final class RowKeys {
     public static final int NO_SPACE = -1;
 
     /// All rows but those of the keys of space 0 begin with this. So does the row of a key of that space that begins with it
-    /// itself, so the keys of each space keep their order.
+    /// itself, so the keys of each space keep their order. The empty key has such a row too.
     public static final Bytes PREFIX = Bytes.wrap(HexFormat.of().parseHex("ffff42579c1ee705"));
 
     private static final int KIND_AT = PREFIX.length();
@@ -52,7 +52,7 @@ public final class RowKeys {
     }
 
     public static Bytes ofKey(int space, Bytes key) {
-        return space == 0 && !hasPrefix(key) ? key : withSpace(space, key);
+        return space == 0 && !hasPrefix(key) && !key.isEmpty() ? key : withSpace(space, key);
     }
 
     static Bytes withSpace(int space, Bytes key) {
@@ -62,7 +62,7 @@ public final class RowKeys {
 
     public static int spaceOf(Bytes rowKey) {
         if (!hasPrefix(rowKey)) return 0;
-        return isKind(rowKey, KEY) && rowKey.length() > KEY_AT
+        return isKind(rowKey, KEY) && rowKey.length() >= KEY_AT
                 ? ByteBuffer.wrap(rowKey.array()).getInt(KIND_AT + 1)
                 : NO_SPACE;
     }

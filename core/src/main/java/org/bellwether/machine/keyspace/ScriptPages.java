@@ -1,6 +1,7 @@
 package org.bellwether.machine.keyspace;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
@@ -46,19 +47,16 @@ public record ScriptPages(long version, long replacedAt, int length) {
         rows.editCatalog().scripts = after;
     }
 
-    /// Deletes all rows but these. The tables can drop all rows at once, but cannot spare some, so
-    /// the pages are written again.
-    void clearOtherRows(ChangedRows rows) {
-        var kept = IntStream.range(0, pages()).mapToObj(number -> page(number, rows::get)).toList();
-        rows.clear();
-        for (int number = 0; number < kept.size(); number++)
-            put(rows, number, kept.get(number));
-        if (version > 0) rows.editCatalog().scripts = this;
+    /// Returns the content of the rows.
+    List<Bytes> read(ChangedRows rows) {
+        return IntStream.range(0, pages()).mapToObj(number -> page(number, rows::get)).toList();
     }
 
-    /// Returns the number of rows that exist because of the scripts, including the catalog.
-    int rows() {
-        return version == 0 ? 0 : pages() + 1;
+    /// Stores what [#read] has returned.
+    void write(List<Bytes> pages, ChangedRows rows) {
+        for (int number = 0; number < pages.size(); number++)
+            put(rows, number, pages.get(number));
+        rows.editCatalog().scripts = this;
     }
 
     /// See [KeyValueStore#scriptsAfter].
@@ -76,7 +74,7 @@ public record ScriptPages(long version, long replacedAt, int length) {
                 Bytes.wrap(content.array()));
     }
 
-    private int pages() {
+    int pages() {
         return Math.ceilDiv(length, PAGE_BYTES);
     }
 

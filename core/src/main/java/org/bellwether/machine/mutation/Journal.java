@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.UUID;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.SettingsFields;
 import org.bellwether.machine.tree.Element;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +85,9 @@ public final class Journal {
                 write(edit.patch(),
                         out.u8(MutationCodes.EDIT).u8(MutationCodes.EDITS.indexOf(edit.kind())));
             case Mutation.Delete _ -> out.u8(MutationCodes.DELETE);
+            case Mutation.Evict _ -> out.u8(MutationCodes.EVICT);
+            case Mutation.Configure(var settings) ->
+                out.u8(MutationCodes.CONFIGURE).bytes(SettingsFields.encode(settings));
             case Mutation.Expire expire -> out.u8(MutationCodes.EXPIRE).number(expire.deadline());
             case Mutation.Rename rename -> out.u8(MutationCodes.RENAME).bytes(rename.to());
             case Mutation.Copy copy -> out.u8(MutationCodes.COPY).bytes(copy.to());
@@ -159,8 +163,6 @@ public final class Journal {
     }
 
     private static void write(Location key, PieceWriter to) {
-        // No replica could read it.
-        if (key.key().isEmpty()) throw new IllegalArgumentException("a key is empty");
         to.u8(key.database()).bytes(key.key());
     }
 

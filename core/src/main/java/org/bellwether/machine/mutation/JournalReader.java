@@ -8,6 +8,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.SettingsFields;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Element;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +45,12 @@ public final class JournalReader {
             case MutationCodes.EDIT ->
                 new Mutation.Edit(key(), oneOf(MutationCodes.EDITS), patch());
             case MutationCodes.DELETE -> new Mutation.Delete(key());
+            case MutationCodes.EVICT -> new Mutation.Evict(key());
+            case MutationCodes.CONFIGURE ->
+                new Mutation.Configure(SettingsFields.decode(in.bytes()));
             case MutationCodes.EXPIRE -> new Mutation.Expire(key(), in.number());
-            case MutationCodes.RENAME -> new Mutation.Rename(key(), name());
-            case MutationCodes.COPY -> new Mutation.Copy(key(), name());
+            case MutationCodes.RENAME -> new Mutation.Rename(key(), in.bytes());
+            case MutationCodes.COPY -> new Mutation.Copy(key(), in.bytes());
             case MutationCodes.ADD_TO_UPLOAD -> {
                 var id = uuid();
                 var place = new Patch(Limits.STRING_BYTES_MAX, offset(), in.bytes());
@@ -100,13 +104,7 @@ public final class JournalReader {
     }
 
     private Location location() {
-        return new Location(database(), name());
-    }
-
-    private Bytes name() {
-        var name = in.bytes();
-        if (name.isEmpty()) throw new IllegalArgumentException("a key is empty");
-        return name;
+        return new Location(database(), in.bytes());
     }
 
     private Bytes string() {

@@ -61,6 +61,10 @@ public final class KeyMutator {
             case Mutation.Delete(var key) -> {
                 return delete(key);
             }
+            case Mutation.Evict(var key) -> {
+                return evict(key);
+            }
+            case Mutation.Configure(var settings) -> keyspace.configure(settings);
             case Mutation.Expire(var key, long deadline) -> {
                 return expire(key, deadline);
             }
@@ -127,10 +131,20 @@ public final class KeyMutator {
     }
 
     private boolean delete(Location key) {
-        keyspace.release(stored(key));
-        boolean existed = keyspace.unlink(key.database(), key.key());
+        boolean existed = remove(key);
         if (existed) notifier.add(Kind.DELETED, key, next(), null);
         return existed;
+    }
+
+    private boolean evict(Location key) {
+        boolean existed = remove(key);
+        if (existed) notifier.evicted(key, next());
+        return existed;
+    }
+
+    private boolean remove(Location key) {
+        keyspace.release(stored(key));
+        return keyspace.unlink(key.database(), key.key());
     }
 
     private boolean expire(Location key, long deadline) {

@@ -5,6 +5,7 @@ import java.util.UUID;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyChange;
 import org.bellwether.api.KeyEvent;
+import org.bellwether.api.Settings;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
@@ -51,6 +52,9 @@ public sealed interface Mutation {
 
     record Delete(Location key) implements Direct, OfKey {}
 
+    /// Like [Delete], with another event.
+    record Evict(Location key) implements Direct, OfKey {}
+
     record Expire(Location key, long deadline) implements Direct, OfKey {}
 
     record Rename(Location key, Bytes to) implements Direct, OfKey {}
@@ -84,6 +88,9 @@ public sealed interface Mutation {
 
     /// See [ScriptPages#edit].
     record EditScripts(boolean appends, Bytes content) implements Direct {}
+
+    /// Replaces all settings.
+    record Configure(Settings settings) implements Direct {}
 
     // Collections as a whole.
 

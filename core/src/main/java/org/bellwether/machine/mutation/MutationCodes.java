@@ -39,6 +39,8 @@ final class MutationCodes {
     static final int ANNOUNCE = 29;
     static final int COMMIT = 30;
     static final int EDIT_SCRIPTS = 31;
+    static final int CONFIGURE = 32;
+    static final int EVICT = 33;
 
     /// Flags of a put.
     static final int SETS_EXPIRY = 1;

@@ -37,6 +37,9 @@ final class ReadScheduler {
     private static final int PREFETCH_MAX = 32;
     /// A read of more keys runs in the background.
     private static final int LOOP_KEYS_MAX = Limits.RESP_ARGUMENTS_MAX;
+    private static final Duration EXPIRY_RETRY = Duration.ofMillis(2);
+    /// After this time the leader is gone or busy, and reads must not stall.
+    private static final int EXPIRY_WAIT_MILLIS_MAX = 250;
 
     private final RowStorage storage;
     private final Limits limits;
@@ -44,7 +47,7 @@ final class ReadScheduler {
     private final Machine machine;
     private final ReadAhead readAhead;
     private final MultiGet multiGet;
-    private final ReadsAwaitingMemory awaitingMemory;
+    private final HeldReads held;
     private final NodeContext context;
     private final Deadlines deadlines;
     private final Slicing slicing;
@@ -74,7 +77,7 @@ final class ReadScheduler {
         this.machine = state.machine();
         this.readAhead = readAhead;
         this.multiGet = new MultiGet(storage, machine);
-        this.awaitingMemory = new ReadsAwaitingMemory(loop, this::addFirst);
+        this.held = new HeldReads(loop, this::addFirst);
         this.context = context;
         this.background = background;
     }
@@ -93,17 +96,29 @@ final class ReadScheduler {
                 || read.parts() > LOOP_KEYS_MAX) {
             return false;
         }
-        if (caller != null && (readAhead.holdsBack(caller) || awaitingMemory.holdsBack(caller)))
+        if (caller != null && (readAhead.holdsBack(caller) || held.holdsBack(caller)))
             return false;
         var outcome = caller == null ? null : refusal(read, caller);
-        if (outcome == null) outcome = lookUp(read, caller, false);
-        if (outcome == null) return false;
+        if (outcome == null) {
+            outcome = lookUp(read, caller, false);
+            if (outcome == null || hasFoundExpiredKey()) return false;
+        }
         if (isTooLongForLoop(read, outcome)) {
             readLong(read, new PendingRead(read, deadlines.nanosAfter(timeout), reply), outcome);
         } else {
             reply.accept(outcome);
         }
         return true;
+    }
+
+    /// Whether the last lookup has found a key whose time has passed, although no applied entry says so
+    /// yet. The read waits for that entry: if it took the key for absent by its own clock, a later read
+    /// on another node could find the key again.
+    private boolean hasFoundExpiredKey() {
+        long endMillis = machine.takeEarliestEnd();
+        if (endMillis == Long.MAX_VALUE) return false;
+        long lateMillis = context.now().elapsedMillis() - endMillis;
+        return lateMillis >= 0 && lateMillis < EXPIRY_WAIT_MILLIS_MAX;
     }
 
     private static boolean isTooLongForLoop(Read.Plain read, Outcome outcome) {
@@ -119,7 +134,7 @@ final class ReadScheduler {
     /// @param refused the outcome on the event loop
     private void readLong(Read.Plain plain, PendingRead read, Outcome refused) {
         long bytes = Machine.longValueBytes(refused);
-        if (bytes == 0 || !awaitingMemory.await(read, bytes))
+        if (bytes == 0 || !held.await(read, bytes))
             background.readLong.accept(plain, read);
     }
 
@@ -216,7 +231,7 @@ final class ReadScheduler {
     }
 
     private void answer(PendingRead read) {
-        if (read.isAnswered() || awaitingMemory.addIfBehind(read)) return;
+        if (read.isAnswered() || held.addIfBehind(read)) return;
         if (!context.tablesAreTrusted()) {
             read.answer(context.notReady());
             return;
@@ -261,6 +276,8 @@ final class ReadScheduler {
             var found = read.rowsLoaded || readAhead.isInMemory(plain) ? lookUp(read, plain) : null;
             if (found != null && isTooLongForLoop(plain, found)) {
                 readLong(plain, read, found);
+            } else if (found != null && hasFoundExpiredKey()) {
+                held.delay(read, EXPIRY_RETRY);
             } else if (found != null) {
                 read.answer(found);
             } else {
@@ -287,6 +304,7 @@ final class ReadScheduler {
     /// @return null if the read would have to wait for the disk
     private @Nullable Outcome lookUp(Read.Plain read, @Nullable ReadCaller caller,
             boolean rowsLoaded) {
+        machine.takeEarliestEnd();
         long before = machine.lookedUpBytes();
         long steps = 0;
         Outcome found;
@@ -338,6 +356,6 @@ final class ReadScheduler {
         nextInFirst = 0;
         size = 0;
         PendingCall.answerAll(all, outcome);
-        awaitingMemory.answerAll(outcome);
+        held.answerAll(outcome);
     }
 }

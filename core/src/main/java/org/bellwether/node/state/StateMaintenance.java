@@ -7,6 +7,7 @@ import org.bellwether.api.Backup;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.Comparison;
+import org.bellwether.api.KeyStatistics;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
 import org.bellwether.api.Member;
@@ -49,6 +50,9 @@ public final class StateMaintenance {
     private final LongReads longReads;
     private final Listings listings;
     private final FlushedKeys flushedKeys;
+    private final RowCensus census;
+    private final Eviction eviction;
+    private final NodeStatistics statistics;
     private final Machine machine;
     private final Divergence divergence;
     private final Consumer<SnapshotHead> installed;
@@ -78,12 +82,19 @@ public final class StateMaintenance {
         this.listings = new Listings(this::keyView, state.storage()::isCongested, background, loop);
         this.flushedKeys = new FlushedKeys(this::keyView, state.storage()::isCongested, background,
                 loop);
+        this.census = new RowCensus(state, background, loop);
+        this.eviction = new Eviction(state, settings.heapBytes(), context, census, this::keyView,
+                background, loop);
+        this.statistics = new NodeStatistics(machine, context, census, this::keyView, background,
+                loop);
         this.fetch = new SnapshotFetch(storage, loop, background, context, new FetchOwner(),
                 platform.firstRequestId());
         this.divergence = new Divergence(settings, loop, state, repair, background, context, events,
                 fetch,
                 () -> {
                     listings.close();
+                    census.close();
+                    eviction.close();
                     suspected.run();
                 });
         this.checkpointer = new Checkpointer(storage, logWriter, background, context, source,
@@ -111,6 +122,8 @@ public final class StateMaintenance {
         public void installed(SnapshotHead head) {
             installed.accept(head);
             scans.dropView();
+            census.close();
+            eviction.close();
             flushedKeys.close();
             listings.close();
             comparisons.applied();
@@ -131,6 +144,14 @@ public final class StateMaintenance {
                     : core.membership().members().stream().map(Member::id)
                             .filter(id -> !id.equals(self) && transport.isLinked(id)).toList();
         }
+    }
+
+    public Eviction eviction() {
+        return eviction;
+    }
+
+    public KeyStatistics statistics() {
+        return statistics;
     }
 
     public Divergence divergence() {
@@ -251,6 +272,9 @@ public final class StateMaintenance {
         backups.close();
         comparisons.close();
         scans.close(outcome);
+        census.close();
+        eviction.close();
+        statistics.close();
         flushedKeys.close();
         longReads.close(outcome);
         listings.close();

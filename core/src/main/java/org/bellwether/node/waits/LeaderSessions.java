@@ -82,7 +82,7 @@ final class LeaderSessions {
         var blocking = popOf(enter);
         var refusal = blocking == null
                 ? new Refusal.Malformed("the leader knows no such blocking command")
-                : blocking.check(parts.limits());
+                : blocking.check(parts.machine().keyLimits());
         if (blocking == null || refusal != null || !queues.hasRoomFor(blocking)) {
             outbox.add(session, new WaitReply.Removed(enter.id(), refusal != null
                     ? new Outcome.Refused(refusal)

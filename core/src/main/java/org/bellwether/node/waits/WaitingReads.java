@@ -2,10 +2,10 @@ package org.bellwether.node.waits;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
-import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
@@ -13,12 +13,14 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Result;
 import org.bellwether.api.Wait;
+import org.bellwether.api.WaitingCall;
 import org.jspecify.annotations.Nullable;
 
 /// The calls of `XREAD` that wait on this node. They take nothing, so they need neither the leader's queues nor an order among
 /// nodes: after a first read with the caller's consistency, each reads this node's tables again when one of its keys changes.
 final class WaitingReads {
-    private static final Bytes LAST_ID = Bytes.utf8("$");
+    /// A read of the last entry waits only if the stream is empty.
+    private static final List<Bytes> LAST_IDS = List.of(Bytes.utf8("$"), Bytes.utf8("+"));
 
     private final WaitParts parts;
     private final WaitRegistry registry;
@@ -130,7 +132,7 @@ final class WaitingReads {
         var ids = new ArrayList<>(call.ids());
         for (int i = 0; i < keys.size(); i++) {
             var key = keys.get(i);
-            if (ids.get(i).equals(LAST_ID))
+            if (LAST_IDS.contains(ids.get(i)))
                 ids.set(i, machine.calls().lastEntryId(machine.inspect(call.database()), key));
             index.getOrAdd(call.database(), key, () -> new KeyReaders(key)).current.add(reader);
         }

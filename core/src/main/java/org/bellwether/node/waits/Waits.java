@@ -57,7 +57,7 @@ public final class Waits {
     private @Nullable Refusal refusalOf(WaitingCall call) {
         try {
             parts.machine().calls().definitionOf(call.call());
-            return call.check(parts.limits());
+            return call.check(parts.machine().keyLimits());
         } catch (IllegalArgumentException unknown) {
             return new Refusal.Malformed(String.valueOf(unknown.getMessage()));
         }

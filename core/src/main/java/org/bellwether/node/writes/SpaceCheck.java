@@ -16,6 +16,9 @@ final class SpaceCheck {
     private static final int HEAP_PER_BYTE = 2;
     private static final Outcome NO_MEMORY = new Outcome.Refused(new Refusal.StorageFull(
             "the leader has no memory for so large a write; deletes and reads still work"));
+    /// In the words of Redis, for which client libraries look.
+    private static final Outcome OVER_MAXMEMORY = new Outcome.Refused(
+            new Refusal.StorageFull("command not allowed when used memory > 'maxmemory'."));
     static final Outcome NO_PIECES = new Outcome.Refused(new Refusal.StorageFull(
             "the leader has no space for so large a write; smaller deletes and reads still work"));
 
@@ -62,6 +65,7 @@ final class SpaceCheck {
                 return ReservedSpace.NO_LOG;
         }
         if (!entry.hasChanged()) return null;
+        if (entry.hasGrown() && context.refusesGrowth()) return OVER_MAXMEMORY;
         long bytes = (entry.hasOnlyRemoved() ? 0 : entry.rowBytes())
                 + (entry.needsPieces() ? entry.bytes() : 0);
         return bytes > 0 && bytes > storage.roomBytes() ? NO_MEMORY : null;

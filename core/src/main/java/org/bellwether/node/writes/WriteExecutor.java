@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
@@ -118,6 +119,7 @@ final class WriteExecutor {
             return starts;
         }
         var entry = openOnLoop(leading.stamp(), parts.slicing.budget(loop));
+        entry.noteKeysIn(machine.usedKeys());
         boolean hasRoom = space.hasRoom();
         boolean isOver = false;
         while (!taken.isEmpty() && perform(entry, taken.getFirst(), callers, hasRoom)) {
@@ -266,6 +268,16 @@ final class WriteExecutor {
         if (entry.needsPieces() && rowKeys.size() > 1)
             return removeDue(core, stamp, rowKeys.subList(0, rowKeys.size() / 2));
         if (!space.fitsIntoLog(entry.bytes())) return false;
+        appendNeeded(core, entry, List.of());
+        return true;
+    }
+
+    /// Appends an entry that evicts keys, unless a long write is under way.
+    boolean evict(Raft core, Consumer<OpenEntry> eviction) {
+        if (!isReady()) return false;
+        var entry = openOnLoop(leading.stamp(), TurnBudget.unlimited());
+        eviction.accept(entry);
+        if (!entry.hasChanged() || !space.fitsIntoLog(entry.bytes())) return false;
         appendNeeded(core, entry, List.of());
         return true;
     }

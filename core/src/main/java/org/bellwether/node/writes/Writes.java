@@ -1,7 +1,5 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.api.PatientCaller;
-import org.bellwether.node.requests.PendingCall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,12 +12,14 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.log.LogStore;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.Payload;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.config.Slicing;
@@ -354,6 +354,12 @@ public final class Writes {
         if (!context.logHasRoomFor(LogStore.recordBytes(payload.length))) return false;
         context.handle(new Event.Propose(List.of(payload)));
         return true;
+    }
+
+    /// See [NodeContext#proposeEviction].
+    public boolean appendEviction(Raft core, LeaderTerm leading, Consumer<OpenEntry> eviction) {
+        var executing = executorOf(core, leading);
+        return executing != null && executing.evict(core, eviction);
     }
 
     /// Called before this leader hands leadership over.

@@ -1,11 +1,14 @@
 package org.bellwether.node.context;
 
+import java.util.Deque;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
+import org.bellwether.api.Settings;
+import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.raft.Ballot;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
@@ -110,5 +113,20 @@ public class PartContext implements NodeContext {
     @Override
     public final void fail(Throwable why) {
         throw new AssertionError(why);
+    }
+
+    @Override
+    public boolean proposeEviction(Deque<StoredKey> chosen, Settings chosenBy, long bytes) {
+        return false;
+    }
+
+    @Override
+    public boolean refusesGrowth() {
+        return false;
+    }
+
+    @Override
+    public Stamp now() {
+        return Stamp.NONE;
     }
 }

@@ -15,6 +15,8 @@ import static org.bellwether.redis.command.KeyFlag.VARIABLE_FLAGS;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 import org.bellwether.machine.call.Growth;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.scope.StagedDatabase;
@@ -24,6 +26,7 @@ import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.request.RulesVersion;
+import org.jspecify.annotations.Nullable;
 
 /// The commands on the bits of strings. Bit 0 is the highest bit of the first byte.
 public final class BitmapCommands {
@@ -32,7 +35,20 @@ public final class BitmapCommands {
     static final long OFFSET_MAX = (1L << 32) - 1;
 
     private enum Operator {
-        AND, OR, XOR, NOT
+        AND, OR, XOR, NOT,
+        /// The bits of the first string that no other has.
+        DIFF,
+        /// The bits of the other strings that the first lacks.
+        DIFF1,
+        /// The bits of the first string that another has too.
+        ANDOR,
+        /// The bits that exactly one string has.
+        ONE;
+
+        /// Whether the first string is combined with the union of the others.
+        boolean singlesOutFirst() {
+            return this == DIFF || this == DIFF1 || this == ANDOR;
+        }
     }
 
     private BitmapCommands() {}
@@ -49,6 +65,7 @@ public final class BitmapCommands {
                 BITMAP.command("bitop", -4, WRITE, DENYOOM).key(2, OW, UPDATE)
                         .keyRange(3, -1, RO, ACCESS).linearIn("bytes of all strings")
                         .handledBy(RulesVersion.V4, BitmapCommands::combine)
+                        .optionSince(RulesVersion.V5, arguments -> Stream.of("diff", "diff1", "andor", "one").anyMatch(word -> arguments.is(1, word)))
                         .since("2.6.0", "Combines strings bit by bit, and stores the result."),
                 BITMAP.command("bitcount", -2, READONLY).key(RO, ACCESS).linearIn("bytes")
                         .handledBy(RulesVersion.V4, BitRanges::count)
@@ -99,6 +116,10 @@ public final class BitmapCommands {
         var operator = operator(call);
         if (operator == Operator.NOT && call.count() != 4)
             throw new CommandError("ERR BITOP NOT must be called with a single source key.");
+        if (operator.singlesOutFirst() && call.count() < 5) {
+            throw new CommandError(
+                    "ERR BITOP " + operator + " must be called with at least two source keys.");
+        }
         var sources = new ArrayList<StringValue>();
         int shortest = Integer.MAX_VALUE;
         int longest = 0;
@@ -108,27 +129,31 @@ public final class BitmapCommands {
             shortest = Math.min(shortest, length);
             longest = Math.max(longest, length);
             call.work().addBytes(length);
-            if (source != null) sources.add(source);
+            if (source != null && (i > 3 || !operator.singlesOutFirst())) sources.add(source);
         }
         call.work().addBytes(longest);
         call.work().hold(1, longest);
         var result = new byte[longest];
         if (operator == Operator.AND) Arrays.fill(result, 0, shortest, (byte) -1);
+        var repeated = new byte[operator == Operator.ONE ? longest : 0];
+        if (operator == Operator.ONE) call.work().hold(1, longest);
         for (var source : sources) {
             int end = operator == Operator.AND ? shortest : source.length();
             for (int at = 0; at < end; at += StringPieces.PIECE_BYTES) {
-                apply(operator, source.read(at, Math.min(StringPieces.PIECE_BYTES, end - at)),
-                        result, at);
+                var piece = source.read(at, Math.min(StringPieces.PIECE_BYTES, end - at));
+                if (operator == Operator.ONE) addRepeated(piece, result, repeated, at);
+                apply(operator, piece, result, at);
             }
         }
+        for (int i = 0; i < repeated.length; i++)
+            result[i] &= (byte) ~repeated[i];
+        if (operator.singlesOutFirst()) combineFirst(operator, StringValue.find(call, call.key(3)), result);
         store(call, result);
     }
 
     private static Operator operator(Invocation call) {
-        if (call.is(1, "and")) return Operator.AND;
-        if (call.is(1, "or")) return Operator.OR;
-        if (call.is(1, "xor")) return Operator.XOR;
-        if (call.is(1, "not")) return Operator.NOT;
+        for (var operator : Operator.values())
+            if (call.is(1, operator.name().toLowerCase(Locale.ROOT))) return operator;
         throw CommandError.syntax();
     }
 
@@ -139,7 +164,7 @@ public final class BitmapCommands {
                 for (int i = 0; i < piece.length; i++)
                     result[at + i] &= piece[i];
             }
-            case OR -> {
+            case OR, DIFF, DIFF1, ANDOR, ONE -> {
                 for (int i = 0; i < piece.length; i++)
                     result[at + i] |= piece[i];
             }
@@ -151,6 +176,23 @@ public final class BitmapCommands {
                 for (int i = 0; i < piece.length; i++)
                     result[at + i] = (byte) ~piece[i];
             }
+        }
+    }
+
+    private static void addRepeated(byte[] piece, byte[] seen, byte[] repeated, int at) {
+        for (int i = 0; i < piece.length; i++)
+            repeated[at + i] |= (byte) (seen[at + i] & piece[i]);
+    }
+
+    /// @param others the union of the other strings; it becomes the result
+    private static void combineFirst(Operator operator, @Nullable StringValue first, byte[] others) {
+        int firstFlip = operator == Operator.DIFF1 ? -1 : 0;
+        int othersFlip = operator == Operator.DIFF ? -1 : 0;
+        for (int at = 0; at < others.length; at += StringPieces.PIECE_BYTES) {
+            int length = Math.min(StringPieces.PIECE_BYTES, others.length - at);
+            var piece = first == null ? new byte[length] : first.read(at, length);
+            for (int i = 0; i < length; i++)
+                others[at + i] = (byte) ((piece[i] ^ firstFlip) & (others[at + i] ^ othersFlip));
         }
     }
 

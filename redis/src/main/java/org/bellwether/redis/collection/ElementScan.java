@@ -36,6 +36,7 @@ public final class ElementScan {
     private long count = DEFAULT_COUNT;
     private @Nullable Glob pattern;
     private long nextCursor;
+    private boolean hasValues = true;
 
     private ElementScan(Invocation call, StoredCollection collection, long cursor) {
         this.call = call;
@@ -77,6 +78,11 @@ public final class ElementScan {
     private void parseOptions() {
         byte[] match = null;
         for (int i = 3; i < call.count(); i += 2) {
+            if (call.is(i, "novalues") || call.is(i, "noscores")) {
+                requireType(i--);
+                hasValues = false;
+                continue;
+            }
             if (i + 1 == call.count()) throw CommandError.syntax();
             if (call.is(i, "count")) {
                 count = call.integer(i + 1);
@@ -91,6 +97,18 @@ public final class ElementScan {
         call.work().add(PATTERN_STEPS + (long) PATTERN_BYTE_STEPS * match.length);
         pattern = Glob.compile(match);
         if (pattern == null) throw new CommandError(Glob.TOO_LONG.error());
+    }
+
+    private void requireType(int option) {
+        if (call.is(option, "novalues") && collection.type() != ValueType.HASH)
+            throw new CommandError("ERR NOVALUES option can only be used in HSCAN");
+        if (call.is(option, "noscores") && collection.type() != ValueType.ZSET)
+            throw new CommandError("ERR NOSCORES option can only be used in ZSCAN");
+    }
+
+    /// Whether each name in the reply is followed by its value or its score.
+    public boolean hasValues() {
+        return hasValues;
     }
 
     public StoredCollection collection() {

@@ -56,7 +56,7 @@ public record KeySpec(int first, int last, int step, Set<KeyFlag> flags, String 
     public void forEach(Arguments arguments, IntConsumer action) {
         switch (search) {
             case Search.Fixed _ -> range(first, lastFixed(arguments.count()) + 1, action);
-            case Search.Counted _ -> range(first, first + count(arguments), action);
+            case Search.Counted _ -> range(first, first + step * count(arguments), action);
             case Search.AfterKeyword(var keyword) -> storeTargets(keyword, arguments, action);
             case Search.AfterStreams _ -> {
                 int start = afterStreams(arguments);
@@ -85,7 +85,7 @@ public record KeySpec(int first, int last, int step, Set<KeyFlag> flags, String 
 
     private int count(Arguments arguments) {
         var count = Integers.parse(arguments.raw(first - 1));
-        return count == null || count < 0 || count > arguments.count() - first
+        return count == null || count < 0 || count > (arguments.count() - first) / step
                 ? 0
                 : count.intValue();
     }

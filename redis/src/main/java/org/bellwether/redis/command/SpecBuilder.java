@@ -62,6 +62,12 @@ public abstract class SpecBuilder<B extends SpecBuilder<B>> {
         return movableKeys(new Search.Counted(), position + 1, keyFlags);
     }
 
+    /// Like [#countedKeys], with a value after each key.
+    public B countedPairs(int position, KeyFlag... keyFlags) {
+        flags.add(CommandFlag.MOVABLEKEYS);
+        return keys(new KeySpec(position + 1, 0, 2, setOf(keyFlags), "", new Search.Counted()));
+    }
+
     /// A key follows a keyword, which stands at this position or later.
     public B keyAfter(String keyword, int position, KeyFlag... keyFlags) {
         return movableKeys(new Search.AfterKeyword(keyword), position, keyFlags);

@@ -264,8 +264,12 @@ public final class HashCommands {
                 if (scan.matches(field.name())) fields.add(field);
             });
         }
-        scan.beginReply(2L * fields.size());
-        for (var field : fields)
-            writePair(call.reply(), field);
+        scan.beginReply((scan.hasValues() ? 2L : 1) * fields.size());
+        for (var field : fields) {
+            if (scan.hasValues())
+                writePair(call.reply(), field);
+            else
+                call.reply().bulkString(field.name());
+        }
     }
 }

@@ -3,7 +3,6 @@ package org.bellwether.redis.list;
 import static org.bellwether.redis.command.CommandFlag.BLOCKING;
 import static org.bellwether.redis.command.CommandFlag.DENYOOM;
 import static org.bellwether.redis.command.CommandFlag.FAST;
-import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
 import static org.bellwether.redis.command.CommandFlag.READONLY;
 import static org.bellwether.redis.command.CommandFlag.WRITE;
 import static org.bellwether.redis.command.Family.LIST;
@@ -35,7 +34,7 @@ public final class ListCommands {
 
     public static List<CommandDefinition> definitions() {
         return List.of(
-                LIST.command("blmove", 6, WRITE, DENYOOM, NOSCRIPT, BLOCKING)
+                LIST.command("blmove", 6, WRITE, DENYOOM, BLOCKING)
                         .key(RW, ACCESS, DELETE).key(2, RW, INSERT).bounded()
                         .waits(WaitForm.MOVE, ValueType.LIST)
                         .handledBy(RulesVersion.V4,
@@ -48,19 +47,19 @@ public final class ListCommands {
                         .waits(WaitForm.MULTI_POP, ValueType.LIST)
                         .handledBy(RulesVersion.V4, call -> ListPops.popMany(call, true))
                         .since("7.0.0", "Like LMPOP, but waits for an element."),
-                LIST.command("blpop", -3, WRITE, NOSCRIPT, BLOCKING)
+                LIST.command("blpop", -3, WRITE, BLOCKING)
                         .keyRange(1, -2, RW, ACCESS, DELETE).linearIn("keys given").bounded()
                         .waits(WaitForm.POP, ValueType.LIST)
                         .handledBy(RulesVersion.V4, call -> ListPops.blockingPop(call, LEFT))
                         .since("2.0.0",
                                 "Waits for an element in one of the lists, and pops it from the head."),
-                LIST.command("brpop", -3, WRITE, NOSCRIPT, BLOCKING)
+                LIST.command("brpop", -3, WRITE, BLOCKING)
                         .keyRange(1, -2, RW, ACCESS, DELETE).linearIn("keys given").bounded()
                         .waits(WaitForm.POP, ValueType.LIST)
                         .handledBy(RulesVersion.V4, call -> ListPops.blockingPop(call, RIGHT))
                         .since("2.0.0",
                                 "Waits for an element in one of the lists, and pops it from the tail."),
-                LIST.command("brpoplpush", 4, WRITE, DENYOOM, NOSCRIPT, BLOCKING)
+                LIST.command("brpoplpush", 4, WRITE, DENYOOM, BLOCKING)
                         .key(RW, ACCESS, DELETE).key(2, RW, INSERT)
                         .deprecated("6.2.0", "`BLMOVE` with the `RIGHT` and `LEFT` arguments")
                         .bounded().waits(WaitForm.MOVE, ValueType.LIST)

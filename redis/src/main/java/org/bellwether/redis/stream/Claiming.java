@@ -42,6 +42,7 @@ final class Claiming {
             ids.add(id);
         }
         var lastId = claiming.parseOptions(5 + ids.size());
+        claiming.see(group);
         if (lastId.isAfter(group.lastId())) {
             group.setPosition(lastId, group.entriesRead());
             group.save();
@@ -49,6 +50,10 @@ final class Claiming {
         for (var id : ids)
             claiming.claim(group, id, group.delivery(id));
         call.reply().insertArray(0, claiming.claimed);
+    }
+
+    private void see(ConsumerGroup group) {
+        if (group.stream().hasNewRules()) group.see(call.raw(3), call.key(1));
     }
 
     /// Parses the options of `XCLAIM`, and returns the value of `LASTID`.
@@ -95,6 +100,7 @@ final class Claiming {
     }
 
     private void claimFrom(ConsumerGroup group, StreamId start, long countMax) {
+        see(group);
         var deleted = new ArrayList<StreamId>();
         var next = group.firstDelivery(null, start);
         long attempts = countMax * ATTEMPTS_PER_ENTRY;

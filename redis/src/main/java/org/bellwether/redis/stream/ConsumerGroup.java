@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// A consumer group with its consumers and its pending entries: those that were delivered and are not acknowledged. Each
 /// pending entry is two elements, one in the order of the group and one in that of its consumer.
 final class ConsumerGroup {
+    /// A consumer that finds nothing is noted again after this time, because that takes a write.
+    private static final int SEEN_MILLIS = 50;
+
     private final StoredStream stream;
     private final Tree tree;
     private final byte[] name;
@@ -21,9 +24,10 @@ final class ConsumerGroup {
     private StreamId lastId = StreamId.MIN;
     private long entriesRead;
 
-    /// @param seenMillis when the consumer last read or claimed entries
+    /// @param seenMillis   when the consumer last asked for entries
+    /// @param activeMillis when it last got one; -1 if never
     @SuppressWarnings("ArrayRecordComponent")
-    record Consumer(byte[] name, long number, long seenMillis) {}
+    record Consumer(byte[] name, long number, long seenMillis, long activeMillis) {}
 
     /// A pending entry.
     ///
@@ -87,7 +91,10 @@ final class ConsumerGroup {
 
     /// Moves on to the next entry.
     void advanceTo(StreamId id) {
-        if (entriesRead != StoredStream.UNKNOWN && !stream.hasGapFrom(id)) {
+        boolean hasSkipped = stream.hasNewRules()
+                ? stream.firstEntryId().isAfter(lastId) || stream.hasGapFrom(lastId)
+                : stream.hasGapFrom(id);
+        if (entriesRead != StoredStream.UNKNOWN && !hasSkipped) {
             entriesRead++;
         } else if (stream.entriesAdded() != 0) {
             entriesRead = stream.addedThrough(id);
@@ -98,7 +105,9 @@ final class ConsumerGroup {
     /// Returns the number of entries that are not delivered yet; null if it is unknown.
     @Nullable
     Long lag() {
-        if (stream.entriesAdded() == 0) return 0L;
+        if (stream.length() == 0) return 0L;
+        var first = stream.firstEntryId();
+        if (first.isAfter(lastId) && first.isAfter(stream.maxDeletedId())) return stream.length();
         long read = entriesRead != StoredStream.UNKNOWN && !stream.hasGapFrom(lastId)
                 ? entriesRead
                 : stream.addedThrough(lastId);
@@ -145,12 +154,25 @@ final class ConsumerGroup {
         return found;
     }
 
-    /// Notes that a consumer is active. Creates it if necessary, and announces that for the stream's key.
+    /// Notes that a consumer gets entries. Creates it if necessary, and announces that for the stream's key.
     Consumer touch(byte[] consumerName, Bytes key) {
+        return store(consumerName, consumer(consumerName), stream.scope.nowMillis(), key);
+    }
+
+    /// Like [#touch], for a consumer that has asked and may get nothing.
+    Consumer see(byte[] consumerName, Bytes key) {
         var known = consumer(consumerName);
-        var consumer = new Consumer(consumerName,
-                known == null ? stream.newNumber() : known.number, stream.scope.nowMillis());
-        if (known == null || known.seenMillis != consumer.seenMillis) put(element(consumer));
+        if (known != null && Math.abs(stream.scope.nowMillis() - known.seenMillis) < SEEN_MILLIS)
+            return known;
+        return store(consumerName, known, known == null ? -1 : known.activeMillis, key);
+    }
+
+    private Consumer store(byte[] consumerName, @Nullable Consumer known, long activeMillis, Bytes key) {
+        var consumer = new Consumer(consumerName, known == null ? stream.newNumber() : known.number,
+                stream.scope.nowMillis(), activeMillis);
+        if (known == null || known.seenMillis != consumer.seenMillis
+                || stream.hasNewRules() && known.activeMillis != activeMillis)
+            put(element(consumer));
         if (known == null) {
             put(nameElement(consumer));
             stream.scope.keys().announce(key, "xgroup-createconsumer");
@@ -190,8 +212,11 @@ final class ConsumerGroup {
     }
 
     Element element(Consumer consumer) {
-        return new Element(consumerKey(consumer.name), ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(consumer.number).putLong(consumer.seenMillis).array());
+        boolean hasOwnTime = stream.hasNewRules() && consumer.activeMillis != consumer.seenMillis;
+        var value = ByteBuffer.allocate((hasOwnTime ? 3 : 2) * Long.BYTES).putLong(consumer.number)
+                .putLong(consumer.seenMillis);
+        if (hasOwnTime) value.putLong(consumer.activeMillis);
+        return new Element(consumerKey(consumer.name), value.array());
     }
 
     Element nameElement(Consumer consumer) {
@@ -200,7 +225,10 @@ final class ConsumerGroup {
 
     private static Consumer decodeConsumer(byte[] consumerName, byte[] value) {
         var from = ByteBuffer.wrap(value);
-        return new Consumer(consumerName, from.getLong(), from.getLong());
+        long number = from.getLong();
+        long seenMillis = from.getLong();
+        return new Consumer(consumerName, number, seenMillis,
+                from.hasRemaining() ? from.getLong() : seenMillis);
     }
 
     private byte[] consumerKey(byte[] consumerName) {

@@ -90,7 +90,7 @@ public final class ConsumerGroupCommands {
     private static void createConsumer(Invocation call) {
         var group = group(call);
         boolean isNew = group.consumer(call.raw(4)) == null;
-        if (isNew) group.touch(call.raw(4), call.key(KEY_AT));
+        if (isNew) group.see(call.raw(4), call.key(KEY_AT));
         call.reply().flag(isNew);
     }
 

@@ -8,6 +8,7 @@ import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.scope.StoredCollection;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.machine.tree.TreeCursor;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// The entries, counters and groups of one stream, as one command sees and changes them.
@@ -40,6 +41,12 @@ final class StoredStream {
 
     static StoredStream findOrCreate(CommandScope scope, Bytes key) {
         return new StoredStream(scope, scope.keys().findOrCreate(key, ValueType.STREAM));
+    }
+
+    /// Whether consumers and groups count as in Redis 7.2 and later. Entries of version 4 of the rules
+    /// keep their effect.
+    boolean hasNewRules() {
+        return scope.rulesVersion() >= RulesVersion.V5;
     }
 
     // Counters.
@@ -145,8 +152,9 @@ final class StoredStream {
         return true;
     }
 
-    void removeOldest(long count) {
-        long first = tree.size() - length();
+    /// Removes neighbouring entries, as trimming does.
+    void removeAt(long index, long count) {
+        long first = tree.size() - length() + index;
         tree.removeRange(first, first + count);
         setLength(length() - count);
     }
@@ -164,6 +172,8 @@ final class StoredStream {
     long addedThrough(StreamId id) {
         if (entriesAdded() == 0) return 0;
         if (id.isAfter(lastId())) return UNKNOWN;
+        if (hasNewRules() && length() > 0 && !id.equals(StreamId.MIN) && maxDeletedId().isAfter(id))
+            return UNKNOWN;
         if (length() == 0 || id.equals(lastId())) return entriesAdded();
         var first = firstEntryId();
         if (id.isAfter(first) || !first.isAfter(maxDeletedId())) return UNKNOWN;

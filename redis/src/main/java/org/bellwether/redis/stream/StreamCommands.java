@@ -34,6 +34,7 @@ public final class StreamCommands {
                 STREAM.command("xadd", -5, WRITE, DENYOOM, FAST).key(RW, UPDATE)
                         .tips("nondeterministic_output").linearIn("entries trimmed").bounded()
                         .handledBy(RulesVersion.V4, StreamCommands::xadd)
+                        .optionSince(RulesVersion.V5, References::isAmongTrimOptions)
                         .since("5.0.0", "Appends an entry, and can trim the stream."),
                 STREAM.command("xdel", -3, WRITE, FAST).key(RW, DELETE)
                         .linearIn("IDs given").bounded()
@@ -55,6 +56,7 @@ public final class StreamCommands {
                 STREAM.command("xtrim", -4, WRITE).key(RW, DELETE)
                         .tips("nondeterministic_output").linearIn("entries removed").bounded()
                         .handledBy(RulesVersion.V4, StreamCommands::xtrim)
+                        .optionSince(RulesVersion.V5, References::isAmongTrimOptions)
                         .since("5.0.0", "Removes the oldest entries."),
                 STREAM.command("xread", -4, READONLY, BLOCKING).streamKeys(1, RO, ACCESS)
                         .cost(RANGE).waits(WaitForm.STREAM_READ, ValueType.STREAM)

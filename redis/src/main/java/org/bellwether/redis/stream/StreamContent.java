@@ -101,7 +101,7 @@ public record StreamContent(List<Entry> entries, StreamId lastId, StreamId maxDe
         for (var each : content.consumers) {
             work.add(2L * ELEMENT_STEPS * (1 + each.pending.size()));
             var consumer = new ConsumerGroup.Consumer(each.name, stream.newNumber(),
-                    each.seenMillis);
+                    each.seenMillis, each.seenMillis);
             elements.add(group.element(consumer));
             elements.add(group.nameElement(consumer));
             for (var pending : each.pending) {

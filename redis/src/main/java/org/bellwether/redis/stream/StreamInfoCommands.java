@@ -58,9 +58,12 @@ public final class StreamInfoCommands {
         var consumers = group.consumers();
         reply.array(consumers.size());
         for (var consumer : consumers) {
-            beginMap(3, consumer.name());
+            beginMap(4, consumer.name());
             field("pending", group.pendingOf(consumer).size());
             field("idle", Math.max(0, call.nowMillis() - consumer.seenMillis()));
+            field("inactive", consumer.activeMillis() < 0
+ ? -1
+ : Math.max(0, call.nowMillis() - consumer.activeMillis()));
         }
     }
 
@@ -111,8 +114,9 @@ public final class StreamInfoCommands {
             reply.bulkString("consumers");
             reply.array(consumers.size());
             for (var consumer : consumers) {
-                beginMap(4, consumer.name());
+                beginMap(5, consumer.name());
                 field("seen-time", consumer.seenMillis());
+                field("active-time", consumer.activeMillis());
                 pending(group, consumer, countMax);
             }
         }

@@ -8,7 +8,7 @@ import org.bellwether.redis.stream.StreamKeys.Span;
 import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
-/// One run of `XREAD` or `XREADGROUP`. If it finds nothing, it changes nothing.
+/// One run of `XREAD` or `XREADGROUP`. If it would wait, it changes nothing.
 final class StreamReading {
     private final Invocation call;
     private final boolean isForGroup;
@@ -88,7 +88,7 @@ final class StreamReading {
         for (int keyAt = firstKeyAt; keyAt < firstKeyAt + keys; keyAt++) {
             var stream = StoredStream.find(call, call.key(keyAt));
             if (isForGroup) group(stream, keyAt);
-            var after = position(keyAt + keys);
+            var after = position(keyAt + keys, stream);
             if (stream != null && after != null) sources.add(new Source(keyAt, stream, after));
         }
         var reply = call.reply();
@@ -116,7 +116,14 @@ final class StreamReading {
     }
 
     /// Returns the ID after which to read; null for `$`, which no entry follows yet.
-    private @Nullable StreamId position(int index) {
+    private @Nullable StreamId position(int index, @Nullable StoredStream stream) {
+        if (call.is(index, "+")) {
+            if (!isForGroup) return stream == null ? null : stream.lastEntryId().previous();
+            throw new CommandError("ERR The + ID is meaningless in the context of XREADGROUP: you"
+                    + " want to read the history of this consumer by specifying a proper ID, or"
+                    + " use the > ID to get new messages. The + ID would just return an empty"
+                    + " result set.");
+        }
         if (call.is(index, "$")) {
             if (!isForGroup) return null;
             throw new CommandError("ERR The $ ID is meaningless in the context of XREADGROUP: you"
@@ -151,6 +158,9 @@ final class StreamReading {
     private boolean readForGroup(Source source) {
         // Read again, because a command can name one key twice.
         var group = group(source.stream, source.keyAt);
+        // The node of a waiting client reports that it has asked.
+        if (source.stream.hasNewRules() && (!blocks || !source.after.equals(StreamId.MAX)))
+            group.see(call.raw(groupAt + 1), call.key(source.keyAt));
         if (!source.after.equals(StreamId.MAX)) {
             replyKey(source);
             deliverAgain(group, source);
@@ -184,7 +194,7 @@ final class StreamReading {
     private void deliverAgain(ConsumerGroup group, Source source) {
         var consumer = group.consumer(call.raw(groupAt + 1));
         var pending = consumer == null ? null : group.firstDelivery(consumer, source.after.next());
-        if (consumer == null || pending != null)
+        if (!source.stream.hasNewRules() && (consumer == null || pending != null))
             group.touch(call.raw(groupAt + 1), call.key(source.keyAt));
         int mark = call.reply().pendingBytes();
         long count = 0;

@@ -1,6 +1,8 @@
 package org.bellwether.redis.stream;
 
+import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.CommandScope;
 import org.jspecify.annotations.Nullable;
@@ -26,5 +28,20 @@ public final class StreamWaits {
 
     private static @Nullable StoredStream find(CommandScope scope, Bytes key) {
         return scope.keys().type(key) == ValueType.STREAM ? StoredStream.find(scope, key) : null;
+    }
+
+    /// Returns an `XCLAIM` for each stream of an `XREADGROUP`, which claims nothing, and so only notes
+    /// that the consumer has asked.
+    public static List<List<Bytes>> emptyClaims(WaitingCall read) {
+        var arguments = read.call().arguments();
+        var group = read.group();
+        int consumerAt = 1;
+        while (consumerAt < arguments.size() && !(arguments.get(consumerAt - 1).equals(group)
+                && consumerAt > 1 && arguments.get(consumerAt - 2).toUtf8().equalsIgnoreCase("group")))
+            consumerAt++;
+        if (group == null || consumerAt == arguments.size()) return List.of();
+        var consumer = arguments.get(consumerAt);
+        return read.awaitedKeys().stream().map(key -> List.of(Bytes.utf8("xclaim"), key, group,
+                consumer, Bytes.utf8("0"), Bytes.utf8("0-0"))).toList();
     }
 }

@@ -1,5 +1,6 @@
 package org.bellwether.redis.stream;
 
+import java.util.List;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ final class Trimming {
     private long lengthMax = ABSENT;
     private @Nullable StreamId idMin;
     private boolean isApproximate;
+    private @Nullable References references;
     private long limit = ABSENT;
 
     Trimming(Invocation call) {
@@ -24,6 +26,11 @@ final class Trimming {
 
     /// Parses the option at this argument, and returns the index after it; the same index if there is no such option.
     int parse(int index) {
+        var choice = references == null ? References.at(call, index) : null;
+        if (choice != null) {
+            references = choice;
+            return index + 1;
+        }
         if (index + 1 >= call.count()) return index;
         if (call.is(index, "limit")) {
             limit = call.integer(index + 1);
@@ -65,10 +72,38 @@ final class Trimming {
         if (!hasThreshold()) return 0;
         long count = idMin == null ? stream.length() - lengthMax : stream.countBefore(idMin);
         if (isApproximate) count = inWholeNodes(stream, count);
+        if (count > 0) count = remove(stream, count);
         if (count <= 0) return 0;
-        stream.removeOldest(count);
         call.keys().announce(call.key(1), "xtrim");
         return count;
+    }
+
+    /// Returns how many entries were removed.
+    private long remove(StoredStream stream, long count) {
+        var groups = references == null || references == References.KEEPREF
+                ? List.<ConsumerGroup>of()
+                : stream.groups();
+        if (references == null || groups.isEmpty()) {
+            stream.removeAt(0, count);
+            return count;
+        }
+        // No group has acknowledged an entry after the position of the slowest one.
+        long end = references == References.ACKED
+                ? groups.stream().mapToLong(group -> stream.countThrough(group.lastId())).min()
+                        .orElseThrow()
+                : count;
+        if (idMin != null) end = Math.min(end, count);
+        long kept = 0;
+        long removed = 0;
+        while (removed < count && kept + removed < end) {
+            if (references.release(groups, StreamId.atEndOf(stream.at(kept).key()))) {
+                stream.removeAt(kept, 1);
+                removed++;
+            } else {
+                kept++;
+            }
+        }
+        return removed;
     }
 
     private long inWholeNodes(StoredStream stream, long excess) {

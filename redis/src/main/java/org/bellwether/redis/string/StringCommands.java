@@ -70,8 +70,9 @@ public final class StringCommands {
         }
     };
 
+    private static final String PART_COST = "O(N) where N is the length of the returned part.";
     private static final CommandDefinition GETRANGE = STRING.command("getrange", 4, READONLY)
-            .key(RO, ACCESS).cost("O(N) where N is the length of the returned part.")
+            .key(RO, ACCESS).cost(PART_COST)
             .plannedBy(StringCommands::getrange)
             .handledBy(RulesVersion.V4, StringCommands::readRange)
             .beforeCollections(arguments -> new Read.Get(arguments.bytes(1)))
@@ -100,6 +101,9 @@ public final class StringCommands {
                         .readsIf(arguments -> arguments.count() == 2, StringCommands::get)
                         .since("6.2.0", "Returns the value of a key and sets its expiry."),
                 GETRANGE,
+                STRING.command("substr", 4, READONLY).key(RO, ACCESS).cost(PART_COST)
+                        .deprecated("2.0.0", "`GETRANGE`").plannedBy(StringCommands::getrange)
+                        .since("1.0.0", "Returns a part of a value."),
                 STRING.command("incr", 2, WRITE, DENYOOM, FAST).key(RW, ACCESS, UPDATE)
                         .plannedBy(StringCommands::incr)
                         .since("1.0.0", "Increments an integer by one; a missing key counts as 0."),

@@ -15,6 +15,7 @@ import static org.bellwether.redis.command.KeyFlag.VARIABLE_FLAGS;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
@@ -54,6 +55,11 @@ public final class StringSetCommands {
                         .cost("O(N) where N is the number of keys.")
                         .plannedBy(StringSetCommands::mset)
                         .since("1.0.1", "Sets several keys atomically."),
+                STRING.command("msetex", -4, WRITE, DENYOOM).countedPairs(1, OW, UPDATE)
+                        .tips("request_policy:multi_shard", "response_policy:all_succeeded")
+                        .cost("O(N) where N is the number of keys.")
+                        .plannedBy(StringSetCommands::msetex)
+                        .since("8.4.0", "Sets several keys atomically, with one expiry time."),
                 STRING.command("msetnx", -3, WRITE, DENYOOM).keysEvery(2, OW, INSERT)
                         .tips("request_policy:multi_shard", "response_policy:agg_min")
                         .cost("O(N) where N is the number of keys.")
@@ -158,6 +164,30 @@ public final class StringSetCommands {
 
     private static CommandPlan msetnx(PlanContext context, Arguments arguments) {
         return new CommandPlan(puts(arguments, Condition.ABSENT, "msetnx"), ReplyFormats.DONE);
+    }
+
+    private static CommandPlan msetex(PlanContext context, Arguments arguments) {
+        long keys = arguments.integer(1, 1, Integer.MAX_VALUE, "ERR invalid numkeys value");
+        if (2 + 2 * keys > arguments.count())
+            throw new CommandError("ERR wrong number of key-value pairs");
+        int end = 2 + 2 * (int) keys;
+        var choice = new ExpiryChoice(arguments, "keepttl", Expiry.KEEP);
+        var condition = Condition.ALWAYS;
+        for (int i = end; i < arguments.count();) {
+            if (arguments.is(i, "nx") || arguments.is(i, "xx")) {
+                var wanted = arguments.is(i++, "nx") ? Condition.ABSENT : Condition.EXISTS;
+                if (!condition.equals(Condition.ALWAYS) && !condition.equals(wanted))
+                    throw CommandError.syntax();
+                condition = wanted;
+            } else {
+                i = choice.parse(i);
+            }
+        }
+        var expiry = Objects.requireNonNullElse(choice.expiry("msetex"), Expiry.NEVER);
+        var puts = new ArrayList<Command.Single>((int) keys);
+        for (int i = 2; i < end; i += 2)
+            puts.add(new Command.Put(arguments.bytes(i), arguments.bytes(i + 1), condition, expiry, false));
+        return new CommandPlan(new Command.Batch(puts), ReplyFormats.DONE);
     }
 
     private static Command.Batch puts(Arguments arguments, Condition condition, String command) {

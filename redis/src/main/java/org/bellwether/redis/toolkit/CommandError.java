@@ -1,6 +1,7 @@
 package org.bellwether.redis.toolkit;
 
 import java.io.Serial;
+import java.util.Locale;
 import org.bellwether.api.Refusal;
 import org.bellwether.machine.scope.RefusalException;
 import org.jspecify.annotations.Nullable;
@@ -55,5 +56,12 @@ public final class CommandError extends RefusalException {
     /// Returns null if the command has another fault than its size.
     public Refusal.@Nullable OverLimit limit() {
         return limit;
+    }
+
+    /// Returns the error for a subcommand with too many arguments.
+    public static CommandError subcommandSyntax(Arguments arguments) {
+        return new CommandError("ERR unknown subcommand or wrong number of arguments for '"
+                + arguments.text(1) + "'. Try " + arguments.text(0).toUpperCase(Locale.ROOT)
+                + " HELP.");
     }
 }

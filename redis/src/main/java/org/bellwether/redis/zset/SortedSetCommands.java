@@ -3,7 +3,6 @@ package org.bellwether.redis.zset;
 import static org.bellwether.redis.command.CommandFlag.BLOCKING;
 import static org.bellwether.redis.command.CommandFlag.DENYOOM;
 import static org.bellwether.redis.command.CommandFlag.FAST;
-import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
 import static org.bellwether.redis.command.CommandFlag.READONLY;
 import static org.bellwether.redis.command.CommandFlag.WRITE;
 import static org.bellwether.redis.command.Family.SORTED_SET;
@@ -108,13 +107,13 @@ public final class SortedSetCommands {
                         .cost(PER_MEMBER).boundedWithoutCount()
                         .handledBy(RulesVersion.V4, call -> ScorePops.pop(call, true))
                         .since("5.0.0", "Removes the highest members, and returns them."),
-                SORTED_SET.command("bzpopmin", -3, WRITE, NOSCRIPT, BLOCKING, FAST)
+                SORTED_SET.command("bzpopmin", -3, WRITE, BLOCKING, FAST)
                         .keyRange(1, -2, RW, ACCESS, DELETE).logarithmicIn("members").bounded()
                         .waits(WaitForm.POP, ValueType.ZSET)
                         .handledBy(RulesVersion.V4, call -> ScorePops.blockingPop(call, false))
                         .since("5.0.0",
                                 "Waits for a member in one of the sets, and pops the lowest."),
-                SORTED_SET.command("bzpopmax", -3, WRITE, NOSCRIPT, BLOCKING, FAST)
+                SORTED_SET.command("bzpopmax", -3, WRITE, BLOCKING, FAST)
                         .keyRange(1, -2, RW, ACCESS, DELETE).logarithmicIn("members").bounded()
                         .waits(WaitForm.POP, ValueType.ZSET)
                         .handledBy(RulesVersion.V4, call -> ScorePops.blockingPop(call, true))
@@ -331,12 +330,13 @@ public final class SortedSetCommands {
         var page = set.isLarge()
                 ? set.page(scan)
                 : set.list().stream().filter(each -> scan.matches(each.member())).toList();
-        scan.beginReply(2L * page.size());
+        scan.beginReply((scan.hasValues() ? 2L : 1) * page.size());
         for (var element : page) {
             double score = element.score();
             boolean isInteger = !set.isLarge() && Math.abs(score) <= COMPACT_INTEGER_MAX
                     && score == Math.rint(score);
             call.reply().bulkString(element.member());
+            if (!scan.hasValues()) continue;
             call.reply().bulkString(
                     isInteger ? Long.toString((long) score) : Doubles.format(score, call.work()));
         }

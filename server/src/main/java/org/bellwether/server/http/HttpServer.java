@@ -43,6 +43,7 @@ import org.bellwether.server.http.routes.ClusterFounder;
 import org.bellwether.server.http.routes.ClusterRoutes;
 import org.bellwether.server.http.routes.InvitationRoutes;
 import org.bellwether.server.http.routes.JoinRoute;
+import org.bellwether.server.http.routes.KeyStatisticsRoutes;
 import org.bellwether.server.http.routes.KeyValueRoutes;
 import org.bellwether.server.http.routes.ListingRoute;
 import org.bellwether.server.http.routes.MembershipRoutes;
@@ -50,6 +51,7 @@ import org.bellwether.server.http.routes.NodeSecurity;
 import org.bellwether.server.http.routes.PageForwarder;
 import org.bellwether.server.http.routes.RoleRoutes;
 import org.bellwether.server.http.routes.SecurityRoutes;
+import org.bellwether.server.http.routes.SettingsRoutes;
 import org.bellwether.server.http.routes.UserRoutes;
 import org.bellwether.server.http.routes.VerifyRoutes;
 import org.bellwether.server.http.routes.WaitingRoutes;
@@ -140,6 +142,8 @@ public final class HttpServer implements AutoCloseable {
         new InvitationRoutes(store, security.cluster()).addTo(routes);
         new BackupRoutes(store).addTo(routes);
         new VerifyRoutes(store).addTo(routes);
+        new SettingsRoutes(store).addTo(routes);
+        new KeyStatisticsRoutes(store, loop).addTo(routes);
     }
 
     /// Serves `/metrics`. Called before [#bind].

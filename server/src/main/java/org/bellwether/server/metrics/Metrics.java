@@ -32,6 +32,7 @@ import java.util.function.Supplier;
 import org.bellwether.node.Node;
 import org.bellwether.server.connections.ClientPort;
 import org.bellwether.server.connections.RefusedWrites;
+import org.bellwether.server.resp.statistics.ClientStatistics;
 import org.bellwether.storage.rocksdb.RocksStatistics;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -111,6 +112,10 @@ public final class Metrics implements AutoCloseable {
     /// Adds the refused writes of the program that embeds this node to those of the ports.
     public void countRefusedWritesOfJava(RefusedWrites refused) {
         node.countRefusedWrites("java", refused);
+    }
+
+    public void countRedisCommands(ClientStatistics clients) {
+        node.countRedisCommands(clients);
     }
 
     /// Called on the loop, before the node starts.

@@ -23,6 +23,8 @@ import org.bellwether.server.connections.DurationHistogram;
 import org.bellwether.server.connections.RefusedWrites;
 import org.bellwether.server.connections.RequestStatistics.Ending;
 import org.bellwether.server.connections.RequestStatistics.Operation;
+import org.bellwether.server.resp.statistics.ClientStatistics;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the figures of a node on its event loop.
 final class NodeSampler {
@@ -35,6 +37,7 @@ final class NodeSampler {
     /// By the name of the protocol.
     private final Map<String, RefusedWrites> refusedWrites = new LinkedHashMap<>();
     private LongSupplier longestTurnNanos = () -> 0;
+    private @Nullable ClientStatistics redisClients;
     private LongSupplier returnedNodes = () -> 0;
     private final DurationHistogram logSyncs = new DurationHistogram();
     private final Map<ClusterEvent.Kind, Long> events = new EnumMap<>(ClusterEvent.Kind.class);
@@ -55,6 +58,10 @@ final class NodeSampler {
 
     void countRefusedWrites(String protocol, RefusedWrites refused) {
         refusedWrites.put(protocol, refused);
+    }
+
+    void countRedisCommands(ClientStatistics clients) {
+        redisClients = clients;
     }
 
     /// See [Metrics#start].
@@ -81,6 +88,7 @@ final class NodeSampler {
         // The others only know what the leader has told them.
         if (node.store().node().leads()) sampleCluster(samples, node.store().cluster());
         sampleQueues(samples);
+        if (redisClients != null) RedisSampler.sample(samples, redisClients, node.store());
         ports.forEach((protocol, port) -> samplePort(samples, protocol, port));
         refusedWrites.forEach((protocol, refused) -> samples.counter(
                 "bellwether_writes_over_limit_total",

@@ -1,18 +1,16 @@
 package org.bellwether.server.resp;
 
-import org.bellwether.api.Limits;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Draft;
 import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Limits;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.server.resp.commands.AllCommands;
 import org.bellwether.server.resp.connection.Cursors;
+import org.bellwether.server.resp.connection.RespNode;
 import org.bellwether.server.resp.connection.ServedCommand;
-import org.bellwether.server.resp.connection.ServerState;
 import org.bellwether.server.resp.scripts.NodeScripts;
 import org.bellwether.server.resp.scripts.ScriptHost;
 import org.bellwether.server.resp.scripts.ScriptRunner;
@@ -25,7 +23,7 @@ public final class RespScripts implements ProgramRunner {
     private final KeyValueStore store;
     private final ClusterSecurity security;
     private final NodeScripts scripts;
-    private final List<ServerState> ports = new ArrayList<>();
+    private @Nullable RespNode node;
     private @Nullable ScriptRunner runner;
 
     public RespScripts(KeyValueStore store, ClusterSecurity security) {
@@ -44,8 +42,8 @@ public final class RespScripts implements ProgramRunner {
         return AllCommands.table(scripts);
     }
 
-    void addPort(ServerState port) {
-        ports.add(port);
+    void setNode(RespNode respNode) {
+        node = respNode;
     }
 
     @Override
@@ -56,7 +54,7 @@ public final class RespScripts implements ProgramRunner {
     private ScriptRunner runner() {
         if (runner == null) {
             runner = new ScriptRunner(
-                    new ScriptHost(store, security, newTable(), ports, new Cursors()),
+                    new ScriptHost(store, security, newTable(), node, new Cursors()),
                     scripts);
         }
         return runner;

@@ -11,10 +11,7 @@ import java.util.List;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Address;
-import org.bellwether.api.ChangeFeed;
-import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Messages;
 import org.bellwether.server.connections.ClientPort;
 import org.bellwether.server.connections.KeepAlive;
 import org.bellwether.server.connections.RateLimitedLogger;
@@ -49,23 +46,16 @@ public final class RespServer implements AutoCloseable {
     private List<ScheduledFuture<?>> checks = List.of();
     private @Nullable NodeTls tls;
 
-    /// The parts of a node that all its Redis ports use.
-    public record Backend(KeyValueStore store, Messages messages, ChangeFeed feed,
-            RespScripts scripts) {}
-
-    /// @param loop    the node's event loop
     /// @param version of this program
-    public RespServer(Backend node, EventLoop loop, String version, RespConfig config) {
-        this(node, loop, version, config, RespBounds.of(node.store().limits()));
+    public RespServer(RespBackend backend, String version, RespConfig config) {
+        this(backend, version, config, RespBounds.of(backend.node().store().limits()));
     }
 
-    RespServer(Backend node, EventLoop loop,
-            String version, RespConfig config, RespBounds bounds) {
-        this.loop = loop;
-        this.state = new ServerState(node.store(), node.messages(), node.feed(), loop,
-                new ServerState.Setup(version,
-                        config, bounds, node.scripts().newTable(), ClusterCommands::redirection));
-        node.scripts().addPort(state);
+    RespServer(RespBackend backend, String version, RespConfig config, RespBounds bounds) {
+        this.loop = backend.node().loop();
+        this.state = new ServerState(backend.node(), new ServerState.Setup(version, config, bounds,
+                backend.scripts().newTable(), ClusterCommands::redirection));
+        backend.node().addPort(state);
         state.clientPort().requireLoginIf(
                 () -> config.password() != null || state.security().requiresLogin());
         this.sentinelEvents = new SentinelEvents(state);
@@ -98,7 +88,7 @@ public final class RespServer implements AutoCloseable {
         state.setPort(bound.port());
         checks = List.of(every(SECOND_MILLIS, state::onSecond),
                 every(LEADER_CHECK_MILLIS, this::checkLeader));
-        loop.execute(() -> state.messages().listen(state.channels()));
+        loop.execute(() -> state.node().messages().listen(state.channels()));
         return bound;
     }
 

@@ -1,11 +1,14 @@
 package org.bellwether.server.security;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Upload;
 import org.bellwether.request.RequestDescription;
@@ -22,20 +25,36 @@ public final class Access {
     private final List<Rule> rules;
     private final AclRules acl;
     private final boolean isAdmin;
+    private final Access ofRedis;
 
     Access(List<Rule> rules) {
-        this(rules, AclRules.of(rules));
+        this(rules, AclRules.of(rules), false);
     }
 
-    private Access(List<Rule> rules, AclRules acl) {
+    private Access(List<Rule> rules, AclRules acl, boolean isOfRedis) {
         this.rules = rules;
         this.acl = acl;
         this.isAdmin = rules.contains(Rule.ADMIN);
+        this.ofRedis = isOfRedis || acl.commandRules().isEmpty()
+                ? this
+                : new Access(isAdmin ? rules : acl.patterns(), new AclRules(acl.patterns(),
+                        EnumSet.allOf(CommandKind.class), acl.globs(), acl.commandRules()), true);
+    }
+
+    /// Returns the rights of a Redis client. If the user has [rules for single commands][#commandRules],
+    /// those must be checked first, and only the patterns are checked here.
+    public Access ofRedis() {
+        return ofRedis;
+    }
+
+    /// See [AclRules#commandRules].
+    public List<CommandRule> commandRules() {
+        return acl.commandRules();
     }
 
     /// Returns what the user may do once it has logged in.
     public static Access of(User user) {
-        return new Access(user.rules(), user.aclRules());
+        return new Access(user.rules(), user.aclRules(), false);
     }
 
     public boolean isAdmin() {
@@ -46,8 +65,20 @@ public final class Access {
         return rules.equals(other.rules) && acl.equals(other.acl);
     }
 
-    /// Whether the client has this right for every name that starts with `name`.
+    /// Whether the client has this right for one key or channel. The empty name stands for all.
     public boolean allows(Right right, Bytes name) {
+        return allowsAll(right, name) || !acl.globs().isEmpty() && allows(AclRules.kind(right))
+                && acl.matches(right, name);
+    }
+
+    /// Whether this is one of the user's patterns of channels, letter by letter.
+    public boolean hasChannelPattern(Bytes pattern) {
+        return acl.globs().stream()
+                .anyMatch(glob -> glob.right() == Right.CHANNEL && glob.text().equals(pattern));
+    }
+
+    /// Whether the client has this right for every name that starts with `name`.
+    public boolean allowsAll(Right right, Bytes name) {
         // `ACL SETUSER` can make an administrator without channels.
         if (right == Right.CHANNEL) return allows(CommandKind.PUBSUB) && acl.covers(right, name);
         if (isAdmin) return true;
@@ -58,12 +89,13 @@ public final class Access {
 
     /// Whether there is a key that the client may write.
     public boolean mayWriteAnyKey() {
-        return isAdmin || rules.stream().anyMatch(rule -> rule.right() == Right.WRITE);
+        return isAdmin || rules.stream().anyMatch(rule -> rule.right() == Right.WRITE)
+ || globsFor(Right.WRITE).findAny().isPresent();
     }
 
     /// Whether a key pattern of the user gives this right, whatever commands the user may run.
     public boolean hasPattern(Right right, Bytes key) {
-        return isAdmin || acl.covers(right, key);
+        return isAdmin || acl.matches(right, key);
     }
 
     /// Whether the client may run Redis commands of this kind, on the keys and channels for which it has the right.
@@ -71,13 +103,20 @@ public final class Access {
         return acl.commands().contains(kind);
     }
 
-    /// Returns the prefixes of the keys that start with `within` and that the client may read. They are sorted, and none starts
-    /// with another.
+    private Stream<GlobRule> globsFor(Right right) {
+        return acl.globs().stream()
+                .filter(glob -> glob.right() == right && allows(AclRules.kind(right)));
+    }
+
+    /// Returns prefixes within which all keys lie that start with `within` and that the client may read.
+    /// They are sorted, and none starts with another. A pattern may exclude some of their keys.
     public List<Bytes> readablePrefixes(Bytes within) {
-        if (allows(Right.READ, within)) return List.of(within);
-        var sorted = rules.stream()
-                .filter(rule -> rule.right() == Right.READ && rule.prefix().startsWith(within))
-                .map(Rule::prefix).sorted().toList();
+        if (allowsAll(Right.READ, within)) return List.of(within);
+        var sorted = Stream.concat(
+                rules.stream().filter(rule -> rule.right() == Right.READ).map(Rule::prefix),
+                globsFor(Right.READ).map(GlobRule::prefix))
+                .map(prefix -> within.startsWith(prefix) ? within : prefix)
+                .filter(prefix -> prefix.startsWith(within)).sorted().toList();
         var prefixes = new ArrayList<Bytes>();
         for (var prefix : sorted)
             if (prefixes.isEmpty() || !prefix.startsWith(prefixes.getLast())) prefixes.add(prefix);
@@ -101,6 +140,7 @@ public final class Access {
         if (request instanceof Command.Change && !(request instanceof Command.SetScripts)
                 && !(request instanceof Command.StopProgram))
             return forbidden("change the cluster");
+        if (request instanceof SettingsEdit) return forbidden("change the settings");
         if (request instanceof Upload) return forbidden("store pieces of values");
         if (request instanceof Read.Scan scan) return checkListing(scan.prefix());
         // Only Redis clients send calls, and the row of the command has checked its `CommandKind`. So
@@ -128,7 +168,7 @@ public final class Access {
 
     /// @param patternSuffices whether a key pattern gives the right, whatever commands the user may run
     private Refusal.@Nullable Forbidden check(Right right, Bytes key, boolean patternSuffices) {
-        return patternSuffices && acl.covers(right, key) ? null : check(right, key);
+        return patternSuffices && acl.matches(right, key) ? null : check(right, key);
     }
 
     /// Returns null if the client may read all these keys.
@@ -143,7 +183,7 @@ public final class Access {
 
     /// Returns null if the client may list the keys with this prefix.
     public Refusal.@Nullable Forbidden checkListing(Bytes prefix) {
-        if (allows(Right.READ, prefix)) return null;
+        if (allowsAll(Right.READ, prefix)) return null;
         var own = rules.stream().filter(rule -> rule.right() == Right.READ)
                 .map(rule -> "\"" + rule.prefix() + "\"").toList();
         return own.isEmpty()
@@ -152,7 +192,7 @@ public final class Access {
                         + String.join(" or ", own));
     }
 
-    /// Returns null if the client has this right for every name that starts with `name`.
+    /// Returns null if the client [has][#allows(Right, Bytes)] this right.
     public Refusal.@Nullable Forbidden check(Right right, Bytes name) {
         if (allows(right, name)) return null;
         return forbidden(switch (right) {

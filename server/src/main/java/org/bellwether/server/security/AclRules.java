@@ -10,8 +10,12 @@ import org.bellwether.api.Bytes;
 /// The rights of a user as Redis describes them: key and channel patterns, and apart from them the allowed commands. A right
 /// needs both. Each half is kept while the other is missing, because `ACL SETUSER` can give them in separate calls.
 ///
-/// @param patterns rules with a prefix
-public record AclRules(List<Rule> patterns, Set<CommandKind> commands) {
+/// @param patterns     rules with a prefix
+/// @param commands     the kinds of which all commands are allowed. They decide for HTTP
+/// @param globs        the other patterns
+/// @param commandRules in their order; empty if the kinds say all. Otherwise they decide for Redis clients
+public record AclRules(List<Rule> patterns, Set<CommandKind> commands, List<GlobRule> globs,
+        List<CommandRule> commandRules) {
     /// The rules of a new user.
     public static final AclRules NONE = new AclRules(List.of(), Set.of());
     /// The patterns `~*` and `&*`.
@@ -23,11 +27,30 @@ public record AclRules(List<Rule> patterns, Set<CommandKind> commands) {
 
     public AclRules {
         patterns = List.copyOf(patterns);
+        globs = List.copyOf(globs);
+        commandRules = List.copyOf(commandRules);
         var copy = EnumSet.noneOf(CommandKind.class);
         copy.addAll(commands);
         commands = Collections.unmodifiableSet(copy);
         if (!patterns.stream().allMatch(rule -> rule.right().hasPrefix()))
             throw new IllegalArgumentException("a pattern needs a right with a prefix");
+    }
+
+    public AclRules(List<Rule> patterns, Set<CommandKind> commands) {
+        this(patterns, commands, List.of(), List.of());
+    }
+
+    /// Whether only programs with version 5 of the cluster's rules can read these.
+    public boolean isDetailed() {
+        return !globs.isEmpty() || !commandRules.isEmpty();
+    }
+
+    /// Whether a pattern of either form gives the right for this name, whatever commands are allowed.
+    boolean matches(Right right, Bytes name) {
+        if (covers(right, name)) return true;
+        for (var glob : globs)
+            if (glob.matches(right, name)) return true;
+        return false;
     }
 
     /// Describes rights that were not given by `ACL SETUSER`.
@@ -68,7 +91,7 @@ public record AclRules(List<Rule> patterns, Set<CommandKind> commands) {
         return rights;
     }
 
-    private static CommandKind kind(Right right) {
+    static CommandKind kind(Right right) {
         return switch (right) {
             case READ -> CommandKind.READ;
             case WRITE -> CommandKind.WRITE;

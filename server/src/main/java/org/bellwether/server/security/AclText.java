@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +97,7 @@ public final class AclText {
             if (!part.isEmpty() && !text.isEmpty()) text.append(' ');
             for (int i = 0; i < part.length(); i++) {
                 char letter = part.charAt(i);
-                if (letter < 0x7f)
+                if (letter >= ' ' && letter < 0x7f)
                     text.append(letter);
                 else
                     text.append("\\x").append(HexFormat.of().toHexDigits((byte) letter));
@@ -105,6 +107,10 @@ public final class AclText {
     }
 
     public static String commands(AclRules acl) {
+        if (!acl.commandRules().isEmpty()) {
+            return acl.commandRules().stream().map(CommandRule::toString)
+                    .collect(Collectors.joining(" "));
+        }
         var wanted = acl.commands();
         var words = new ArrayList<String>();
         var given = EnumSet.noneOf(CommandKind.class);
@@ -170,20 +176,27 @@ public final class AclText {
     public static String keys(AclRules acl) {
         if (acl.covers(Right.READ, Bytes.EMPTY) && acl.covers(Right.WRITE, Bytes.EMPTY))
             return "~*";
-        var words = acl.patterns().stream().filter(rule -> rule.right() != Right.CHANNEL)
-                .map(Rule::prefix).distinct().map(prefix -> {
-                    boolean reads = acl.patterns().contains(new Rule(Right.READ, prefix));
-                    boolean writes = acl.patterns().contains(new Rule(Right.WRITE, prefix));
-                    return (reads && writes ? "~" : reads ? "%R~" : "%W~") + pattern(prefix);
-                }).toList();
-        return String.join(" ", words);
+        var reading = patterns(acl, Right.READ).toList();
+        var writing = patterns(acl, Right.WRITE).toList();
+        return patterns(acl, Right.READ, Right.WRITE).map(pattern -> (!writing.contains(pattern)
+                ? "%R~"
+                : reading.contains(pattern) ? "~" : "%W~") + pattern)
+                .collect(Collectors.joining(" "));
+    }
+
+    private static Stream<String> patterns(AclRules acl, Right... rights) {
+        var wanted = List.of(rights);
+        return Stream.concat(
+                acl.patterns().stream().filter(rule -> wanted.contains(rule.right()))
+                        .map(rule -> pattern(rule.prefix())),
+                acl.globs().stream().filter(glob -> wanted.contains(glob.right()))
+                        .map(glob -> new String(glob.text().array(), ISO_8859_1)))
+                .distinct();
     }
 
     public static String channels(AclRules acl) {
         if (acl.covers(Right.CHANNEL, Bytes.EMPTY)) return "&*";
-        return String.join(" ",
-                acl.patterns().stream().filter(rule -> rule.right() == Right.CHANNEL).distinct()
-                        .map(rule -> "&" + pattern(rule.prefix())).toList());
+        return patterns(acl, Right.CHANNEL).map("&"::concat).collect(Collectors.joining(" "));
     }
 
     /// Spaces and control characters become `\xHH`, because spaces separate the rules.

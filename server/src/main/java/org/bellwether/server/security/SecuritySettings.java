@@ -22,6 +22,9 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
         List<User> users, List<Invitation> invitations) {
     public static final int USERS_MAX = 1_000;
     private static final int FORMAT = 1;
+    private static final int WITHOUT_ACL = 0;
+    private static final int PLAIN_ACL = 1;
+    private static final int DETAILED_ACL = 2;
     /// The bits that are set if their commands are forbidden. Settings that do not know them allow the commands.
     private static final int INVERTED_BITS = bit(CommandKind.SCRIPTING);
 
@@ -136,9 +139,16 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
         out.i32(rules.size());
         for (var rule : rules)
             out.u8(code(rule.right())).bytes(rule.prefix());
-        out.bool(acl != null);
-        if (acl != null)
-            out.i32(acl.commands().stream().mapToInt(SecuritySettings::bit).sum() ^ INVERTED_BITS);
+        out.u8(acl == null ? WITHOUT_ACL : acl.isDetailed() ? DETAILED_ACL : PLAIN_ACL);
+        if (acl == null) return;
+        out.i32(acl.commands().stream().mapToInt(SecuritySettings::bit).sum() ^ INVERTED_BITS);
+        if (!acl.isDetailed()) return;
+        out.i32(acl.globs().size());
+        for (var glob : acl.globs())
+            out.u8(code(glob.right())).bytes(glob.text());
+        out.i32(acl.commandRules().size());
+        for (var rule : acl.commandRules())
+            out.bool(rule.allows()).text(rule.word());
     }
 
     private static SecuritySettings decode(Bytes content) {
@@ -162,7 +172,14 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
                 in.list(12, "passwords",
                         () -> new PasswordHash(in.bytes(), in.i32(), in.bytes())),
                 in.list(5, "rules", () -> new Rule(readRight(in), in.bytes())));
-        return in.bool() ? user.withAcl(new AclRules(user.rules(), readCommands(in))) : user;
+        return switch (in.u8()) {
+            case WITHOUT_ACL -> user;
+            case PLAIN_ACL -> user.withAcl(new AclRules(user.rules(), readCommands(in)));
+            case DETAILED_ACL -> user.withAcl(new AclRules(user.rules(), readCommands(in),
+                    in.list(5, "patterns", () -> new GlobRule(readRight(in), in.bytes())),
+                    in.list(3, "commands", () -> new CommandRule(in.bool(), in.text()))));
+            default -> throw new IllegalArgumentException("rules of an unknown form");
+        };
     }
 
     private static int bit(CommandKind kind) {

@@ -29,7 +29,8 @@ public record User(String name, boolean enabled, List<PasswordHash> passwords, L
         requireAtMost(PASSWORDS_MAX, passwords.size(), "passwords");
         requireAtMost(RULES_MAX, rules.size(), "rules");
         if (acl != null) {
-            requireAtMost(RULES_MAX, acl.patterns().size(), "rules");
+            requireAtMost(RULES_MAX, acl.patterns().size() + acl.globs().size(), "rules");
+            requireAtMost(CommandRule.MAX, acl.commandRules().size(), "rules about commands");
             if (!rules.equals(acl.rights()))
                 throw new IllegalArgumentException("the rights differ from the ACL rules");
         }

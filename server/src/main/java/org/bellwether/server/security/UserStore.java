@@ -23,6 +23,9 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Settings;
+import org.bellwether.api.SettingsEdit;
+import org.bellwether.api.StoreRequest;
 import org.jspecify.annotations.Nullable;
 
 /// The store as one client may use it. Requests without the necessary right are refused. In a secure cluster, changes of
@@ -78,7 +81,7 @@ public final class UserStore implements KeyValueStore {
     @Override
     public void write(Command command, Ack ack, Duration timeout,
             Consumer<? super Outcome> reply) {
-        if (isRefused(access().check(command), reply)) return;
+        if (isRefused(refusalOf(command), reply)) return;
         var before = security.settings();
         if (!(command instanceof Command.Change change)
                 || before == null && !(change instanceof Command.SetSecurity)) {
@@ -92,16 +95,33 @@ public final class UserStore implements KeyValueStore {
         });
     }
 
+    /// Changes settings of the cluster. The front end has checked that the client may.
+    public void configure(SettingsEdit edit, Duration timeout, Consumer<? super Outcome> reply) {
+        store.write(edit, timeout, outcome -> {
+            if (security.settings() != null) {
+                edit.values().forEach((setting, value) -> record("setting",
+                        setting.word() + " " + value, AuditRecord.resultOf(outcome)));
+            }
+            reply.accept(outcome);
+        });
+    }
+
+    /// Returns why the client may not make this request for keys; null if it may.
+    public @Nullable Refusal refusalOf(StoreRequest request) {
+        var forbidden = access().check(request);
+        return forbidden != null ? forbidden : Limits.checkNoEmptyKey(request);
+    }
+
     @Override
     public void read(Read read, Consistency consistency, Duration timeout,
             Consumer<? super Outcome> reply) {
-        if (!isRefused(access().check(read), reply)) store.read(read, consistency, timeout, reply);
+        if (!isRefused(refusalOf(read), reply)) store.read(read, consistency, timeout, reply);
     }
 
     @Override
     public void readAll(List<Bytes> keys, Consistency consistency, Duration timeout,
             ReadCaller reply) {
-        if (!isRefused(access().checkEach(keys), reply))
+        if (!isRefused(refusalOf(new Read.GetMany(keys)), reply))
             store.readAll(keys, consistency, timeout, reply);
     }
 
@@ -177,6 +197,11 @@ public final class UserStore implements KeyValueStore {
     @Override
     public @Nullable ScriptEdit scriptsAfter(long version, int length) {
         return store.scriptsAfter(version, length);
+    }
+
+    @Override
+    public Settings settings() {
+        return store.settings();
     }
 
     @Override

@@ -29,6 +29,7 @@ import org.bellwether.server.loop.EventLoops;
 import org.bellwether.server.resp.connection.RespBounds;
 import org.bellwether.server.resp.connection.RespConfig;
 import org.bellwether.server.resp.connection.RespConnection;
+import org.bellwether.server.resp.connection.RespNode;
 import org.bellwether.server.security.ClusterSecurity;
 import org.bellwether.server.security.SecuritySettings;
 import org.bellwether.server.tls.NodeTls;
@@ -114,8 +115,10 @@ public final class FakeNode implements AutoCloseable {
         security = new ClusterSecurity(loop, SecurityRecord.NONE, dir);
         var scripts = new RespScripts(store, security);
         store.programs = scripts;
-        server = new RespServer(new RespServer.Backend(store, store, store, scripts), loop, "test",
+        var backend = new RespBackend(new RespNode(store, store, store, loop), scripts);
+        server = new RespServer(backend, "test",
                 setup.config(), setup.bounds());
+        loop.execute(backend::start);
         store.onSecurity = security::apply;
         // Without a certificate, the port takes connections without TLS.
         server.secure(security, tls);

@@ -35,6 +35,7 @@ import org.bellwether.server.connections.SocketLoops;
 import org.bellwether.server.loop.EventLoops;
 import org.bellwether.server.loop.NettyLoop;
 import org.bellwether.server.resp.connection.RespConfig;
+import org.bellwether.server.resp.connection.RespNode;
 import org.bellwether.server.security.ClusterSecurity;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
@@ -80,11 +81,13 @@ final class RealNode implements AutoCloseable {
                 ReplaceableParts.standard()));
         var scripts = new RespScripts(node.store(), ClusterSecurity.alwaysOpen(eventLoop));
         node.runPrograms(scripts);
+        var backend = new RespBackend(
+ new RespNode(node.store(), node.store(), node.store(), eventLoop), scripts);
         server = new RespServer(
-                new RespServer.Backend(node.store(), node.store(), node.store(), scripts),
-                eventLoop,
+                backend,
                 "test",
                 RespConfig.DEFAULT.withFlush());
+        eventLoop.execute(backend::start);
         var started = new CompletableFuture<Void>();
         var _ = halted.thenAccept(started::completeExceptionally);
         loop.execute(() -> node.start(() -> started.complete(null)));

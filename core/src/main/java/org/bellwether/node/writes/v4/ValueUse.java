@@ -6,6 +6,7 @@ import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.request.RequestDescription;
@@ -54,7 +55,7 @@ record ValueUse(Location key, @Nullable Location source, long added, long reache
             }
             case Command.Batch _, Command.Transaction _, Command.InDatabase _ ->
                 throw new IllegalStateException("a part contains other requests");
-            case Command.AnyCall _, Command.Clear _, Command.Change _, Command.Program _, Upload _, ScriptEdit _ ->
+            case Command.AnyCall _, Command.Clear _, Command.Change _, Command.Program _, Upload _, ScriptEdit _, SettingsEdit _ ->
                 {
                 }
         }

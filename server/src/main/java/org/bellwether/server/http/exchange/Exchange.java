@@ -32,7 +32,7 @@ public record Exchange(Object connection, UserStore store, ClientWrites writes, 
 
     /// Writes keys, after earlier writes of the same connection.
     public void write(Command command, Ack ack, Duration timeout, Consumer<? super Outcome> done) {
-        var refusal = store.access().check(command);
+        var refusal = store.refusalOf(command);
         if (refusal == null) {
             writes.write(command, ack, timeout, done);
         } else {

@@ -54,7 +54,7 @@ public final class JsonObject {
     }
 
     /// Adds the field as text if the bytes are UTF-8, else as `<name>_b64`.
-    private JsonObject withBytes(String name, Bytes bytes) {
+    public JsonObject withBytes(String name, Bytes bytes) {
         try {
             return with(name, UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.array())).toString());
         } catch (CharacterCodingException binary) {

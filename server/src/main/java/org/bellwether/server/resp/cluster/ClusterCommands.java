@@ -1,5 +1,6 @@
 package org.bellwether.server.resp.cluster;
 
+import static org.bellwether.redis.command.CommandFlag.NO_ASYNC_LOADING;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
 import static org.bellwether.redis.command.CommandFlag.FAST;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
@@ -8,10 +9,12 @@ import static org.bellwether.redis.command.CommandFlag.STALE;
 import java.util.List;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterView;
+import org.bellwether.api.Command;
 import org.bellwether.api.Member;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.KeyListing;
@@ -60,6 +63,12 @@ public final class ClusterCommands {
                         .exclusive(ClusterCommands::countKeysInSlot)
                         .cost(PER_KEY)
                         .since("3.0.0", "Returns the number of keys in a slot."),
+                CLUSTER.command("cluster|failover", -2, ADMIN, STALE, NO_ASYNC_LOADING)
+                        .needs(Permission.ADMIN).exclusive(ClusterCommands::failover)
+                        .since("3.0.0", "Transfers leadership to this node."),
+                subcommand("myshardid", 2, (session, _, out) -> out.bulkString(
+                        Replicas.redisId(session.server().store().cluster().id().uuid())))
+                        .tips(NONDETERMINISTIC).since("7.2.0", "Returns the ID of the only shard."),
                 subcommand("getkeysinslot", 4).needs(Permission.KEYS)
                         .exclusive(ClusterCommands::getKeysInSlot)
                         .tips(NONDETERMINISTIC).cost(PER_KEY)
@@ -88,6 +97,18 @@ public final class ClusterCommands {
                         .cost(PER_NODE)
                         .deprecated("7.0.0", "`CLUSTER SHARDS`")
                         .since("3.0.0", "Returns the nodes of each range of slots."));
+    }
+
+    /// `FORCE` and `TAKEOVER` have no effect, because a node cannot lead without a majority.
+    private static void failover(RespRequest request) {
+        var arguments = request.arguments();
+        requireCluster(request.session());
+        if (arguments.count() > 3 || arguments.count() == 3 && !arguments.is(2, "force")
+                && !arguments.is(2, "takeover"))
+            throw CommandError.syntax();
+        var node = request.session().server().store().node();
+        if (node.leads()) throw new CommandError("ERR You should send CLUSTER FAILOVER to a replica");
+        request.write(new Command.Transfer(node.self().id()), ReplyFormats.OK);
     }
 
     private static CommandRow subcommand(String name, int arity) {

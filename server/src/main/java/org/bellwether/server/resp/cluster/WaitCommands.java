@@ -1,7 +1,5 @@
 package org.bellwether.server.resp.cluster;
 
-import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
-
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.ClusterView;
@@ -12,6 +10,7 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.ReplicaWaits;
 import org.bellwether.server.resp.connection.RespRequest;
+import org.bellwether.server.resp.connection.ScriptContext;
 import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.Session;
 import org.bellwether.server.resp.rights.Permission;
@@ -44,11 +43,11 @@ public final class WaitCommands implements ReplicaWaits.Wait {
 
     public static List<ServedCommand> rows() {
         return List.of(
-                REPLICATION.command("wait", 3, NOSCRIPT).needs(Permission.LOGIN)
+                REPLICATION.command("wait", 3).inScript(WaitCommands::inScript).needs(Permission.LOGIN)
                         .tips("request_policy:all_shards", "response_policy:agg_min")
                         .exclusive(request -> start(request, -1, 1), WaitCommands::count)
                         .since("3.0.0", "Waits until enough replicas have this client's writes."),
-                REPLICATION.command("waitaof", 4, NOSCRIPT).needs(Permission.LOGIN)
+                REPLICATION.command("waitaof", 4).inScript(WaitCommands::inScript).needs(Permission.LOGIN)
                         .tips("request_policy:all_shards", "response_policy:agg_min")
                         .exclusive(request -> start(request, localDisks(request.arguments()), 2),
                                 WaitCommands::countWithDisk)
@@ -96,6 +95,17 @@ public final class WaitCommands implements ReplicaWaits.Wait {
         out.array(2);
         out.integer(index > 0 ? 1 : 0);
         out.integer(count(session, index, session.server().store().cluster()));
+    }
+
+    /// The writes of a script are on no disk before it has ended.
+    private static void inScript(ScriptContext script, Arguments arguments, ReplyWriter out) {
+        boolean hasDisk = arguments.count() == 4;
+        if (hasDisk) localDisks(arguments);
+        arguments.integer(arguments.count() - 2);
+        timeoutMillis(arguments, arguments.count() - 1);
+        if (hasDisk) out.array(2);
+        if (hasDisk) out.integer(0);
+        out.integer(0);
     }
 
     // Waiting.

@@ -3,20 +3,20 @@ package org.bellwether.server.resp.commands;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
-import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.security.AclRules;
 import org.bellwether.server.security.AclText;
-import org.bellwether.server.security.CommandKind;
+import org.bellwether.server.security.GlobRule;
 import org.bellwether.server.security.PasswordHash;
 import org.bellwether.server.security.Right;
 import org.bellwether.server.security.Rule;
@@ -32,19 +32,16 @@ final class AclChange {
     private static final Pattern KEY_RIGHTS = Pattern.compile("%[RWrw]+");
     private static final int QUOTED_CHARS_MAX = 128;
 
-    private final CommandTable<ServedCommand> table;
     private final SecuritySettings settings;
     private final User before;
     private final List<PasswordHash> passwords;
-    private final List<Rule> patterns;
-    private final Set<CommandKind> commands = EnumSet.noneOf(CommandKind.class);
+    private final Set<Rule> patterns;
+    private final Set<GlobRule> globs;
+    private final CommandRuleList commands;
     private boolean enabled;
-    /// The last rule that asks for the commands of an administrator by name.
-    private @Nullable String asksForAdmin;
 
     /// @throws IllegalArgumentException if no user can have this name
     AclChange(CommandTable<ServedCommand> table, SecuritySettings settings, String name) {
-        this.table = table;
         this.settings = settings;
         var stored = settings.user(name);
         before = stored == null
@@ -52,8 +49,9 @@ final class AclChange {
                 : stored;
         enabled = before.enabled();
         passwords = new ArrayList<>(before.passwords());
-        patterns = new ArrayList<>(before.aclRules().patterns());
-        commands.addAll(before.aclRules().commands());
+        patterns = new LinkedHashSet<>(before.aclRules().patterns());
+        globs = new LinkedHashSet<>(before.aclRules().globs());
+        commands = new CommandRuleList(table, before.aclRules());
     }
 
     /// Returns the [digest][PasswordHash#digest] of the password in a rule; null if the rule has none, or the ID of a stored one.
@@ -84,11 +82,7 @@ final class AclChange {
                 default -> applyKeyword(rule);
             }
         }
-        var acl = new AclRules(patterns, commands);
-        if (asksForAdmin != null && commands.contains(CommandKind.ADMIN) && !acl.isAdmin()) {
-            throw refusal(asksForAdmin, "An administrator can read and change all keys, so it"
-                    + " also needs '~* +@read +@write'");
-        }
+        var acl = commands.rulesWith(List.copyOf(patterns), List.copyOf(globs));
         var user = before.withEnabled(enabled).withPasswords(passwords);
         return acl.equals(before.aclRules()) ? user : user.withAcl(acl);
     }
@@ -103,8 +97,8 @@ final class AclChange {
             case "on" -> enabled = true;
             case "off" -> enabled = false;
             case "resetpass" -> passwords.clear();
-            case "resetkeys" -> patterns.removeIf(each -> each.right() != Right.CHANNEL);
-            case "resetchannels" -> patterns.removeIf(each -> each.right() == Right.CHANNEL);
+            case "resetkeys" -> removePatterns(right -> right != Right.CHANNEL);
+            case "resetchannels" -> removePatterns(right -> right == Right.CHANNEL);
             case "allkeys" -> addKeys("~*");
             case "allchannels" -> addChannels("&*");
             case "allcommands" -> changeCommands("+@all");
@@ -112,8 +106,8 @@ final class AclChange {
             case "reset" -> {
                 enabled = false;
                 passwords.clear();
-                patterns.clear();
-                commands.clear();
+                removePatterns(_ -> true);
+                changeCommands("-@all");
             }
             case "nopass" -> throw refusal(rule, "Every user needs a password");
             // There are no selectors, and `RESTORE` always checks its payload.
@@ -164,80 +158,56 @@ final class AclChange {
         if (tilde < 0 || tilde > 0 && !KEY_RIGHTS.matcher(rule.substring(0, tilde)).matches())
             throw refusal(rule, "Syntax error");
         var letters = tilde == 0 ? "RW" : rule.substring(1, tilde).toUpperCase(Locale.ROOT);
-        var prefix = prefix(rule, rule.substring(tilde + 1));
         if (rule.equals("~*")) {
-            patterns.removeIf(each -> each.right() != Right.CHANNEL);
+            removePatterns(right -> right != Right.CHANNEL);
         } else if (hasAll(Right.READ) && hasAll(Right.WRITE)) {
             throw refusal(rule, "Adding a pattern after the * pattern (or the 'allkeys' flag) is"
                     + " not valid and does not have any effect. Try 'resetkeys' to start with an"
                     + " empty list of patterns");
         }
-        if (letters.contains("R")) add(rule, new Rule(Right.READ, prefix));
-        if (letters.contains("W")) add(rule, new Rule(Right.WRITE, prefix));
+        if (letters.contains("R")) add(rule, Right.READ, rule.substring(tilde + 1));
+        if (letters.contains("W")) add(rule, Right.WRITE, rule.substring(tilde + 1));
     }
 
     private void addChannels(String rule) {
-        var prefix = prefix(rule, rule.substring(1));
-        if (prefix.isEmpty()) {
-            patterns.removeIf(each -> each.right() == Right.CHANNEL);
+        if (rule.equals("&*")) {
+            removePatterns(right -> right == Right.CHANNEL);
         } else if (hasAll(Right.CHANNEL)) {
             throw refusal(rule, "Adding a pattern after the * pattern (or the 'allchannels' flag)"
                     + " is not valid and does not have any effect. Try 'resetchannels' to start"
                     + " with an empty list of channels");
         }
-        add(rule, new Rule(Right.CHANNEL, prefix));
+        add(rule, Right.CHANNEL, rule.substring(1));
     }
 
     private boolean hasAll(Right right) {
         return patterns.contains(new Rule(right, Bytes.EMPTY));
     }
 
-    private void add(String rule, Rule pattern) {
-        if (patterns.contains(pattern)) return;
-        if (patterns.size() == User.RULES_MAX) {
-            throw refusal(rule, "A user has at most " + User.RULES_MAX
-                    + " patterns, and one for reading and writing counts twice");
-        }
-        patterns.add(pattern);
+    private void removePatterns(Predicate<Right> isRemoved) {
+        patterns.removeIf(each -> isRemoved.test(each.right()));
+        globs.removeIf(each -> isRemoved.test(each.right()));
     }
 
-    private static Bytes prefix(String rule, String pattern) {
+    private void add(String rule, Right right, String pattern) {
         if (pattern.chars().anyMatch(each -> each == 0 || each == ' ' || each >= 9 && each <= 13))
             throw refusal(rule, "Syntax error");
         var prefix = AclText.prefix(pattern);
-        if (prefix == null)
-            throw refusal(rule, "A pattern must be a prefix with one * behind it, such as 'app:*'");
-        return prefix;
+        try {
+            if (prefix == null)
+                globs.add(new GlobRule(right, Bytes.wrap(pattern.getBytes(ISO_8859_1))));
+            else
+                patterns.add(new Rule(right, prefix));
+        } catch (IllegalArgumentException invalid) {
+            throw refusal(rule, String.valueOf(invalid.getMessage()));
+        }
+        if (patterns.size() + globs.size() > User.RULES_MAX) {
+            throw refusal(rule, "A user has at most " + User.RULES_MAX
+                    + " patterns, and one for reading and writing counts twice");
+        }
     }
-
-    // Commands.
 
     private void changeCommands(String rule) {
-        boolean allows = rule.charAt(0) == '+';
-        var word = rule.substring(1).toLowerCase(Locale.ROOT);
-        if (AclText.COMMANDS.containsKey(word)) {
-            AclText.apply(allows, word, commands);
-            if (allows && (word.equals("@admin") || word.equals("@dangerous"))) asksForAdmin = rule;
-            return;
-        }
-        var named = commandsOf(rule, word);
-        // `@connection` also has `CLIENT LIST` and the like, which stay with the administrators.
-        boolean isOpenToAll = word.equals("@connection")
-                || named.stream().allMatch(each -> each.rights().kind() == null);
-        if (named.isEmpty() || allows && isOpenToAll) return;
-        throw refusal(rule, isOpenToAll
-                ? "Every user may run these commands"
-                : "Commands are allowed and forbidden by @all, @read, @write, @pubsub, @scripting,"
-                        + " @admin, @dangerous and the categories of types other than @string;"
-                        + " singly only KEYS, INFO, FLUSHALL, FLUSHDB, SWAPDB, SORT, SORT_RO and"
-                        + " RESTORE");
-    }
-
-    private List<ServedCommand> commandsOf(String rule, String word) {
-        if (word.startsWith("@") && AclCategory.OF_REDIS.contains(word.substring(1)))
-            return table.inCategory(word);
-        var command = table.findByName(word.getBytes(ISO_8859_1));
-        if (command != null) return CommandTable.withSubcommands(command).toList();
-        throw refusal(rule, "Unknown command or category name in ACL");
+        if (!commands.add(rule)) throw refusal(rule, "Unknown command or category name in ACL");
     }
 }

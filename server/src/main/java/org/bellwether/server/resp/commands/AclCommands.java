@@ -5,6 +5,7 @@ import static org.bellwether.redis.command.CommandFlag.LOADING;
 import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
 import static org.bellwether.redis.command.CommandFlag.STALE;
 
+import java.math.BigDecimal;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,6 +28,7 @@ import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.Session;
 import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.statistics.AclLog;
 import org.bellwether.server.resp.table.CommandRow;
 import org.bellwether.server.resp.table.CommandRow.Group;
 import org.bellwether.server.security.Access;
@@ -46,6 +48,7 @@ final class AclCommands {
     private static final String PER_RULE = "O(N) where N is the number of rules.";
     private static final User OPEN_DEFAULT = new User(User.DEFAULT, true, List.of(),
             List.of(Rule.ADMIN));
+    private static final int LOG_ENTRIES = 10;
     private static final int PASSWORD_BITS = 256;
     private static final int PASSWORD_BITS_MAX = 4096;
     /// In one command: enough to replace all passwords of a user. Each takes some tenths of a second.
@@ -71,7 +74,7 @@ final class AclCommands {
                 forAdmin("load", 2).immediate(AclCommands::load)
                         .since(SINCE, "Fails, because there is no file of users."),
                 forAdmin("log", -2).immediate(AclCommands::log)
-                        .since(SINCE, "Returns an empty list."),
+                        .since(SINCE, "Returns the latest refusals of this node."),
                 forAdmin("save", 2).immediate((_, _, out) -> out.ok())
                         .since(SINCE, "Has no effect, because every change is saved."),
                 forAdmin("setuser", -3).cost(PER_RULE).exclusive(AclCommands::setUser)
@@ -95,10 +98,7 @@ final class AclCommands {
 
     /// Returns whether the subcommand has its one optional argument.
     private static boolean hasOption(Arguments arguments) {
-        if (arguments.count() > 3) {
-            throw new CommandError("ERR unknown subcommand or wrong number of arguments for '"
-                    + arguments.text(1) + "'. Try ACL HELP.");
-        }
+        if (arguments.count() > 3) throw CommandError.subcommandSyntax(arguments);
         return arguments.count() == 3;
     }
 
@@ -141,14 +141,34 @@ final class AclCommands {
     }
 
     private static void log(Session session, Arguments arguments, ReplyWriter out) {
-        if (hasOption(arguments)) {
-            if (arguments.is(2, "reset")) {
-                out.ok();
-                return;
-            }
-            var _ = arguments.integer(2);
+        var log = session.server().node().statistics().aclLog();
+        if (hasOption(arguments) && arguments.is(2, "reset")) {
+            log.reset();
+            out.ok();
+            return;
         }
-        out.array(0);
+        long count = hasOption(arguments) ? Math.max(0, arguments.integer(2)) : LOG_ENTRIES;
+        var entries = log.entries().stream().limit(count).toList();
+        out.array(entries.size());
+        entries.forEach(entry -> write(entry, out));
+    }
+
+    private static void write(AclLog.Entry entry, ReplyWriter out) {
+        out.map(10);
+        out.bulkString("count");
+        out.integer(entry.count());
+        for (var text : List.of("reason", entry.what().reason(), "context", entry.what().context(),
+                "object", entry.what().object(), "username", entry.what().user(), "age-seconds"))
+            out.bulkString(text);
+        out.fraction(BigDecimal.valueOf(System.currentTimeMillis() - entry.lastMillis(), 3)
+                .toPlainString());
+        for (var text : List.of("client-info", entry.client(), "entry-id"))
+            out.bulkString(text);
+        out.integer(entry.id());
+        out.bulkString("timestamp-created");
+        out.integer(entry.firstMillis());
+        out.bulkString("timestamp-last-updated");
+        out.integer(entry.lastMillis());
     }
 
     // Showing users.
@@ -234,7 +254,7 @@ final class AclCommands {
             throw new CommandError("ERR Command '" + tried.text(0) + "' not found");
         var invalid = table.refusal(command, tried);
         if (invalid != null) throw new CommandError(invalid);
-        var refused = refusedPart(session, Access.of(user), command, tried);
+        var refused = refusedPart(session, Access.of(user).ofRedis(), command, tried);
         if (refused == null) {
             out.ok();
         } else {
@@ -250,19 +270,11 @@ final class AclCommands {
             return whole;
         var denial = command.denial(access, session, tried);
         if (denial == null) return null;
-        return switch (denial.kind()) {
+        var refused = command.rights().refusalOf(denial, access, tried);
+        return switch (refused.kind()) {
             case COMMAND -> whole;
-            case CHANNEL -> "access the '" + Arguments.text(Objects
-                    .requireNonNull(command.rights().permission().refusedChannel(access, tried)))
-                    + "' channel";
-            case KEY -> {
-                var keys = command.spec().keysIn(tried);
-                if (keys.isEmpty()) yield whole;
-                // Without such a key, the command shows the value of a key that the user may only write.
-                var key = Objects.requireNonNullElse(command.rights().refusedKey(access, tried),
-                        keys.getFirst());
-                yield "access the '" + Arguments.text(key) + "' key";
-            }
+            case CHANNEL -> "access the '" + refused.name() + "' channel";
+            case KEY -> "access the '" + refused.name() + "' key";
         };
     }
 
@@ -330,8 +342,13 @@ final class AclCommands {
         }
 
         SecuritySettings applyTo(SecuritySettings settings) {
-            var table = request.session().server().commands();
-            return settings.withUser(new AclChange(table, settings, name).apply(rules, hashes));
+            var server = request.session().server();
+            var user = new AclChange(server.commands(), settings, name).apply(rules, hashes);
+            if (user.aclRules().isDetailed() && !server.store().executesOnLeader()) {
+                throw new IllegalArgumentException("single commands, and patterns other than a prefix"
+                        + " with a star, need version 5 of the cluster's rules; see `bell upgrade`");
+            }
+            return settings.withUser(user);
         }
 
         void hashNext() {

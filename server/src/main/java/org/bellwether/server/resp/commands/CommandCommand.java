@@ -7,9 +7,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandTable;
+import org.bellwether.redis.command.KeyFlag;
 import org.bellwether.redis.command.KeySpec;
 import org.bellwether.redis.command.KeySpec.Search;
 import org.bellwether.redis.glob.Glob;
@@ -40,9 +42,12 @@ final class CommandCommand {
                 command("command|count", 2).since("2.8.13", "Returns the number of commands."),
                 command("command|docs", -2).tips(UNORDERED).cost(PER_COMMAND)
                         .since("7.0.0", "Returns the documentation of commands."),
-                command("command|getkeys", -4)
+                command("command|getkeys", -3)
                         .cost("O(N) where N is the number of arguments.")
                         .since("2.8.13", "Returns the keys among the arguments of a command."),
+                command("command|getkeysandflags", -3)
+                        .cost("O(N) where N is the number of arguments.")
+                        .since("7.0.0", "Like GETKEYS, with what the command does with each key."),
                 command("command|info", -2).tips(UNORDERED).cost(PER_COMMAND)
                         .since("2.8.13", "Returns the properties of commands."),
                 command("command|list", -2).tips(UNORDERED).cost(PER_COMMAND)
@@ -67,7 +72,8 @@ final class CommandCommand {
         switch (arguments.text(1).toLowerCase(Locale.ROOT)) {
             case "count" -> out.integer(table.list().size());
             case "docs" -> docs(arguments, out);
-            case "getkeys" -> getKeys(arguments.from(2), out);
+            case "getkeys" -> getKeys(arguments.from(2), false, out);
+            case "getkeysandflags" -> getKeys(arguments.from(2), true, out);
             case "info" -> info(arguments, out);
             case "list" -> list(arguments, out);
             default -> throw new IllegalArgumentException("not in the table");
@@ -269,7 +275,7 @@ final class CommandCommand {
                         .getBytes(ISO_8859_1));
     }
 
-    private void getKeys(Arguments asked, ReplyWriter out) {
+    private void getKeys(Arguments asked, boolean withFlags, ReplyWriter out) {
         var command = table.find(asked);
         if (command == null) {
             out.error("ERR Invalid command specified");
@@ -281,9 +287,26 @@ final class CommandCommand {
             var keys = command.spec().keysIn(asked);
             if (keys.isEmpty() && !command.is(CommandFlag.NO_MANDATORY_KEYS)) {
                 out.error("ERR Invalid arguments specified for command");
+            } else if (withFlags) {
+                out.array(keys.size());
+                for (var spec : command.spec().keys())
+                    writeKeysWithFlags(command, spec, asked, out);
             } else {
                 ReplyFormats.writeKeys(keys, out);
             }
+        }
+    }
+
+    private static void writeKeysWithFlags(ServedCommand command, KeySpec spec, Arguments asked,
+            ReplyWriter out) {
+        boolean overwrites = command.name().equals("set")
+                && IntStream.range(3, asked.count()).noneMatch(i -> asked.is(i, "get"));
+        var flags = overwrites ? List.of(KeyFlag.OW, KeyFlag.UPDATE) : spec.flags();
+        for (var key : command.spec().keysIn(asked, spec::equals)) {
+            out.array(2);
+            out.bulkString(key);
+            statuses(flags.stream().filter(flag -> flag != KeyFlag.VARIABLE_FLAGS)
+                    .map(flag -> flag.word).toList(), out);
         }
     }
 }

@@ -1,6 +1,6 @@
 package org.bellwether.server.resp.commands;
 
-import org.bellwether.server.resp.scripts.NodeScripts;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
@@ -10,34 +10,38 @@ import static org.bellwether.redis.command.CommandFlag.STALE;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
-import org.bellwether.machine.number.Integers;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Setting;
+import org.bellwether.api.SettingsEdit;
 import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.connections.KeepAlive;
+import org.bellwether.server.resp.connection.RespNode;
+import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.ServerState;
 import org.bellwether.server.resp.connection.Session;
-import org.bellwether.server.resp.pubsub.KeyspaceEvents;
 import org.bellwether.server.resp.rights.Permission;
+import org.bellwether.server.resp.scripts.NodeScripts;
 import org.bellwether.server.resp.table.CommandRow;
 import org.bellwether.server.resp.table.CommandRow.Group;
 
-/// `CONFIG`. The parameters have the values with which Redis would behave like this node. Two of them can be set: the
-/// timeout of idle clients, and the keyspace events.
+/// `CONFIG`. The parameters have the values with which Redis would behave like this node. Only the cluster's
+/// [settings][Setting] can be changed.
 final class ConfigCommand {
     private static final Group SERVER = new Group("server");
-    private static final String TIMEOUT = "timeout";
     private static final String REPLICA = "replica-";
-    private static final Set<String> SETTABLE = Set.of(TIMEOUT, KeyspaceEvents.PARAMETER);
 
     /// The defaults of Redis, by which `OBJECT ENCODING` answers.
     private static final Map<String, String> ENCODING_LIMITS = Map.of(
@@ -61,11 +65,13 @@ final class ConfigCommand {
                         .since("2.0.0", "Returns parameters."),
                 subcommand("resetstat", 2).immediate(ConfigCommand::resetStat)
                         .since("2.0.0", "Resets the counters of `INFO`."),
+                subcommand("rewrite", 2).immediate((_, _, out) -> out.ok())
+                        .since("2.8.0", "Has no effect, because every change is saved."),
                 subcommand("set", -4)
                         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                         .cost("O(N) where N is the number of parameters.")
-                        .immediate(command::set)
-                        .since("2.0.0", "Sets parameters.")))
+                        .exclusive(command::set, command::setInTransaction)
+                        .since("2.0.0", "Changes settings of the cluster.")))
                 .since("2.0.0", "Commands about parameters."));
     }
 
@@ -83,9 +89,12 @@ final class ConfigCommand {
         all.put("databases", server.config().cluster() ? "1" : Integer.toString(Limits.DATABASES));
         all.put("lua-time-limit", Long.toString(scriptTime.toMillis()));
         all.put("maxclients", Integer.toString(server.clientPort().connectionsMax()));
-        all.put("maxmemory", "0");
-        all.put("maxmemory-policy", "noeviction");
-        all.put(KeyspaceEvents.PARAMETER, server.keyspaceEvents().flags());
+        for (var setting : Setting.values()) {
+            all.put(setting.word(),
+                    new String(server.node().settings().get(setting).getBytes(UTF_8), ISO_8859_1));
+        }
+        all.put("latency-tracking", "yes");
+        all.put("latency-tracking-info-percentiles", "50 99 99.9");
         all.put("port", Integer.toString(server.port()));
         all.put("proto-max-bulk-len",
                 Integer.toString(Limits.STRING_BYTES_MAX));
@@ -96,7 +105,6 @@ final class ConfigCommand {
         all.put("requirepass", "");
         all.put("save", "");
         all.put("tcp-keepalive", Long.toString(KeepAlive.SILENCE.toSeconds()));
-        all.put(TIMEOUT, Long.toString(server.idleTimeout().toSeconds()));
         // Clients from before Redis 5 and Redis 7 use these names, and CONFIG GET replies with both.
         for (var name : List.copyOf(all.keySet())) {
             if (name.startsWith(REPLICA))
@@ -131,62 +139,83 @@ final class ConfigCommand {
         return false;
     }
 
-    /// Sets all of the parameters, or none.
-    private void set(Session session, Arguments arguments, ReplyWriter out) {
-        if (arguments.count() % 2 != 0) throw CommandError.wrongNumber("config|set");
-        var all = all(session.server());
-        var idleTimeout = session.server().idleTimeout();
-        var flags = session.server().keyspaceEvents().flags();
-        requireSettable(arguments, all);
-        for (int i = 2; i < arguments.count(); i += 2) {
-            var name = arguments.text(i).toLowerCase(Locale.ROOT);
-            if (name.equals(TIMEOUT)) {
-                idleTimeout = idleTimeout(arguments.raw(i + 1));
-            } else if (name.equals(KeyspaceEvents.PARAMETER)) {
-                flags = flags(arguments.text(i + 1));
-            }
+    /// Replies when the change is in effect on this node.
+    private void set(RespRequest request) {
+        var node = request.session().server().node();
+        var edit = editIn(request.session(), request.arguments());
+        if (edit.values().isEmpty() || !node.store().executesOnLeader()) {
+            setLocally(node, edit);
+            request.answer(ReplyWriter::ok);
+            return;
         }
-        session.server().setIdleTimeout(idleTimeout);
-        session.server().keyspaceEvents().setFlags(flags);
+        store(request.session(), edit, outcome -> {
+            if (!(outcome instanceof Outcome.Applied(var _, var _))) {
+                request.answer(out -> out.error(OutcomeErrors.of(outcome)));
+                return;
+            }
+            node.store().awaitCaughtUp(Consistency.LINEARIZABLE, RespRequest.TIMEOUT, _ -> {
+                node.dropLocal(edit);
+                request.answer(ReplyWriter::ok);
+            });
+        });
+    }
+
+    /// A transaction cannot wait for a second write. So the change holds here at once, and on the other
+    /// nodes a moment later.
+    private void setInTransaction(Session session, Arguments arguments, ReplyWriter out) {
+        var node = session.server().node();
+        var edit = editIn(session, arguments);
+        setLocally(node, edit);
+        if (node.store().executesOnLeader()) store(session, edit, _ -> {
+        });
         out.ok();
     }
 
-    /// Other parameters may only be set to the value that they have.
-    private static void requireSettable(Arguments arguments, Map<String, String> all) {
+    private static void store(Session session, SettingsEdit edit, Consumer<Outcome> done) {
+        session.store().configure(edit, RespRequest.TIMEOUT, done);
+    }
+
+    /// Only the leader evicts, by the settings in its log.
+    private static void setLocally(RespNode node, SettingsEdit edit) {
+        edit.values().forEach((setting, value) -> {
+            if (setting.word().startsWith("maxmemory")
+                    && !value.equals(node.settings().get(setting))) {
+                throw new CommandError(failed(setting.word(), node.store().executesOnLeader()
+                        ? "it cannot be changed inside a transaction"
+                        : "this needs version 5 of the cluster's rules; see `bell upgrade`"));
+            }
+        });
+        node.setLocally(edit);
+    }
+
+    /// Parameters that are no settings may only be set to the value that they have.
+    private SettingsEdit editIn(Session session, Arguments arguments) {
+        if (arguments.count() % 2 != 0) throw CommandError.wrongNumber("config|set");
+        var all = all(session.server());
         var named = new HashSet<String>();
+        var texts = new LinkedHashMap<Setting, String>();
         for (int i = 2; i < arguments.count(); i += 2) {
             var given = arguments.text(i);
             var name = given.toLowerCase(Locale.ROOT);
-            var now = all.get(name);
-            if (now == null) {
+            var setting = Setting.named(name);
+            if (!all.containsKey(name)) {
                 throw new CommandError("ERR Unknown option or number of arguments for CONFIG SET"
                         + " - '" + given + "'");
             }
-            if (!SETTABLE.contains(name) && !arguments.text(i + 1).equals(now))
+            if (setting == null && !arguments.text(i + 1).equals(all.get(name)))
                 throw new CommandError(failed(given, "can't set immutable config"));
             if (!named.add(name)) throw new CommandError(failed(given, "duplicate parameter"));
+            if (setting != null) texts.put(setting, arguments.bytes(i + 1).toUtf8());
         }
+        texts.replaceAll(ConfigCommand::parse);
+        return new SettingsEdit(texts);
     }
 
-    private static Duration idleTimeout(byte[] given) {
-        var seconds = Integers.parse(given);
-        if (seconds == null) {
-            throw new CommandError(
-                    failed(TIMEOUT, "argument couldn't be parsed into an integer"));
-        }
-        if (seconds < 0 || seconds > Integer.MAX_VALUE) {
-            throw new CommandError(failed(TIMEOUT,
-                    "argument must be between 0 and " + Integer.MAX_VALUE + " inclusive"));
-        }
-        return Duration.ofSeconds(seconds);
-    }
-
-    private static String flags(String given) {
+    private static String parse(Setting setting, String text) {
         try {
-            return KeyspaceEvents.canonical(given);
-        } catch (IllegalArgumentException unknown) {
-            throw new CommandError(failed(KeyspaceEvents.PARAMETER,
-                    "Invalid event class character. Use 'Ag$lszhxetdmnKE'."));
+            return setting.parse(text);
+        } catch (IllegalArgumentException invalid) {
+            throw new CommandError(failed(setting.word(), String.valueOf(invalid.getMessage())));
         }
     }
 
@@ -196,6 +225,7 @@ final class ConfigCommand {
 
     private static void resetStat(Session session, Arguments arguments, ReplyWriter out) {
         session.server().counters().reset();
+        session.server().node().statistics().commands().reset();
         out.ok();
     }
 }

@@ -1,16 +1,21 @@
 package org.bellwether.server.resp.commands;
 
+import java.time.Instant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyStatistics;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
+import org.bellwether.api.Setting;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
@@ -23,8 +28,11 @@ import org.bellwether.server.resp.connection.ScriptContext;
 import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.ServerState;
 import org.bellwether.server.resp.connection.Session;
+import org.bellwether.server.resp.pubsub.ShardChannels;
 import org.bellwether.server.resp.rights.Permission;
 import org.bellwether.server.resp.scripts.NodeScripts;
+import org.bellwether.server.resp.statistics.ClientStatistics;
+import org.bellwether.server.resp.statistics.CommandFigures;
 import org.bellwether.server.resp.table.CommandRow.Group;
 import org.bellwether.server.security.Access;
 import org.bellwether.server.security.Right;
@@ -34,7 +42,11 @@ import org.jspecify.annotations.Nullable;
 /// are those of Redis; fields without a meaning here are left out.
 final class InfoCommand {
     private static final List<String> SECTIONS = List.of("server", "clients", "memory",
-            "persistence", "stats", "replication", "cpu", "cluster", "keyspace");
+            "persistence", "stats", "replication", "cpu", "modules", "commandstats", "errorstats",
+            "latencystats", "cluster", "keyspace");
+    /// Shown only on request.
+    private static final Set<String> LONG_SECTIONS = Set.of("commandstats", "latencystats");
+    private static final List<String> PERCENTILES = List.of("50", "99", "99.9");
 
     private static final String UNITS = "KMGT";
     /// Reading the state of the process, and formatting all sections.
@@ -47,6 +59,7 @@ final class InfoCommand {
     private final boolean showsKeys;
     /// For each database.
     private final long[] keyCounts;
+    private final KeyStatistics.@Nullable Usage usage;
     private final StringBuilder text = new StringBuilder();
     /// Null if the system does not tell.
     private final @Nullable ProcessUsage process = ProcessUsage.read();
@@ -56,6 +69,7 @@ final class InfoCommand {
         this.scripts = scripts;
         this.server = server;
         this.mode = mode;
+        this.usage = server.node().usage();
         this.keyCounts = keyCounts;
         this.showsKeys = access.allows(Right.READ, Bytes.EMPTY);
     }
@@ -114,9 +128,11 @@ final class InfoCommand {
         var wanted = new ArrayList<String>();
         for (int i = 1; i < arguments.count(); i++)
             wanted.add(arguments.text(i).toLowerCase(Locale.ROOT));
-        boolean all = wanted.isEmpty() || wanted.contains("all") || wanted.contains("default")
-                || wanted.contains("everything");
-        return all ? SECTIONS : SECTIONS.stream().filter(wanted::contains).toList();
+        if (wanted.contains("all") || wanted.contains("everything")) return SECTIONS;
+        boolean hasDefault = wanted.isEmpty() || wanted.contains("default");
+        return SECTIONS.stream()
+                .filter(each -> wanted.contains(each) || hasDefault && !LONG_SECTIONS.contains(each))
+                .toList();
     }
 
     private String text(List<String> sections) {
@@ -137,6 +153,12 @@ final class InfoCommand {
             case "stats" -> stats();
             case "replication" -> replication();
             case "cpu" -> cpu();
+            case "modules" -> {
+            }
+            case "commandstats" -> figures().commands().commands().forEach(this::commandStats);
+            case "errorstats" -> figures().commands().errors()
+                    .forEach((code, count) -> line("errorstat_" + code, "count=" + count));
+            case "latencystats" -> figures().commands().commands().forEach(this::latencyStats);
             case "cluster" -> line("cluster_enabled", server.config().cluster() ? 1 : 0);
             case "keyspace" -> keyspace();
             default -> throw new IllegalArgumentException(name);
@@ -161,6 +183,7 @@ final class InfoCommand {
         line("process_id", ProcessHandle.current().pid());
         line("run_id", Replicas.redisId(server.store().node().self().id()));
         line("tcp_port", server.port());
+        line("server_time_usec", 1_000 * System.currentTimeMillis());
         line("uptime_in_seconds", server.uptimeSeconds());
         line("uptime_in_days", Duration.ofSeconds(server.uptimeSeconds()).toDays());
     }
@@ -179,7 +202,10 @@ final class InfoCommand {
 
     private void memory() {
         long used = server.rates().heapBytes();
-        bytes("used_memory", used);
+        long limit = server.node().settings().number(Setting.MAXMEMORY);
+        // Tools compare this with the limit.
+        bytes("used_memory", limit > 0 && usage != null ? usage.bytes() : used);
+        if (usage != null) lineAboutKeys("used_memory_dataset", usage.bytes());
         if (process != null) {
             line("used_memory_rss", process.residentBytes());
             line("used_memory_rss_human", human(process.residentBytes()));
@@ -194,8 +220,8 @@ final class InfoCommand {
         line("number_of_functions", counts.functions());
         line("number_of_libraries", counts.libraries());
         bytes("used_memory_scripts", counts.bytes());
-        bytes("maxmemory", 0);
-        line("maxmemory_policy", "noeviction");
+        bytes("maxmemory", limit);
+        line("maxmemory_policy", server.node().settings().get(Setting.MAXMEMORY_POLICY));
     }
 
     private void bytes(String name, long bytes) {
@@ -222,7 +248,10 @@ final class InfoCommand {
     private void persistence() {
         // ioredis sends no commands until this is 0.
         line("loading", server.store().node().notReady() == null ? 0 : 1);
+        line("rdb_changes_since_last_save", 0);
         line("rdb_bgsave_in_progress", 0);
+        line("rdb_last_save_time", Instant.now().getEpochSecond());
+        line("rdb_last_bgsave_status", "ok");
         line("aof_enabled", 1);
         line("aof_rewrite_in_progress", 0);
         line("aof_last_write_status", "ok");
@@ -239,16 +268,40 @@ final class InfoCommand {
         line("instantaneous_output_kbps", decimal(server.rates().sentBytesPerSecond() / 1024));
         line("rejected_connections", server.counters().refused);
         lineAboutKeys("expired_keys", server.expiredKeys());
-        // No memory limit evicts keys.
-        line("evicted_keys", 0);
+        var keys = server.store().statistics();
+        line("evicted_keys", keys == null ? 0 : keys.evictedKeys());
         lineAboutKeys("keyspace_hits", server.counters().hits);
         lineAboutKeys("keyspace_misses", server.counters().misses);
         line("total_error_replies", server.counters().errors);
         line("evicted_clients", server.counters().evicted);
-        line("pubsub_channels", server.channels().names().size());
+        var channels = server.channels().names();
+        long sharded = channels.stream().filter(ShardChannels::isMarked).count();
+        line("pubsub_channels", channels.size() - sharded);
+        line("pubsubshard_channels", sharded);
+        line("acl_access_denied_auth", figures().aclLog().total("auth"));
+        line("acl_access_denied_cmd", figures().aclLog().total("command"));
+        line("acl_access_denied_key", figures().aclLog().total("key"));
+        line("acl_access_denied_channel", figures().aclLog().total("channel"));
         line("pubsub_patterns", server.channels().patternCount());
         lineAboutKeys("tracking_total_keys", server.trackedKeys().keyCount());
         lineAboutKeys("tracking_total_prefixes", server.trackedKeys().prefixCount());
+    }
+
+    private ClientStatistics figures() {
+        return server.node().statistics();
+    }
+
+    private void commandStats(String command, CommandFigures its) {
+        line("cmdstat_" + command, "calls=" + its.calls() + ",usec=" + its.micros()
+                + ",usec_per_call=" + decimal((double) its.micros() / Math.max(1, its.calls()))
+                + ",rejected_calls=" + its.rejected() + ",failed_calls=" + its.failed());
+    }
+
+    private void latencyStats(String command, CommandFigures its) {
+        if (its.calls() == 0) return;
+        line("latency_percentiles_usec_" + command, PERCENTILES.stream()
+                .map(each -> "p" + each + "=" + its.percentileMicros(Double.parseDouble(each)) + ".000")
+                .collect(Collectors.joining(",")));
     }
 
     private void cpu() {
@@ -257,12 +310,17 @@ final class InfoCommand {
         line("used_cpu_user", decimal(process.userSeconds()));
     }
 
-    /// Keys with an expiry are not counted.
     private void keyspace() {
         if (!showsKeys) return;
         for (int database = 0; database < keyCounts.length; database++) {
-            if (keyCounts[database] > 0)
-                line("db" + database, "keys=" + keyCounts[database] + ",expires=0,avg_ttl=0");
+            long keys = keyCounts[database];
+            long expiring = usage == null ? 0 : usage.expiring().get(database);
+            // Expired keys are no keys any more, although their rows still count as expiring.
+            if (usage != null) expiring -= usage.keys().get(database) - keys;
+            if (keys > 0) {
+                line("db" + database, "keys=" + keys + ",expires=" + Math.clamp(expiring, 0, keys)
+                        + ",avg_ttl=0");
+            }
         }
     }
 

@@ -6,7 +6,6 @@ import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
 import static org.bellwether.redis.command.CommandFlag.PUBSUB;
 import static org.bellwether.redis.command.CommandFlag.STALE;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
@@ -22,11 +21,13 @@ import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.ServedCommand.Trait;
 import org.bellwether.server.resp.connection.Session;
 import org.bellwether.server.resp.pubsub.ChannelRights;
+import org.bellwether.server.resp.pubsub.ShardChannels;
+import org.bellwether.server.resp.pubsub.SubscriberCounts;
 import org.bellwether.server.resp.rights.Permission;
 import org.bellwether.server.resp.table.CommandRow;
 import org.bellwether.server.resp.table.CommandRow.Group;
 
-/// `PUBLISH`, `SUBSCRIBE` and the other commands about channels.
+/// `PUBLISH`, `SUBSCRIBE` and the other commands about channels. Numbers are those of all nodes.
 final class PubSubCommands {
     private static final Group CHANNELS = new Group("pubsub");
     private static final String PER_CHANNEL = "O(N) where N is the number of channels.";
@@ -38,22 +39,35 @@ final class PubSubCommands {
                 subscription("psubscribe", -2, Permission.PATTERNS, PubSubCommands::psubscribe)
                         .since("2.0.0", "Subscribes to the channels that match patterns."),
                 CHANNELS.command("publish", 3, PUBSUB, LOADING, STALE, FAST)
-                        .needs(Permission.CHANNEL).simple(PubSubCommands::publish)
+                        .needs(Permission.CHANNEL).simple((context, arguments, out) -> publish(context, arguments, false, out))
                         .cost("O(N) where N is the number of subscribers.")
                         .since("2.0.0", "Sends a message to a channel."),
                 subscription("punsubscribe", -1, Permission.LOGIN, PubSubCommands::punsubscribe)
                         .since("2.0.0", "Unsubscribes from patterns."),
                 CHANNELS.command("pubsub", -2).subcommands(List.of(
-                        about("channels", -2).immediate(PubSubCommands::channels).cost(PER_CHANNEL)
+                        about("channels", -2).immediate(channels(false)).cost(PER_CHANNEL)
                                 .since("2.8.0", "Returns the channels that have subscribers."),
                         about("numpat", 2).immediate(PubSubCommands::numpat)
                                 .since("2.8.0", "Returns the number of subscribed patterns."),
-                        about("numsub", -2).immediate(PubSubCommands::numsub).cost(PER_CHANNEL)
-                                .since("2.8.0", "Returns the number of subscribers of channels.")))
+                        about("numsub", -2).immediate(numsub(false)).cost(PER_CHANNEL)
+                                .since("2.8.0", "Returns the number of subscribers of channels."),
+                        about("shardchannels", -2).immediate(channels(true)).cost(PER_CHANNEL)
+                                .since("7.0.0", "Returns the shard channels that have subscribers."),
+                        about("shardnumsub", -2).immediate(numsub(true)).cost(PER_CHANNEL)
+                                .since("7.0.0", "Returns the number of subscribers of shard channels.")))
                         .help("6.2.0").since("2.8.0", "Commands about channels."),
-                subscription("subscribe", -2, Permission.CHANNELS, PubSubCommands::subscribe)
+                CHANNELS.command("spublish", 3, PUBSUB, LOADING, STALE, FAST)
+                        .needs(Permission.CHANNEL)
+                        .simple((context, arguments, out) -> publish(context, arguments, true, out))
+                        .cost("O(N) where N is the number of subscribers.")
+                        .since("7.0.0", "Sends a message to a shard channel."),
+                subscription("ssubscribe", -2, Permission.CHANNELS, subscribe(true))
+                        .since("7.0.0", "Subscribes to shard channels."),
+                subscription("sunsubscribe", -1, Permission.LOGIN, unsubscribe(true))
+                        .since("7.0.0", "Unsubscribes from shard channels."),
+                subscription("subscribe", -2, Permission.CHANNELS, subscribe(false))
                         .since("2.0.0", "Subscribes to channels."),
-                subscription("unsubscribe", -1, Permission.LOGIN, PubSubCommands::unsubscribe)
+                subscription("unsubscribe", -1, Permission.LOGIN, unsubscribe(false))
                         .since("2.0.0", "Unsubscribes from channels."));
     }
 
@@ -69,18 +83,8 @@ final class PubSubCommands {
                 .needs(Permission.LOGIN);
     }
 
-    private static void subscribe(Session session, Arguments arguments, ReplyWriter out) {
-        session.subscriptions().subscribe(arguments.allBytes(), out);
-    }
-
     private static void psubscribe(Session session, Arguments arguments, ReplyWriter out) {
         session.subscriptions().subscribePatterns(arguments.allBytes(), out);
-    }
-
-    private static void unsubscribe(Session session, Arguments arguments, ReplyWriter out) {
-        if (arguments.count() == 1) session.subscriptions().unsubscribeAll(out);
-        for (int i = 1; i < arguments.count(); i++)
-            session.subscriptions().unsubscribe(arguments.bytes(i), out);
     }
 
     private static void punsubscribe(Session session, Arguments arguments, ReplyWriter out) {
@@ -89,9 +93,30 @@ final class PubSubCommands {
             session.subscriptions().unsubscribePattern(arguments.bytes(i), out);
     }
 
-    /// Replies with the number of subscribers on this node; as in Redis Cluster, those of other nodes are not counted.
-    private static void publish(CommandContext context, Arguments arguments, ReplyWriter out) {
-        var channel = arguments.bytes(1);
+    private static Bytes channelOf(Bytes name, boolean isSharded) {
+        return isSharded ? ShardChannels.marked(name) : ShardChannels.unmarked(name);
+    }
+
+    private static List<Bytes> channelsIn(Arguments arguments, boolean isSharded) {
+        return arguments.allBytes().stream().map(name -> channelOf(name, isSharded)).toList();
+    }
+
+    private static Action.Answer subscribe(boolean isSharded) {
+        return (session, arguments, out) -> session.subscriptions()
+                .subscribe(channelsIn(arguments, isSharded), out);
+    }
+
+    private static Action.Answer unsubscribe(boolean isSharded) {
+        return (session, arguments, out) -> {
+            if (arguments.count() == 1) session.subscriptions().unsubscribeAll(isSharded, out);
+            for (var channel : channelsIn(arguments, isSharded))
+                session.subscriptions().unsubscribe(channel, out);
+        };
+    }
+
+    private static void publish(CommandContext context, Arguments arguments, boolean isSharded,
+            ReplyWriter out) {
+        var channel = channelOf(arguments.bytes(1), isSharded);
         var message = arguments.bytes(2);
         long bytes = (long) channel.length() + message.length();
         int bytesMax = context.limits().messageBytesMax();
@@ -103,40 +128,44 @@ final class PubSubCommands {
         out.integer(context.publish(channel, message));
     }
 
-    private static void channels(Session session, Arguments arguments, ReplyWriter out) {
-        if (arguments.count() > 3) {
-            throw new CommandError("ERR unknown subcommand or wrong number of arguments for '"
-                    + arguments.text(1) + "'. Try PUBSUB HELP.");
-        }
-        var pattern = arguments.count() == 3 ? Glob.compile(arguments.raw(2)) : null;
-        var names = new ArrayList<Bytes>();
-        long bytes = 0;
-        for (var name : session.server().channels().names()) {
-            if (!ChannelRights.maySee(session.access(), name)) continue;
-            if (arguments.count() == 2 || pattern != null && pattern.matches(name.array())) {
-                names.add(name);
-                bytes += name.length();
+    private static SubscriberCounts counts(Session session) {
+        return session.server().node().subscriptions().counts();
+    }
+
+    private static Action.Answer channels(boolean isSharded) {
+        return (session, arguments, out) -> {
+            if (arguments.count() > 3) throw CommandError.subcommandSyntax(arguments);
+            var pattern = arguments.count() == 3 ? Glob.compile(arguments.raw(2)) : null;
+            var names = counts(session).channels().stream()
+                    .filter(channel -> ShardChannels.isMarked(channel) == isSharded)
+                    .map(ShardChannels::nameOf)
+                    .filter(name -> ChannelRights.maySee(session.access(), name))
+                    .filter(name -> arguments.count() == 2
+                            || pattern != null && pattern.matches(name.array()))
+                    .toList();
+            long bytes = names.stream().mapToLong(Bytes::length).sum();
+            if (bytes > Limits.RESP_REPLY_BYTES_MAX) {
+                throw new CommandError("ERR " + new Refusal.OverLimit("reply", bytes,
+                        Limits.RESP_REPLY_BYTES_MAX, "bytes"));
             }
-        }
-        if (bytes > Limits.RESP_REPLY_BYTES_MAX) {
-            throw new CommandError("ERR " + new Refusal.OverLimit("reply", bytes,
-                    Limits.RESP_REPLY_BYTES_MAX, "bytes"));
-        }
-        ReplyFormats.writeKeys(names, out);
+            ReplyFormats.writeKeys(names, out);
+        };
     }
 
     private static void numpat(Session session, Arguments arguments, ReplyWriter out) {
-        out.integer(session.server().channels().patternCount());
+        out.integer(counts(session).patternCount());
     }
 
-    private static void numsub(Session session, Arguments arguments, ReplyWriter out) {
-        out.array(2L * (arguments.count() - 2));
-        for (int i = 2; i < arguments.count(); i++) {
-            var channel = arguments.bytes(i);
-            out.bulkString(channel);
-            out.integer(ChannelRights.maySee(session.access(), channel)
-                    ? session.server().channels().subscriberCount(channel)
-                    : 0);
-        }
+    private static Action.Answer numsub(boolean isSharded) {
+        return (session, arguments, out) -> {
+            out.array(2L * (arguments.count() - 2));
+            for (int i = 2; i < arguments.count(); i++) {
+                var name = arguments.bytes(i);
+                boolean isShown = ChannelRights.maySee(session.access(), name)
+                        && !ShardChannels.isMarked(name);
+                out.bulkString(name);
+                out.integer(isShown ? counts(session).subscribers(channelOf(name, isSharded)) : 0);
+            }
+        };
     }
 }

@@ -11,9 +11,9 @@ import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.commands.ScanCommands.ScanOptions;
 import org.bellwether.server.resp.connection.Cursors;
+import org.bellwether.server.resp.connection.ReadableKeys;
 import org.bellwether.server.resp.connection.ReadablePage;
 import org.bellwether.server.resp.connection.ScriptContext;
-import org.bellwether.server.security.Right;
 import org.jspecify.annotations.Nullable;
 
 /// `SCAN`, `KEYS` and `RANDOMKEY` inside a script. Unlike [ScanCommands], they read all their pages
@@ -116,15 +116,9 @@ final class ScriptScans {
 
     /// Returns the same as a [ReadablePage].
     private static Result.TypedPage readablePage(ScriptContext script, Read.Scan scan) {
-        if (script.access().allows(Right.READ, scan.prefix())) return script.scan(scan);
-        var keys = new ArrayList<Bytes>();
-        var types = new ArrayList<String>();
-        for (var prefix : ReadablePage.prefixesOf(script.access(), scan)) {
-            if (keys.size() == scan.count()) break;
-            var page = script.scan(new Read.Scan(prefix, scan.after(), scan.count() - keys.size()));
-            keys.addAll(page.keys());
-            types.addAll(page.types());
-        }
-        return new Result.TypedPage(keys, types);
+        var readable = new ReadableKeys(script.access(), scan);
+        for (var next = readable.nextScan(); next != null; next = readable.nextScan())
+            readable.add(script.scan(next));
+        return readable.page();
     }
 }

@@ -7,6 +7,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.server.resp.connection.ClientLine;
 import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.ServedCommand.Trait;
 import org.bellwether.server.resp.connection.Session;
@@ -185,21 +186,7 @@ final class TrackingCommands {
     }
 
     private static void getRedirect(Session session, Arguments arguments, ReplyWriter out) {
-        out.integer(redirect(session));
-    }
-
-    /// -1 if tracking is off, 0 if the client receives the invalidations itself.
-    static long redirect(Session session) {
-        var tracking = session.tracking();
-        return tracking.options() == null ? -1 : tracking.redirectId();
-    }
-
-    /// The letters in `CLIENT LIST`.
-    static String flags(Session session) {
-        var options = session.tracking().options();
-        if (options == null) return "";
-        return "t" + (session.tracking().isRedirectBroken() ? "R" : "")
-                + (options.mode() == Mode.BCAST ? "B" : "");
+        out.integer(ClientLine.redirect(session));
     }
 
     private static void info(Session session, Arguments arguments, ReplyWriter out) {
@@ -210,7 +197,7 @@ final class TrackingCommands {
         out.set(flags.size());
         flags.forEach(out::bulkString);
         out.bulkString("redirect");
-        out.integer(redirect(session));
+        out.integer(ClientLine.redirect(session));
         out.bulkString("prefixes");
         var prefixes = options == null ? List.<Bytes>of() : options.prefixes();
         out.array(prefixes.size());

@@ -79,7 +79,7 @@ final class Transaction implements ReplyFormat {
             session.select(database);
         }
         this.publishes = parts.stream().anyMatch(part -> part instanceof Part.Immediate immediate
-                && immediate.arguments.is(0, ClientProgram.PUBLISH));
+                && ClientProgram.publishes(immediate.arguments));
     }
 
     private static boolean needsProgram(List<RespRequest> queued, KeyValueStore store) {
@@ -93,7 +93,7 @@ final class Transaction implements ReplyFormat {
     /// The log carries the messages of a program, so they arrive in the same order as the writes. A
     /// subscription begins only with the reply, and must get the messages after it.
     private static boolean publishesInLog(List<RespRequest> queued) {
-        return queued.stream().anyMatch(each -> each.name().equals(ClientProgram.PUBLISH))
+        return queued.stream().anyMatch(each -> ClientProgram.publishes(each.arguments()))
                 && queued.stream().noneMatch(each -> each.name().endsWith("subscribe"));
     }
 

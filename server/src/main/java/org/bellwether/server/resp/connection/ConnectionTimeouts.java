@@ -51,7 +51,7 @@ final class ConnectionTimeouts {
         long silence = nowNanos - lastReadNanos;
         boolean partialRequest = reader.isUnderway() && connection.socket().isReading()
                 && silence > silenceMax;
-        boolean idle = !idleTimeout.isZero() && !connection.hasSubscriptions() && pending.isEmpty()
+        boolean idle = !idleTimeout.isZero() && !session.isListening() && pending.isEmpty()
                 && !connection.writes().stopsReading() && silence > idleTimeout.toNanos();
         boolean ignoresReplies = stalled && nowNanos - stalledSinceNanos > silenceMax
                 && (connection.isEnding() || silence > silenceMax);

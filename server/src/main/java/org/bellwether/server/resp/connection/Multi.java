@@ -243,6 +243,10 @@ public final class Multi {
         }
     }
 
+    int watchedCount() {
+        return watched.size();
+    }
+
     public void unwatch() {
         watched.clear();
         watchedBytes = 0;

@@ -69,6 +69,11 @@ final class PendingRequests {
         return mayStartNext() ? waiting.removeFirst() : null;
     }
 
+    @Nullable
+    RespRequest firstWaiting() {
+        return waiting.peekFirst();
+    }
+
     boolean mayStartNext() {
         var first = waiting.peekFirst();
         return first != null && mayStart(first);

@@ -132,8 +132,7 @@ final class ReplySender {
 
     /// Removes the subscriptions and tracked keys, and frees unsent replies.
     void release() {
-        session.subscriptions().end();
-        session.tracking().end();
+        session.stopListening();
         var unsent = out.take();
         if (unsent != null) unsent.release();
     }

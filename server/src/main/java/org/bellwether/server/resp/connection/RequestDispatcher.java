@@ -52,6 +52,10 @@ final class RequestDispatcher {
             return;
         }
         if (server.config().cluster() && redirect(request, multi)) return;
+        var monitors = server.node().monitors();
+        if (monitors.isActive() && command != null && !command.is(CommandFlag.ADMIN)
+                && request.denial() == null)
+            monitors.show(session.database(), ClientLine.remote(session), request.arguments());
         boolean isNeverQueued = command == null ? request.isExec() : command.is(Trait.NEVER_QUEUED);
         if (multi.isOpen() && !isNeverQueued) {
             answer(request, (_, _, reply) -> multi.queue(request, reply));
@@ -133,6 +137,7 @@ final class RequestDispatcher {
         if (session.isMute()) request.mute();
         if (request.isExec()) session.multi().passReservationTo(request);
         pending.onStarted(request);
+        request.onStarting();
         if (session.tracking().isTrackingReads())
             request.track(request.isExec() ? session.multi().queued() : List.of(request));
         try {

@@ -62,6 +62,9 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     /// Whether no request follows the pending ones.
     private boolean ending;
     private boolean closed;
+    /// Whether the written replies wait until other nodes know this client's subscriptions.
+    private boolean holdsReplies;
+    private boolean isStopping;
     private final GracefulClose gracefulClose = new GracefulClose();
     private final UnreadReplies unreadReplies;
     private final ConnectionTimeouts timeouts;
@@ -82,9 +85,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         context = ctx;
         socket = ClientSocket.of(ctx.channel());
         var out = new RespWriter(ctx.alloc());
+        out.onErrors(server.node().statistics().commands()::onError);
         writer = out;
         order = new MessageOrder(out);
-        session = new Session(server, this, server.nextId());
+        session = new Session(server, this, server.node().nextId());
         dispatcher = new RequestDispatcher(session, pending, order);
         sender = new ReplySender(session, pending, order, gracefulClose);
     }
@@ -154,15 +158,15 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         request.setArrived(timeouts.lastReadNanos());
         celery.onRequest(request.arguments());
         pending.add(request);
-        if (!pending.hasWaiting() && mayStart() && pending.mayStart(request)) {
+        if (!pending.hasWaiting() && mayStart(request) && pending.mayStart(request)) {
             initialized(dispatcher).start(request);
         } else {
             pending.enqueue(request);
         }
     }
 
-    private boolean mayStart() {
-        return !server.turnLimit().isReached() && !isClogged() && !writes.isHeld()
+    private boolean mayStart(@Nullable RespRequest next) {
+        return !holdsReplies && !server.node().pause().holds(next) && !server.turnLimit().isReached() && !isClogged() && !writes.isHeld()
                 && (pending.isIdle() || !quota.isFull(writes.expectedBytes()));
     }
 
@@ -271,7 +275,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         // The write may have completed at once; then no event announces that requests can start again.
         if (server.turnLimit().isReached())
             server.turnLimit().postpone(this);
-        else if (mayStart()) activate();
+        else if (mayStart(pending.firstWaiting())) activate();
     }
 
     /// Continues with the requests behind a password.
@@ -307,6 +311,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private boolean startWaiting() {
         boolean started = false;
         for (var next = next(); next != null; next = next()) {
+            next.setStarted(server.turnNanos());
             initialized(dispatcher).start(next);
             started = true;
         }
@@ -314,11 +319,13 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     }
 
     private @Nullable RespRequest next() {
-        return mayStart() ? pending.next() : null;
+        return mayStart(pending.firstWaiting()) ? pending.next() : null;
     }
 
     private void send() {
         var ctx = context();
+        holdsReplies = session().subscriptions().awaitsConfirmation() && !isStopping;
+        if (holdsReplies) return;
         sender().send(ending && pending.isEmpty());
         longValues.onRepliesWritten();
         // An ending connection discards what it reads, so that a client that still sends can read the replies.
@@ -403,6 +410,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     /// Sends the replies that are ready, then closes the connection.
     public void flushAndClose() {
+        isStopping = true;
         ending = true;
         pending.dropWaiting();
         blocking.onRetired();
@@ -483,10 +491,12 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         return pending.hasRepeatedRead();
     }
 
-    /// Whether a command waits for data or for replicas.
+    /// Whether a command waits for data, for replicas, or for the end of a pause.
     public boolean isBlocked() {
         var first = pending.first();
-        return blocking.isBlocked() || first != null && first.name().startsWith("wait");
+        return blocking.isBlocked() || (first == null
+ ? server.node().pause().holds(pending.firstWaiting())
+ : first.name().startsWith("wait"));
     }
 
     public Session session() {

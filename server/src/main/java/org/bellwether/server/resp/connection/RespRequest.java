@@ -26,6 +26,7 @@ import org.bellwether.server.connections.LongValueQuota.Reservation;
 import org.bellwether.server.connections.RequestStatistics.Ending;
 import org.bellwether.server.connections.RequestStatistics.Operation;
 import org.bellwether.server.resp.rights.Denial;
+import org.bellwether.server.resp.statistics.Counters;
 import org.bellwether.server.security.Right;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,9 @@ public final class RespRequest implements ReadCaller {
     private @Nullable Boolean startedAsRead;
     private boolean mute;
     private long arrivedNanos;
+    private long startedNanos;
+    /// Whether the client's tracking waits for the end of this write.
+    private boolean isOwnWrite;
     /// Memory of the result, from its arrival until the reply is written.
     private long replyBytes;
     /// For a long value in the request or in its reply.
@@ -189,7 +193,7 @@ public final class RespRequest implements ReadCaller {
         session().tracking().onRead(trackedKeys);
     }
 
-    private Stream<Bytes> readKeys() {
+    Stream<Bytes> readKeys() {
         return isCacheable && command != null
                 ? command.spec().keysIn(arguments).stream()
                 : Stream.empty();
@@ -246,6 +250,11 @@ public final class RespRequest implements ReadCaller {
             callback.accept(denied);
             return;
         }
+        readUnchecked(read, callback);
+    }
+
+    /// Like [#read(Read, Consumer)], for a caller that shows only what the client may see.
+    void readUnchecked(Read read, Consumer<? super Outcome> callback) {
         var consistency = session().consistency();
         if (isLeaderless(consistency)) {
             callback.accept(NO_LEADER);
@@ -333,6 +342,7 @@ public final class RespRequest implements ReadCaller {
         if (isAnswered()) throw new IllegalStateException("a request was answered twice");
         session().tracking().onRead(trackedKeys);
         this.reply = reply;
+        if (isOwnWrite) session().tracking().onWriteEnded(null);
         if (blocks) connection.onWaitEnded(this);
         connection.activate();
     }
@@ -441,6 +451,7 @@ public final class RespRequest implements ReadCaller {
             kept = outOfMemory();
         }
         outcome = kept;
+        if (isOwnWrite) session().tracking().onWriteEnded(kept);
         if (blocks) connection.onWaitEnded(this);
         if (kept instanceof Outcome.Applied(var found, var _)) counters().countLookups(found);
         session().tracking().onRead(trackedKeys);
@@ -452,7 +463,7 @@ public final class RespRequest implements ReadCaller {
         reservation.takeForReply(replyBytes);
     }
 
-    private ServerState.Counters counters() {
+    private Counters counters() {
         return session().server().counters();
     }
 
@@ -552,6 +563,32 @@ public final class RespRequest implements ReadCaller {
 
     void setArrived(long nanos) {
         arrivedNanos = nanos;
+        startedNanos = nanos;
+    }
+
+    /// Called if the request has waited behind others.
+    void setStarted(long nanos) {
+        startedNanos = Math.max(startedNanos, nanos);
+    }
+
+    long startedNanos() {
+        return startedNanos;
+    }
+
+    void onStarting() {
+        isOwnWrite = action instanceof Action.Writes && !blocks
+                && session().tracking().onWriteStarting();
+    }
+
+    /// Returns the command that an invalid request names, or null.
+    @Nullable
+    ServedCommand namedCommand() {
+        return session().server().commands().find(arguments);
+    }
+
+    /// Whether the errors in the reply are those of single commands of a transaction.
+    boolean hasPartlyFailed() {
+        return isExec && outcome instanceof Outcome.Applied;
     }
 
     long arrivedNanos() {

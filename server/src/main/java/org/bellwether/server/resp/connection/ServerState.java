@@ -14,10 +14,8 @@ import java.util.function.Predicate;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Messages;
 import org.bellwether.api.NodeId;
-import org.bellwether.api.Outcome;
-import org.bellwether.api.Result;
+import org.bellwether.api.Setting;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.server.connections.ClientMemory;
 import org.bellwether.server.connections.ClientPort;
@@ -30,6 +28,8 @@ import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.pubsub.Channels;
 import org.bellwether.server.resp.pubsub.KeyspaceEvents;
 import org.bellwether.server.resp.pubsub.TrackedKeys;
+import org.bellwether.server.resp.statistics.Counters;
+import org.bellwether.server.resp.statistics.Rates;
 import org.bellwether.server.security.ClusterSecurity;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +45,6 @@ public final class ServerState {
     private static final int ANSWERED_TOGETHER_MAX = 8;
 
     private final KeyValueStore store;
-    private final Messages messages;
     private final ChangeFeed feed;
     private final EventLoop loop;
     private final Setup setup;
@@ -61,8 +60,9 @@ public final class ServerState {
     private final WriteQueue writes;
     private final Cursors cursors = new Cursors();
     private final ReplicaWaits replicaWaits;
-    private final Counters counters = new Counters();
-    private final Rates rates = new Rates();
+    private final RespNode node;
+    private final Counters counters;
+    private final AnsweredRequests answered;
     private final long startedNanos = System.nanoTime();
     private final Set<String> masterNames = new LinkedHashSet<>();
 
@@ -70,9 +70,7 @@ public final class ServerState {
     private ClusterSecurity security;
     private Predicate<Channel> hasDeclinedTls = _ -> false;
     private List<RespConnection> active = new ArrayList<>();
-    private Duration idleTimeout = Duration.ZERO;
     private @Nullable NodeId lastLeader;
-    private long lastId;
     private long turnNanos = System.nanoTime();
     /// Set by the thread that binds the port.
     private volatile int port;
@@ -92,53 +90,13 @@ public final class ServerState {
         String errorFor(Session session, List<RespRequest> requests);
     }
 
-    /// Totals since the start, or since `CONFIG RESETSTAT`.
-    public static final class Counters {
-        public long connections;
-        public long refused;
-        public long commands;
-        /// Connections closed because of the memory that they held.
-        public long evicted;
-        public long errors;
-        public long receivedBytes;
-        public long sentBytes;
-        /// Keys that reads have looked up, and found or not.
-        public long hits;
-        public long misses;
-
-        public void reset() {
-            connections = 0;
-            refused = 0;
-            commands = 0;
-            evicted = 0;
-            errors = 0;
-            receivedBytes = 0;
-            sentBytes = 0;
-            hits = 0;
-            misses = 0;
-        }
-
-        void countLookups(Result result) {
-            if (result instanceof Result.Found || result instanceof Result.Described) {
-                hits++;
-            } else if (result instanceof Result.Absent) {
-                misses++;
-            } else if (result instanceof Result.Batch(var results)) {
-                for (var each : results)
-                    countLookups(each);
-            } else if (result instanceof Result.Steps(var outcomes)) {
-                for (var each : outcomes)
-                    if (each instanceof Outcome.Applied(var found, var _)) countLookups(found);
-            }
-        }
-    }
-
-    public ServerState(KeyValueStore store, Messages messages, ChangeFeed feed, EventLoop loop,
-            Setup setup) {
-        this.store = store;
-        this.messages = messages;
-        this.feed = feed;
-        this.loop = loop;
+    public ServerState(RespNode node, Setup setup) {
+        this.node = node;
+        this.store = node.store();
+        this.feed = node.feed();
+        this.loop = node.loop();
+        this.counters = node.statistics().counters();
+        this.answered = new AnsweredRequests(node);
         this.security = ClusterSecurity.alwaysOpen(loop);
         this.setup = setup;
         masterNames.addAll(knownMasterNames());
@@ -221,6 +179,7 @@ public final class ServerState {
     /// @param errors number of errors in the reply
     void onAnswered(RespRequest request, Operation operation, long errors, long nowNanos) {
         counters.errors += errors;
+        answered.add(request, errors > 0 && !request.hasPartlyFailed(), nowNanos);
         var excess = errors == 0 ? null : request.excessOfWrite();
         if (excess != null) clientPort.refusedWrites().add(excess);
         clientPort.requests().record(operation,
@@ -278,7 +237,7 @@ public final class ServerState {
 
     /// Called every second.
     public void onSecond() {
-        rates.measure(counters);
+        var idleTimeout = Duration.ofSeconds(node.settings().number(Setting.TIMEOUT));
         long now = System.nanoTime();
         for (var connection : connections())
             connection.closeIfStale(now, idleTimeout);
@@ -289,7 +248,7 @@ public final class ServerState {
     /// stay: they are notified of the new leader.
     public void dismissClients() {
         for (var connection : connections()) {
-            if (connection.session().subscriptions().isEmpty()) connection.dismiss();
+            if (!connection.session().isListening()) connection.dismiss();
         }
     }
 
@@ -299,10 +258,6 @@ public final class ServerState {
         for (var connection : connections()) {
             if (connection.isEnding()) connection.blocking().onRetired();
         }
-    }
-
-    long nextId() {
-        return ++lastId;
     }
 
     /// @param authenticated whether the client has passed `AUTH`, or needs no password
@@ -340,8 +295,8 @@ public final class ServerState {
         return store;
     }
 
-    public Messages messages() {
-        return messages;
+    public RespNode node() {
+        return node;
     }
 
     /// Runs a task in a later turn of the event loop, so that other clients are served first.
@@ -398,7 +353,7 @@ public final class ServerState {
     }
 
     public Rates rates() {
-        return rates;
+        return node.statistics().rates();
     }
 
     /// Returns how many expired keys this node has removed.
@@ -443,14 +398,5 @@ public final class ServerState {
 
     public void addMasterName(String name) {
         if (masterNames.size() < Limits.RESP_MASTER_NAMES_MAX) masterNames.add(name);
-    }
-
-    public Duration idleTimeout() {
-        return idleTimeout;
-    }
-
-    /// @param timeout after which an idle connection is closed; zero for never
-    public void setIdleTimeout(Duration timeout) {
-        idleTimeout = timeout;
     }
 }

@@ -73,13 +73,13 @@ public final class Session implements CommandContext {
         this.server = server;
         this.connection = connection;
         this.id = id;
-        this.subscriptions = new Subscriptions(server.channels(), connection,
-                server.store().limits().channelBytesMax());
+        this.subscriptions = new Subscriptions(server.channels(), server.node().subscriptions(), connection,
+ server.store().limits().channelBytesMax(), server.memory().bytesMax() / 2);
         this.tracking = new Tracking(connection, server.trackedKeys(),
                 server.store().limits().keyBytesMax());
         this.multi = new Multi(server);
         this.login = firstLogin();
-        this.access = login.access();
+        this.access = login.access().ofRedis();
     }
 
     public ServerState server() {
@@ -142,9 +142,7 @@ public final class Session implements CommandContext {
 
     @Override
     public int publish(Bytes channel, Bytes message) {
-        int receivers = server.channels().receiverCount(channel);
-        server.messages().publish(channel, message);
-        return receivers;
+        return server.node().publish(channel, message);
     }
 
     // Reads.
@@ -293,7 +291,7 @@ public final class Session implements CommandContext {
     private void setLogin(Login now) {
         if (now == Login.NONE && login != now) strangerSinceNanos = System.nanoTime();
         login = now;
-        access = now.access();
+        access = now.access().ofRedis();
         connection.setLimits(isAuthenticated());
     }
 
@@ -307,12 +305,11 @@ public final class Session implements CommandContext {
             setLogin(kept == null ? Login.NONE : kept);
         }
         if (login.hasEnded()) setLogin(Login.NONE);
-        access = login.access();
+        access = login.access().ofRedis();
         connection.blocking().onSecurityChanged();
-        boolean listens = !subscriptions.isEmpty() || tracking.options() != null;
+        boolean listens = isListening() || tracking.options() != null;
         if (!server.lacksTls(connection.channel()) && (access == before || !listens)) return;
-        subscriptions.end();
-        tracking.end();
+        stopListening();
         connection.dismiss();
         connection.blocking().onRetired();
     }
@@ -344,8 +341,23 @@ public final class Session implements CommandContext {
         setReplies(true);
         name = "";
         multi.end();
+        stopListening();
+    }
+
+    /// Whether the client waits for messages or for the lines of `MONITOR`.
+    boolean isListening() {
+        return !subscriptions.isEmpty() || isMonitoring();
+    }
+
+    boolean isMonitoring() {
+        return server.node().monitors().has(connection);
+    }
+
+    /// Ends subscriptions, tracking and `MONITOR`.
+    void stopListening() {
         subscriptions.end();
         tracking.end();
+        server.node().monitors().remove(connection);
     }
 
     public Subscriptions subscriptions() {

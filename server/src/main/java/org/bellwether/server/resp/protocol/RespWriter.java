@@ -1,9 +1,11 @@
 package org.bellwether.server.resp.protocol;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.util.function.Consumer;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class RespWriter extends ReplyWriter {
     private static final int INITIAL_BYTES = 256;
     private static final int COPIED_BYTES_MAX = 1024 * 1024;
+    private static final int CODE_BYTES_MAX = 64;
     private static final int KEPT_BYTES_MAX = 64 * 1024;
 
     private final ByteBufAllocator allocator;
@@ -19,6 +22,7 @@ public final class RespWriter extends ReplyWriter {
     private boolean isOnHeap;
     private boolean resp3;
     private long errorCount;
+    private @Nullable Consumer<String> errorListener;
 
     public RespWriter(ByteBufAllocator allocator) {
         this.allocator = allocator;
@@ -76,7 +80,7 @@ public final class RespWriter extends ReplyWriter {
 
     @Override
     protected void line(char type, String text) {
-        if (type == '-') errorCount++;
+        if (type == '-') onError(text);
         int length = text.length();
         var out = out().writeByte(type).ensureWritable(length);
         int start = out.writerIndex();
@@ -102,7 +106,18 @@ public final class RespWriter extends ReplyWriter {
     @Override
     public void encoded(byte[] reply) {
         append(reply);
-        if (reply[0] == '-') errorCount++;
+        if (reply[0] == '-')
+            onError(new String(reply, 1, Math.min(reply.length - 3, CODE_BYTES_MAX), ISO_8859_1));
+    }
+
+    private void onError(String text) {
+        errorCount++;
+        if (errorListener != null) errorListener.accept(text);
+    }
+
+    /// @param listener gets the beginning of each error that is written
+    public void onErrors(Consumer<String> listener) {
+        errorListener = listener;
     }
 
     /// Does not copy a long array. The buffer is then a composite one, which the connection sends in slices.

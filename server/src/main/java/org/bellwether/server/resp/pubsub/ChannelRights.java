@@ -62,9 +62,10 @@ public final class ChannelRights {
     }
 
     public static boolean maySubscribeToPattern(Access access, Bytes pattern) {
-        if (access.allows(Right.CHANNEL, Bytes.EMPTY) || isForSentinel(pattern)) return true;
+        if (access.allows(Right.CHANNEL, Bytes.EMPTY) || isForSentinel(pattern)
+ || access.hasChannelPattern(pattern)) return true;
         var glob = Glob.compile(pattern.array());
-        return glob != null && access.allows(Right.CHANNEL, glob.prefix());
+        return glob != null && access.allowsAll(Right.CHANNEL, glob.prefix());
     }
 
     /// Whether the user may know that the channel exists. The name of a keyspace channel contains a key.

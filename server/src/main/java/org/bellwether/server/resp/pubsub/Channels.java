@@ -110,7 +110,7 @@ public final class Channels implements Messages.Listener {
     }
 
     private List<Subscribers> matching(Bytes channel) {
-        if (patterns.isEmpty()) return List.of();
+        if (patterns.isEmpty() || ShardChannels.isMarked(channel)) return List.of();
         var matching = new ArrayList<Subscribers>();
         for (var pattern : patterns.values()) {
             if (pattern.glob.matches(channel.array())) matching.add(pattern.subscribers);
@@ -126,14 +126,6 @@ public final class Channels implements Messages.Listener {
         } catch (Throwable broken) {
             subscriber.fail(broken);
         }
-    }
-
-    /// Number of deliveries of a message. A client that subscribes to the channel and to a matching pattern counts twice.
-    public int receiverCount(Bytes channel) {
-        int receivers = subscriberCount(channel);
-        for (var pattern : matching(channel))
-            receivers += pattern.all.size();
-        return receivers;
     }
 
     /// Number of subscribers to the channel itself, without patterns.

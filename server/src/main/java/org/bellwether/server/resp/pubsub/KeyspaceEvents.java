@@ -7,17 +7,16 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyChange;
 import org.bellwether.api.KeyEvent;
+import org.bellwether.api.Messages;
 import org.bellwether.api.Revision;
+import org.bellwether.api.Setting;
 
 /// Keyspace notifications: publishes the changes that this node applies to its own clients, on the channels
-/// `__keyspace@N__:key` and `__keyevent@N__:event` of database N. `CONFIG SET notify-keyspace-events` switches them on, separately for
-/// each node.
+/// `__keyspace@N__:key` and `__keyevent@N__:event` of database N. `CONFIG SET notify-keyspace-events` switches them on.
+/// A miss happens on one node, which publishes it to all.
 public final class KeyspaceEvents implements ChangeFeed.Follower {
-    public static final String PARAMETER = "notify-keyspace-events";
-    /// The letter for all classes of events, and the letters of the classes.
+    /// The letter for [Setting#EVENT_CLASSES].
     private static final String ALL = "A";
-    private static final String CLASSES = "g$lshzxetd";
-    private static final String OTHERS = "KEmn";
 
     private final ChangeFeed feed;
     private final Channels channels;
@@ -28,35 +27,16 @@ public final class KeyspaceEvents implements ChangeFeed.Follower {
         this.channels = channels;
     }
 
-    public String flags() {
-        return flags;
-    }
-
-    /// Returns the flags in the order in which Redis shows them.
-    ///
-    /// @throws IllegalArgumentException if a letter is unknown
-    public static String canonical(String given) {
-        var all = given.replace(ALL, CLASSES);
-        if (!all.chars().allMatch(each -> (CLASSES + OTHERS).indexOf(each) >= 0))
-            throw new IllegalArgumentException(given);
-        return inOrder(all, CLASSES).replace(CLASSES, ALL) + inOrder(all, OTHERS);
-    }
-
-    private static String inOrder(String flags, String order) {
-        var ordered = new StringBuilder();
-        order.chars().filter(each -> flags.indexOf(each) >= 0)
-                .forEach(each -> ordered.append((char) each));
-        return ordered.toString();
-    }
-
-    /// @param canonical the result of [#canonical]
+    /// @param canonical the value of [Setting#NOTIFY_KEYSPACE_EVENTS]
     public void setFlags(String canonical) {
         flags = canonical;
         // Events need a kind of channel and a class of events.
         boolean enabled = (has('K') || has('E')) && flags.chars()
-                .anyMatch(each -> (ALL + CLASSES).indexOf(each) >= 0);
-        feed.unfollow(this);
-        if (enabled) feed.follow(this);
+                .anyMatch(each -> (ALL + Setting.EVENT_CLASSES + "n").indexOf(each) >= 0);
+        if (enabled)
+            feed.follow(this);
+        else
+            feed.unfollow(this);
     }
 
     private boolean has(char flag) {
@@ -68,12 +48,28 @@ public final class KeyspaceEvents implements ChangeFeed.Follower {
 
     @Override
     public void happened(KeyEvent change) {
-        if (!flags.contains(ALL) && !has(change.group())) return;
-        var event = bytes(change.name());
-        var key = change.key();
-        int database = change.database();
-        if (has('K')) channels.published(joined(ChannelRights.KEYSPACE.get(database), key), event);
-        if (has('E')) channels.published(joined(ChannelRights.KEYEVENT.get(database), event), key);
+        if (flags.contains(ALL) || has(change.group()))
+            publish(change.database(), change.key(), change.name(), channels);
+    }
+
+    @Override
+    public void created(int database, Bytes key) {
+        if (has('n')) publish(database, key, "new", channels);
+    }
+
+    public boolean reportsMisses() {
+        return !flags.isEmpty() && has('m') && (has('K') || has('E'));
+    }
+
+    /// Reports that a read has not found its key.
+    public void missed(int database, Bytes key, Messages cluster) {
+        publish(database, key, "keymiss", cluster::publish);
+    }
+
+    private void publish(int database, Bytes key, String name, Messages.Listener to) {
+        var event = bytes(name);
+        if (has('K')) to.published(joined(ChannelRights.KEYSPACE.get(database), key), event);
+        if (has('E')) to.published(joined(ChannelRights.KEYEVENT.get(database), event), key);
     }
 
     /// Like Redis, publishes no events when all keys are deleted at once.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Bytes;
+import org.bellwether.server.resp.pubsub.SubscriberCounts.Name;
 import org.bellwether.api.Limits;
 import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.CommandError;
@@ -19,16 +20,26 @@ public final class Subscriptions implements Channels.Subscriber {
     private static final long SLOT_BYTES = 8;
 
     private final Channels all;
+    private final ClusterSubscriptions cluster;
     private final PushConnection connection;
     private final int nameBytesMax;
+    private final long heldBytesMax;
+    /// Includes the [marked][ShardChannels#marked] ones.
     private final Set<Bytes> channels = new LinkedHashSet<>();
     private final Map<Bytes, Glob> patterns = new LinkedHashMap<>();
     /// Memory of the names and of the compiled patterns.
     private long bytes;
     private int largestCount;
+    private int shardChannelCount;
+    /// The last change that the other nodes must confirm before the client gets replies; 0 for none.
+    private long unconfirmedChange;
 
     /// @param nameBytesMax limit for one channel or pattern
-    public Subscriptions(Channels all, PushConnection connection, int nameBytesMax) {
+    /// @param heldBytesMax limit for [#heldBytes]
+    public Subscriptions(Channels all, ClusterSubscriptions cluster, PushConnection connection,
+            int nameBytesMax, long heldBytesMax) {
+        this.cluster = cluster;
+        this.heldBytesMax = heldBytesMax;
         this.all = all;
         this.connection = connection;
         this.nameBytesMax = nameBytesMax;
@@ -39,7 +50,18 @@ public final class Subscriptions implements Channels.Subscriber {
     }
 
     public int channelCount() {
-        return channels.size();
+        return channels.size() - shardChannelCount;
+    }
+
+    public int shardChannelCount() {
+        return shardChannelCount;
+    }
+
+    /// Whether the written replies must wait, because another node would not count this client yet.
+    public boolean awaitsConfirmation() {
+        if (unconfirmedChange != 0 && cluster.isConfirmed(unconfirmedChange, connection))
+            unconfirmedChange = 0;
+        return unconfirmedChange != 0;
     }
 
     public int patternCount() {
@@ -63,16 +85,28 @@ public final class Subscriptions implements Channels.Subscriber {
         var added = without(names, channels);
         requireRoom(added.size(), bytesOf(added));
         for (var channel : names) {
-            if (channels.add(all.subscribe(channel, this))) bytes += channel.length();
-            confirm("subscribe", channel, out);
+            var shared = all.subscribe(channel, this);
+            if (channels.add(shared)) onChannel(shared, 1);
+            confirm("subscribe", ShardChannels.isMarked(channel), ShardChannels.nameOf(channel), out);
         }
         largestCount = Math.max(largestCount, count());
     }
 
     public void unsubscribe(Bytes channel, ReplyWriter out) {
         all.unsubscribe(channel, this);
-        if (channels.remove(channel)) bytes -= channel.length();
-        confirm("unsubscribe", channel, out);
+        if (channels.remove(channel)) onChannel(channel, -1);
+        confirm("unsubscribe", ShardChannels.isMarked(channel), ShardChannels.nameOf(channel), out);
+    }
+
+    private void onChannel(Bytes channel, int added) {
+        bytes += (long) added * channel.length();
+        if (ShardChannels.isMarked(channel)) shardChannelCount += added;
+        unconfirmedChange = cluster.add(new Name(channel, false), added);
+    }
+
+    private void onPattern(Bytes pattern, Glob glob, int added) {
+        bytes += added * bytesOf(pattern, glob);
+        unconfirmedChange = cluster.add(new Name(pattern, true), added);
     }
 
     /// Subscribes to all of the patterns, or to none.
@@ -84,9 +118,9 @@ public final class Subscriptions implements Channels.Subscriber {
             var glob = added.get(pattern);
             if (glob != null && !patterns.containsKey(pattern)) {
                 patterns.put(all.subscribePattern(pattern, glob, this), glob);
-                bytes += bytesOf(pattern, glob);
+                onPattern(pattern, glob, 1);
             }
-            confirm("psubscribe", pattern, out);
+            confirm("psubscribe", false, pattern, out);
         }
         largestCount = Math.max(largestCount, count());
     }
@@ -114,36 +148,43 @@ public final class Subscriptions implements Channels.Subscriber {
     public void unsubscribePattern(Bytes pattern, ReplyWriter out) {
         all.unsubscribePattern(pattern, this);
         var glob = patterns.remove(pattern);
-        if (glob != null) bytes -= bytesOf(pattern, glob);
-        confirm("punsubscribe", pattern, out);
+        if (glob != null) onPattern(pattern, glob, -1);
+        confirm("punsubscribe", false, pattern, out);
     }
 
     /// Confirms each channel, or replies once if there is none.
-    public void unsubscribeAll(ReplyWriter out) {
-        if (channels.isEmpty()) confirm("unsubscribe", null, out);
-        for (var channel : List.copyOf(channels))
+    public void unsubscribeAll(boolean isSharded, ReplyWriter out) {
+        var ended = channels.stream().filter(each -> ShardChannels.isMarked(each) == isSharded)
+                .toList();
+        if (ended.isEmpty()) confirm("unsubscribe", isSharded, null, out);
+        for (var channel : ended)
             unsubscribe(channel, out);
     }
 
     /// Confirms each pattern, or replies once if there is none.
     public void unsubscribeAllPatterns(ReplyWriter out) {
-        if (patterns.isEmpty()) confirm("punsubscribe", null, out);
+        if (patterns.isEmpty()) confirm("punsubscribe", false, null, out);
         for (var pattern : List.copyOf(patterns.keySet()))
             unsubscribePattern(pattern, out);
     }
 
     /// Ends all subscriptions without confirmations, when the connection closes or is reset.
     public void end() {
-        channels.forEach(channel -> all.unsubscribe(channel, this));
-        patterns.keySet().forEach(pattern -> all.unsubscribePattern(pattern, this));
+        for (var channel : channels) {
+            all.unsubscribe(channel, this);
+            onChannel(channel, -1);
+        }
+        patterns.forEach((pattern, glob) -> {
+            all.unsubscribePattern(pattern, this);
+            onPattern(pattern, glob, -1);
+        });
         channels.clear();
         patterns.clear();
-        bytes = 0;
     }
 
     private static Set<Bytes> without(List<Bytes> names, Set<Bytes> known) {
         var rest = new LinkedHashSet<>(names);
-        rest.removeAll(known);
+        rest.removeIf(known::contains);
         return rest;
     }
 
@@ -160,37 +201,34 @@ public final class Subscriptions implements Channels.Subscriber {
     }
 
     private void requireRoom(int more, long moreBytes) {
-        if (more == 0) return;
-        if (count() + more > Limits.RESP_SUBSCRIPTIONS_MAX) {
-            throw new CommandError("ERR a connection listens to at most "
-                    + Limits.RESP_SUBSCRIPTIONS_MAX + " channels and patterns");
-        }
-        if (bytes + moreBytes > Limits.RESP_SUBSCRIPTION_BYTES_MAX) {
-            throw new CommandError("ERR a connection listens to channels and patterns of at most "
-                    + Limits.RESP_SUBSCRIPTION_BYTES_MAX + " bytes together");
-        }
+        if (more == 0 || heldBytes() + moreBytes
+                + (Limits.RESP_SUBSCRIPTION_BYTES + SLOT_BYTES) * more <= heldBytesMax)
+            return;
+        throw new CommandError("ERR the channels and patterns of a connection take at most "
+                + heldBytesMax + " bytes of memory; --memory-limit raises that");
     }
 
-    private void confirm(String what, @Nullable Bytes name, ReplyWriter out) {
+    private void confirm(String what, boolean isSharded, @Nullable Bytes name, ReplyWriter out) {
         connection.writeAlways(_ -> {
             out.push(3);
-            out.bulkString(what);
+            out.bulkString(isSharded ? "s" + what : what);
             if (name == null) {
                 out.nullBulkString();
             } else {
                 out.bulkString(name);
             }
-            out.integer(count());
+            out.integer(isSharded ? shardChannelCount : count() - shardChannelCount);
         });
     }
 
     @Override
-    public void receive(@Nullable Bytes pattern, Bytes channel, Bytes message) {
-        if (!ChannelRights.mayReceive(connection.login().access(), channel, message)) return;
+    public void receive(@Nullable Bytes pattern, Bytes to, Bytes message) {
+        var channel = ShardChannels.nameOf(to);
+        if (!ChannelRights.mayReceive(connection.login().access().ofRedis(), channel, message)) return;
         if (!connection.reserveMessage((long) channel.length() + message.length())) return;
         connection.push(out -> {
             out.push(pattern == null ? 3 : 4);
-            out.bulkString(pattern == null ? "message" : "pmessage");
+            out.bulkString(pattern != null ? "pmessage" : ShardChannels.isMarked(to) ? "smessage" : "message");
             if (pattern != null) out.bulkString(pattern);
             out.bulkString(channel);
             out.bulkString(message);

@@ -115,9 +115,12 @@ public final class TrackedKeys implements ChangeFeed.Follower {
     /// Like Redis, does not distinguish between databases.
     @Override
     public void happened(KeyEvent event) {
-        invalidate(event.key());
+        for (var client : remove(event.key())) {
+            client.forget(event.key());
+            client.onCopyChanged(event);
+        }
         for (var client : broadcastClients)
-            client.onChanged(event.key());
+            client.onChanged(event);
     }
 
     @Override

@@ -8,7 +8,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.security.Right;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +82,7 @@ public final class Tracking {
     /// The connection that receives the invalidations; null for the client itself, or if that connection has closed.
     private @Nullable PushConnection redirect;
     private long redirectId;
+    private @Nullable OwnWrites ownWrites;
     /// Whether `CLIENT CACHING` applies to the next command.
     private boolean caching;
     private boolean redirectBroken;
@@ -216,12 +219,44 @@ public final class Tracking {
         connection.activate();
     }
 
-    /// Invalidates a changed key if it has one of the prefixes, and the client may read it.
-    void onChanged(Bytes key) {
-        if (options == null || !connection.login().access().allows(Right.READ, key)) return;
+    /// Called when a key that the client has read was changed.
+    void onCopyChanged(KeyEvent event) {
+        if (options != null && options.noLoop())
+            ownWrites().onChanged(event);
+        else
+            invalidate(event.key());
+    }
+
+    /// Called before a write of this client starts.
+    ///
+    /// @return whether [#onWriteEnded] must follow
+    public boolean onWriteStarting() {
+        if (options == null || !options.noLoop()) return false;
+        ownWrites().onStarted();
+        return true;
+    }
+
+    /// See [OwnWrites#onEnded].
+    public void onWriteEnded(@Nullable Outcome outcome) {
+        ownWrites().onEnded(outcome);
+    }
+
+    private OwnWrites ownWrites() {
+        if (ownWrites == null) {
+            ownWrites = new OwnWrites(key -> {
+                if (options != null) invalidate(key);
+            });
+        }
+        return ownWrites;
+    }
+
+    /// Called for each change while the client tracks prefixes.
+    void onChanged(KeyEvent event) {
+        var key = event.key();
+        if (options == null || !connection.login().access().ofRedis().allows(Right.READ, key)) return;
         for (var prefix : options.prefixes()) {
             if (!startsWith(key, prefix)) continue;
-            invalidate(key);
+            onCopyChanged(event);
             return;
         }
     }

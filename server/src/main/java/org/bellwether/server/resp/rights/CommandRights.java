@@ -1,14 +1,22 @@
 package org.bellwether.server.resp.rights;
 
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Refusal;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandSpec;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.server.resp.statistics.AclLog;
 import org.bellwether.server.security.Access;
 import org.bellwether.server.security.CommandKind;
+import org.bellwether.server.security.CommandRule;
 import org.bellwether.server.security.Right;
 import org.bellwether.server.security.TypeCategory;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +24,23 @@ import org.jspecify.annotations.Nullable;
 /// The rights that a user needs before a command starts.
 ///
 /// @param kind by which `ACL SETUSER` allows the command; null if every user may run it
-public record CommandRights(CommandSpec spec, Permission permission, @Nullable CommandKind kind) {
+/// @param words by which a rule can name the command
+public record CommandRights(CommandSpec spec, Permission permission, @Nullable CommandKind kind,
+        Set<String> words) {
+    /// The commands of administrators that change nothing, beside the node's own figures.
+    private static final Set<String> OBSERVING = Set.of("config|get", "slowlog", "latency",
+            "monitor", "client|no-evict");
+    private static final Set<String> OF_CLIENT_LIST = Set.of(CommandRule.ALL, "client", "client|list",
+            "@admin", "@dangerous", "@connection", "@slow");
+
     public CommandRights(CommandSpec spec, Permission permission) {
-        this(spec, permission, kindOf(spec, permission));
+        this(spec, permission, kindOf(spec, permission), wordsOf(spec));
+    }
+
+    private static Set<String> wordsOf(CommandSpec spec) {
+        return Stream.concat(Stream.of(CommandRule.ALL, spec.name(), spec.name().split("\\|", -1)[0]),
+                spec.categories().stream().map(category -> category.word))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private static @Nullable CommandKind kindOf(CommandSpec spec, Permission permission) {
@@ -34,7 +56,7 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
             case "restore" -> CommandKind.RESTORE;
             case "swapdb" -> CommandKind.SWAPDB;
             // Every user can subscribe to the events of Sentinel.
-            case "unsubscribe", "punsubscribe" -> null;
+            case "unsubscribe", "punsubscribe", "sunsubscribe" -> null;
             default -> {
                 var type = spec.categories().stream().map(each -> TypeCategory.named(each.word))
                         .filter(Objects::nonNull).findFirst();
@@ -49,12 +71,65 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
 
     /// Returns why a user may not start the command, null if it may. The keys are not checked.
     public @Nullable Denial denialBeforeStart(Access access, Arguments arguments) {
-        boolean isAllowed = kind == CommandKind.ADMIN
-                ? access.isAdmin()
-                : kind == null || access.allows(kind) || permission.subscribesToSentinel(arguments);
+        boolean isAllowed = allowsCommand(access) || permission.subscribesToSentinel(arguments);
         if (!isAllowed || permission == Permission.ANY_WRITE && !access.mayWriteAnyKey())
             return Denial.ofCommand(spec.name());
         return permission.refusedChannel(access, arguments) == null ? null : Denial.CHANNELS;
+    }
+
+    /// Whether the user may run the command with some arguments.
+    ///
+    /// @param access [of a Redis client][Access#ofRedis]
+    public boolean allowsCommand(Access access) {
+        if (access.commandRules().isEmpty())
+            return kind == CommandKind.ADMIN ? access.isAdmin() : kind == null || access.allows(kind);
+        if (!isAllowedBy(access.commandRules())) return false;
+        // These commands show or change what belongs to other users.
+        return kind != CommandKind.ADMIN || access.hasPattern(Right.READ, Bytes.EMPTY)
+                && (!Collections.disjoint(words, OBSERVING) || access.hasPattern(Right.WRITE, Bytes.EMPTY));
+    }
+
+    /// The last rule that names the command decides. `-@all` leaves the commands without a kind, which
+    /// libraries send to set up a connection.
+    public boolean isAllowedBy(List<CommandRule> rules) {
+        var rule = lastRule(rules, words);
+        if (spec.is(CommandFlag.NO_AUTH) || rule != null && rule.allows()) return true;
+        return kind == null && (rule == null || rule.word().equals(CommandRule.ALL));
+    }
+
+    private static @Nullable CommandRule lastRule(List<CommandRule> rules, Set<String> words) {
+        for (int i = rules.size() - 1; i >= 0; i--)
+            if (words.contains(rules.get(i).word())) return rules.get(i);
+        return null;
+    }
+
+    /// Whether `CLIENT LIST` shows the connections of other users.
+    public static boolean seesAllClients(Access access) {
+        var rule = lastRule(access.commandRules(), OF_CLIENT_LIST);
+        return access.isAdmin()
+                || rule != null && rule.allows() && access.hasPattern(Right.READ, Bytes.EMPTY);
+    }
+
+    /// The command, key or channel for which a request was refused.
+    public record RefusedName(Denial.Kind kind, String name) {
+        public AclLog.Refused inLog(String context, String user) {
+            return new AclLog.Refused(kind.name().toLowerCase(Locale.ROOT), context, name, user);
+        }
+    }
+
+    public RefusedName refusalOf(Denial denial, Access access, Arguments arguments) {
+        var name = switch (denial.kind()) {
+            case COMMAND -> null;
+            case CHANNEL -> permission.refusedChannel(access, arguments);
+            case KEY -> {
+                var key = refusedKey(access, arguments);
+                // Without such a key, the command shows the value of a key that the user may only write.
+                yield key != null ? key : spec.keysIn(arguments).stream().findFirst().orElse(null);
+            }
+        };
+        return name == null
+                ? new RefusedName(Denial.Kind.COMMAND, spec.name())
+                : new RefusedName(denial.kind(), Arguments.text(name));
     }
 
     /// Returns the first key for which the user lacks the right to change it, or to read it if the

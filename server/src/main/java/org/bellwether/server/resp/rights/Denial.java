@@ -22,7 +22,7 @@ public record Denial(Kind kind, String text) {
         }
     }
 
-    static Denial ofCommand(String name) {
+    public static Denial ofCommand(String name) {
         return new Denial(Kind.COMMAND, START + "run the '" + name + "' command");
     }
 

@@ -27,7 +27,7 @@ public final class ClientProgram {
     private static final String NO_SCRIPT = " (a transaction runs as a script if it has an option"
             + " such as WITHSCORE; send that command by itself)";
 
-    public static final String PUBLISH = "publish";
+    private static final List<String> PUBLISHING = List.of("publish", "spublish");
 
     private final Session session;
     private final KeyValueStore store;
@@ -59,13 +59,18 @@ public final class ClientProgram {
             calls.add(scriptCall(command, arguments));
             hasScript = true;
         } else if (action instanceof Action.Reads || action instanceof Action.Writes
-                || executesOnLeader && request.name().equals(PUBLISH)) {
+                || executesOnLeader && publishes(arguments)) {
             calls.add(new ProgramCode.Call(session.database(), arguments, Bytes.EMPTY, null));
         } else {
             if (request.name().equals(ScriptCommands.LOAD)) rememberText(arguments.bytes(2));
             return false;
         }
         return true;
+    }
+
+    /// Whether this is `PUBLISH` or `SPUBLISH`.
+    public static boolean publishes(Arguments arguments) {
+        return PUBLISHING.stream().anyMatch(name -> arguments.is(0, name));
     }
 
     private void rememberText(Bytes text) {
@@ -173,11 +178,7 @@ public final class ClientProgram {
             scripts.keep(store, Script.of(call.arguments().bytes(1)));
         for (var each : reply.messages())
             session.publish(each.channel(), each.message());
-        // The leader has counted its own subscribers.
-        if (call.arguments().is(0, PUBLISH) && reply.reply().array()[0] == ':')
-            out.integer(session.server().channels().receiverCount(call.arguments().bytes(1)));
-        else
-            out.encoded(reply.reply().array());
+        out.encoded(reply.reply().array());
     }
 
     private static boolean isEval(Arguments arguments) {

@@ -3,6 +3,7 @@ package org.bellwether.server.resp.scripts;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
@@ -40,8 +41,7 @@ final class ProgramRun implements ScriptContext {
             + " scripts.";
     private static final String NOT_ALLOWED = "ERR This Redis command is not allowed from script";
     /// Commands that scripts can call in Redis, and that the command table lacks.
-    private static final List<String> MISSING = List.of("lastsave", "lolwut", "migrate", "spublish",
-            "substr");
+    private static final List<String> MISSING = List.of("lolwut", "migrate");
     private static final String DENIED = "ERR The user executing the script can't ";
     /// Finding a command, planning it, and converting its reply.
     private static final int COMMAND_STEPS = 20;
@@ -56,6 +56,7 @@ final class ProgramRun implements ScriptContext {
     private final Draft draft;
     private final ProgramMemory memory;
     private final Access access;
+    private final String user;
     /// Null unless the client tracks the keys that it reads.
     private final @Nullable Set<Bytes> readKeys;
     private Revision readAt = Revision.NONE;
@@ -75,7 +76,8 @@ final class ProgramRun implements ScriptContext {
         this.draft = draft;
         this.memory = new ProgramMemory(draft, codeBytes, HEAP_BYTES,
                 draft.withLoop(host::clientBytes));
-        this.access = draft.withLoop(() -> host.security().accessOf(program.user()));
+        this.access = draft.withLoop(() -> host.security().accessOf(program.user()).ofRedis());
+        this.user = Objects.requireNonNullElse(program.user(), "");
         this.readKeys = options.tracksReads() ? new LinkedHashSet<>() : null;
     }
 
@@ -213,7 +215,12 @@ final class ProgramRun implements ScriptContext {
             throw new CommandError("ERR Wrong number of args calling Redis command from script");
         if (command.is(CommandFlag.NOSCRIPT)) throw new CommandError(NOT_ALLOWED);
         var denial = command.rights().denialBeforeStart(access, arguments);
-        if (denial != null) throw denied(denial.kind());
+        if (denial != null) throw denied(denial, command, arguments);
+        var node = host.node();
+        if (node != null && node.monitors().isActive()) withLoop(() -> {
+            node.monitors().show(database, "lua", arguments);
+            return null;
+        });
         var action = command.actionFor(arguments);
         if (action instanceof Action.Immediate(Action.SimpleAnswer answer)) {
             answer.writeIn(this, arguments, out);
@@ -229,7 +236,7 @@ final class ProgramRun implements ScriptContext {
         if (isReadOnly && command.is(CommandFlag.WRITE)) throw new CommandError(NO_WRITES);
         isResp3 = out.isResp3();
         var plan = planner.planInDatabase(this, arguments);
-        if (access.check(plan.step()) != null) throw denied(Denial.Kind.KEY);
+        if (access.check(plan.step()) != null) throw denied(Denial.KEYS, command, arguments);
         var outcome = perform(plan.step(), command);
         if (readKeys != null && plan.step() instanceof Read read
                 && outcome instanceof Outcome.Applied(var _, var at))
@@ -256,7 +263,7 @@ final class ProgramRun implements ScriptContext {
         if (command == null) return null;
         if (command.spec().accepts(arguments.count()))
             return command.denial(access, this, arguments) == null;
-        return command.rights().kind() == null || access.allows(command.rights().kind());
+        return command.rights().allowsCommand(access);
     }
 
     private Outcome perform(Step step, ServedCommand command) {
@@ -279,8 +286,14 @@ final class ProgramRun implements ScriptContext {
             if (tracked.add(key)) addOutput(key.length());
     }
 
-    private static CommandError denied(Denial.Kind kind) {
-        return new CommandError(DENIED + switch (kind) {
+    private CommandError denied(Denial denial, ServedCommand command, Arguments arguments) {
+        var refused = command.rights().refusalOf(denial, access, arguments).inLog("lua", user);
+        var node = host.node();
+        if (node != null) withLoop(() -> {
+            node.statistics().aclLog().add(refused, "");
+            return null;
+        });
+        return new CommandError(DENIED + switch (denial.kind()) {
             case COMMAND -> "run this command or subcommand";
             case KEY -> "access at least one of the keys mentioned in the command arguments";
             case CHANNEL -> "publish to the channel mentioned in the command";
@@ -397,12 +410,9 @@ final class ProgramRun implements ScriptContext {
     private record Audience(int receivers, int patterns) {}
 
     private Audience audienceOf(Bytes channel) {
-        int receivers = 0;
-        int patterns = 0;
-        for (var port : host.ports()) {
-            receivers += port.channels().receiverCount(channel);
-            patterns += port.channels().patternCount();
-        }
-        return new Audience(receivers, patterns);
+        var node = host.node();
+        if (node == null) return new Audience(0, 0);
+        var counts = node.subscriptions().counts();
+        return new Audience(counts.receivers(channel), counts.patternCount());
     }
 }

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /// The table `redis` of scripts and functions.
 final class RedisApi {
+    private static final long STARTED_NANOS = System.nanoTime();
     private static final int LOG_WARNING = 3;
     private static final int LOG_NOTICE = 2;
     private static final int LOGGED_CHARS_MAX = 1_000;
@@ -120,6 +121,13 @@ final class RedisApi {
         state.define(table, "breakpoint", _ -> false);
         state.define(table, "debug", _ -> LuaValues.NONE);
         state.define(table, "replicate_commands", _ -> true);
+        return table;
+    }
+
+    /// Returns the table `os`. As in Redis, it has only `clock`.
+    LuaTable newOsTable() {
+        var table = state.newTable();
+        state.define(table, "clock", _ -> (System.nanoTime() - STARTED_NANOS) / 1e9);
         return table;
     }
 

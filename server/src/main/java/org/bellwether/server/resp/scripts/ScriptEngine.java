@@ -66,6 +66,7 @@ final class ScriptEngine {
 
     private LuaTable standardGlobalsWith(LuaTable redis) {
         var table = lua.newStandardGlobals();
+        table.setField("os", api.newOsTable());
         table.setField("redis", redis);
         return table;
     }

@@ -2,6 +2,7 @@ package org.bellwether.server.resp.table;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.CommandFlag;
@@ -14,15 +15,12 @@ import org.bellwether.server.resp.rights.Permission;
 public final class StoreCommands {
     private StoreCommands() {}
 
-    public static List<ServedCommand> rows() {
-        return served(RedisCommands.ALL.table().list());
+    /// @param more subcommands that need the node, and whose commands have others on keys
+    public static List<ServedCommand> rows(List<ServedCommand> more) {
+        return RedisCommands.ALL.table().list().stream().map(each -> served(each, more)).toList();
     }
 
-    private static List<ServedCommand> served(List<CommandDefinition> definitions) {
-        return definitions.stream().map(StoreCommands::served).toList();
-    }
-
-    private static ServedCommand served(CommandDefinition definition) {
+    private static ServedCommand served(CommandDefinition definition, List<ServedCommand> more) {
         var spec = definition.spec();
         var planner = definition.planner();
         Action action = null;
@@ -31,8 +29,10 @@ public final class StoreCommands {
                     ? new Action.Writes(planner, definition.readForm())
                     : new Action.Reads(planner);
         }
-        return new ServedCommand(spec,
-                HelpCommand.after(served(definition.subcommands().list()), spec), action,
+        var subcommands = Stream.concat(
+                definition.subcommands().list().stream().map(each -> served(each, List.of())),
+                more.stream().filter(each -> each.name().startsWith(spec.name() + "|"))).toList();
+        return new ServedCommand(spec, HelpCommand.after(subcommands, spec), action,
                 new CommandRights(spec, action == null ? Permission.LOGIN : Permission.KEYS),
                 Set.of());
     }

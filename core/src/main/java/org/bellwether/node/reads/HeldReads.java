@@ -1,5 +1,6 @@
 package org.bellwether.node.reads;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,9 +13,9 @@ import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
 import org.jspecify.annotations.Nullable;
 
-/// Reads of long values whose callers have no memory for them yet, and the later reads of their connections. They look at the
-/// tables only afterwards, so they keep no replaced values alive. The callers limit their number and the time.
-final class ReadsAwaitingMemory {
+/// Reads that wait for memory for a long value, or for the removal of a key that has just expired. Later
+/// reads of the same connection wait behind them.
+final class HeldReads {
     private final Loop loop;
     private final Consumer<PendingRead> resume;
     /// By connection, in the order of the reads.
@@ -23,7 +24,7 @@ final class ReadsAwaitingMemory {
     private record Waiting(PendingRead read, long sinceNanos) {}
 
     /// @param resume answers a read before all that have not waited
-    ReadsAwaitingMemory(Loop loop, Consumer<PendingRead> resume) {
+    HeldReads(Loop loop, Consumer<PendingRead> resume) {
         this.loop = loop;
         this.resume = resume;
     }
@@ -37,6 +38,15 @@ final class ReadsAwaitingMemory {
         waiting.computeIfAbsent(connection, _ -> new ArrayList<>())
                 .add(new Waiting(read, loop.nanoTime()));
         return true;
+    }
+
+    /// Repeats a read after a while.
+    void delay(PendingRead read, Duration time) {
+        var caller = read.readCaller();
+        var connection = caller == null ? read : connectionOf(caller);
+        waiting.computeIfAbsent(connection, _ -> new ArrayList<>())
+                .add(new Waiting(read, loop.nanoTime()));
+        loop.schedule(time, () -> resume(connection));
     }
 
     private static Object connectionOf(ReadCaller caller) {

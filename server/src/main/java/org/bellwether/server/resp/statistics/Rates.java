@@ -1,7 +1,6 @@
-package org.bellwether.server.resp.connection;
+package org.bellwether.server.resp.statistics;
 
 import java.lang.management.ManagementFactory;
-import org.bellwether.server.resp.connection.ServerState.Counters;
 
 /// Figures that `INFO` shows and that are measured once a second: the load during the last second, and the largest
 /// heap so far.

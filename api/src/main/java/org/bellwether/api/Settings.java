@@ -1,0 +1,41 @@
+package org.bellwether.api;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The settings of a cluster. They are in its tables, so all nodes and all backups have them.
+///
+/// @param values by the [word][Setting#word] of each setting that differs from its default
+public record Settings(SortedMap<String, String> values) {
+    /// The settings of a new cluster.
+    public static final Settings DEFAULT = new Settings(new TreeMap<>());
+
+    public Settings {
+        values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
+    }
+
+    /// Returns the value of a setting.
+    public String get(Setting setting) {
+        return values.getOrDefault(setting.word(), setting.defaultValue());
+    }
+
+    /// Returns the value of a setting that is a number.
+    public long number(Setting setting) {
+        return Long.parseLong(get(setting));
+    }
+
+    /// Returns the value of a setting that is a list.
+    public List<String> list(Setting setting) {
+        return Setting.words(get(setting));
+    }
+
+    /// Returns these settings after a change.
+    public Settings with(SettingsEdit edit) {
+        var next = new TreeMap<>(values);
+        edit.values().forEach((setting, value) -> next.compute(setting.word(),
+                (_, _) -> value.equals(setting.defaultValue()) ? null : value));
+        return new Settings(next);
+    }
+}

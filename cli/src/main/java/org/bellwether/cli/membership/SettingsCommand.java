@@ -1,0 +1,77 @@
+package org.bellwether.cli.membership;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.bellwether.api.Setting;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.NodeJson;
+import org.bellwether.cli.client.ServerProblem;
+import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.Printable;
+import org.bellwether.cli.terminal.TextTable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "config", description = {
+        "Shows or changes the settings of the cluster, as CONFIG GET and CONFIG SET do. They hold on all nodes, and last.",
+        "Without arguments it prints all, with a NAME one. Several pairs of NAME and VALUE change together."})
+public final class SettingsCommand implements Runnable {
+    private static final String PATH = "/v1/settings";
+
+    @Parameters(paramLabel = "NAME VALUE", arity = "0..*",
+            description = "A setting, such as maxmemory, and its new value.")
+    private List<String> words = new ArrayList<>();
+
+    @Option(names = "--json", description = "Print all settings as JSON.")
+    private boolean json;
+
+    @Mixin
+    private NodeOptions nodes = new NodeOptions();
+
+    @Override
+    public void run() {
+        var named = new ArrayList<Setting>();
+        var query = new StringJoiner("&", PATH + "?", "");
+        for (int i = 0; i < words.size(); i += 2) {
+            named.add(settingOf(words.get(i)));
+            if (i + 1 < words.size())
+                query.add(named.getLast().word() + "=" + NodeClient.escape(words.get(i + 1)));
+            else if (i > 0) throw new Failure(Exit.USAGE, named.getLast().word() + " has no value");
+        }
+        var answer = nodes.client()
+                .ask(words.size() > 1 ? Call.of("PUT", query.toString()) : Call.get(PATH));
+        if (answer.status() != 200) throw ServerProblem.failure(answer);
+        print(NodeJson.object(answer), named.isEmpty() ? List.of(Setting.values()) : named);
+    }
+
+    private static Setting settingOf(String word) {
+        var setting = Setting.named(word);
+        if (setting != null) return setting;
+        throw new Failure(Exit.USAGE, "'" + Printable.line(word) + "' is no setting; they are "
+                + Stream.of(Setting.values()).map(Setting::word).collect(Collectors.joining(", ")));
+    }
+
+    private void print(Map<?, ?> values, List<Setting> shown) {
+        if (json) {
+            System.out.println(NodeJson.write(values));
+        } else if (words.size() == 1) {
+            System.out.println(NodeJson.text(values, shown.getFirst().word()));
+        } else {
+            var table = new TextTable().row("SETTING", "VALUE");
+            for (var setting : shown) {
+                var value = NodeJson.text(values, setting.word());
+                table.row(setting.word(), value.isEmpty() ? "\"\"" : value);
+            }
+            System.out.print(table);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package org.bellwether.machine.keyspace;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Versioned;
+import org.bellwether.storage.RowStorage;
+import org.jspecify.annotations.Nullable;
+
+/// The size of some rows, and how many of them are keys with an expiry time. Each node counts for
+/// itself, so these figures are no part of the rules.
+public final class RowTotals {
+    /// What a row takes beside its key and its value.
+    public static final int ROW_BYTES = 48;
+
+    private final Map<Integer, Long> expiringBySpace = new HashMap<>();
+    private long bytes;
+
+    public long bytes() {
+        return bytes;
+    }
+
+    public long expiring(int space) {
+        return expiringBySpace.getOrDefault(space, 0L);
+    }
+
+    public void add(Bytes rowKey, Versioned row) {
+        add(new RowStorage.Change(rowKey, null, row));
+    }
+
+    public void add(RowStorage.Change change) {
+        var key = change.key();
+        bytes += bytesOf(key, change.value()) - bytesOf(key, change.before())
+                - change.omittedBytes();
+        int expiring = expires(change.value()) - expires(change.before());
+        if (expiring != 0) addExpiring(RowKeys.spaceOf(key), expiring);
+    }
+
+    public void addAll(RowTotals other) {
+        bytes += other.bytes;
+        other.expiringBySpace.forEach(this::addExpiring);
+    }
+
+    private void addExpiring(int space, long keys) {
+        if (expiringBySpace.merge(space, keys, Long::sum) == 0) expiringBySpace.remove(space);
+    }
+
+    private static long bytesOf(Bytes rowKey, @Nullable Versioned row) {
+        return row == null ? 0 : (long) ROW_BYTES + rowKey.length() + row.value().length();
+    }
+
+    private static int expires(@Nullable Versioned row) {
+        return row == null || row.expires() == Versioned.NEVER ? 0 : 1;
+    }
+}

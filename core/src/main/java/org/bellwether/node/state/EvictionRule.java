@@ -1,0 +1,71 @@
+package org.bellwether.node.state;
+
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Setting;
+import org.bellwether.api.Settings;
+import org.bellwether.api.Versioned;
+import org.bellwether.machine.keyspace.StoredKey;
+import org.jspecify.annotations.Nullable;
+
+/// The settings that say when keys are evicted, and which.
+///
+/// @param bytesMax  0 for no limit
+/// @param order     null if no key is evicted
+/// @param prefixes  of the keys that may be evicted; none starts with another
+record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boolean needsExpiry,
+        List<Location> prefixes) {
+    /// Which keys go first.
+    enum Order {
+        /// Those that were not used for the longest time.
+        LRU,
+        /// Those that were used least often.
+        LFU,
+        /// Those that were not written for the longest time.
+        LRM,
+        /// Those that expire next.
+        TTL,
+        /// Any.
+        RANDOM
+    }
+
+    static EvictionRule of(Settings settings) {
+        var policy = settings.get(Setting.MAXMEMORY_POLICY).toUpperCase(Locale.ROOT);
+        var order = Stream.of(Order.values()).filter(each -> policy.endsWith("-" + each))
+                .findFirst().orElse(null);
+        return new EvictionRule(settings, settings.number(Setting.MAXMEMORY), order,
+                policy.startsWith("VOLATILE-"), prefixesIn(settings));
+    }
+
+    private static List<Location> prefixesIn(Settings settings) {
+        var databases = settings.list(Setting.MAXMEMORY_DATABASES);
+        var prefixes = new ArrayList<Bytes>();
+        for (var prefix : settings.list(Setting.MAXMEMORY_PREFIXES).stream().map(Bytes::utf8)
+                .sorted().toList())
+            if (prefixes.isEmpty() || !prefix.startsWith(prefixes.getLast())) prefixes.add(prefix);
+        if (prefixes.isEmpty()) prefixes.add(Bytes.EMPTY);
+        return IntStream.range(0, Limits.DATABASES)
+                .filter(each -> databases.isEmpty() || databases.contains(Integer.toString(each)))
+                .boxed().flatMap(each -> prefixes.stream().map(prefix -> new Location(each, prefix)))
+                .toList();
+    }
+
+    boolean evicts() {
+        return bytesMax > 0 && order != null;
+    }
+
+    /// Whether the order depends on reads.
+    boolean needsUses() {
+        return evicts() && (order == Order.LRU || order == Order.LFU);
+    }
+
+    boolean allows(StoredKey key) {
+        return !needsExpiry || key.deadline() != Versioned.NEVER;
+    }
+}

@@ -1,0 +1,69 @@
+package org.bellwether.server.http.routes;
+
+import io.netty.handler.codec.http.HttpMethod;
+import java.time.Duration;
+import java.util.EnumMap;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Setting;
+import org.bellwether.api.Settings;
+import org.bellwether.api.SettingsEdit;
+import org.bellwether.server.http.exchange.BadRequest;
+import org.bellwether.server.http.exchange.Exchange;
+import org.bellwether.server.http.exchange.JsonObject;
+import org.bellwether.server.http.exchange.Parameters;
+import org.bellwether.server.http.exchange.ProblemResponse;
+import org.bellwether.server.http.exchange.Reply;
+import org.bellwether.server.http.exchange.RouteAccess;
+import org.bellwether.server.http.exchange.Routes;
+
+/// `/v1/settings`: shows and changes the cluster's [Settings].
+public final class SettingsRoutes {
+    private static final String PATH = "/v1/settings";
+    /// Fixed, because the parameter `timeout` is a setting here.
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final KeyValueStore store;
+
+    public SettingsRoutes(KeyValueStore store) {
+        this.store = store;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add(HttpMethod.GET, PATH, RouteAccess.ADMIN, this::show);
+        routes.addWithParameters(HttpMethod.PUT, PATH, RouteAccess.ADMIN, this::change);
+    }
+
+    private void show(Exchange exchange) {
+        store.awaitCaughtUp(Consistency.LINEARIZABLE, TIMEOUT, outcome -> exchange.answer(
+                outcome instanceof Outcome.Applied ? reply(store.settings()) : ProblemResponse.of(outcome)));
+    }
+
+    private static Reply reply(Settings settings) {
+        var object = new JsonObject();
+        for (var setting : Setting.values())
+            object.with(setting.word(), settings.get(setting));
+        return object.reply();
+    }
+
+    private void change(Exchange exchange) {
+        var parameters = new Parameters(exchange);
+        var values = new EnumMap<Setting, String>(Setting.class);
+        for (var setting : Setting.values()) {
+            var text = parameters.bytes(setting.word());
+            try {
+                if (text != null) values.put(setting, setting.parse(text.toUtf8()));
+            } catch (IllegalArgumentException invalid) {
+                throw BadRequest.of(setting.word() + ": " + invalid.getMessage());
+            }
+        }
+        parameters.refuseRemaining();
+        if (values.isEmpty()) throw BadRequest.of("name a setting, as in ?maxmemory=2gb");
+        var edit = new SettingsEdit(values);
+        exchange.store().configure(edit, TIMEOUT, outcome -> exchange.answer(
+                outcome instanceof Outcome.Applied
+                        ? reply(store.settings().with(edit))
+                        : ProblemResponse.of(outcome)));
+    }
+}
