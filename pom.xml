@@ -66,6 +66,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <slf4j.version>2.0.20</slf4j.version>
     <picocli.version>4.7.7</picocli.version>
+    <hash4j.version>0.31.0</hash4j.version>
     <avaje.jsonb.version>3.11</avaje.jsonb.version>
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <jmh.version>1.37</jmh.version>
@@ -117,6 +118,12 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <!-- XXH3, by which Redis's DIGEST is defined. -->
+      <dependency>
+        <groupId>com.dynatrace.hash4j</groupId>
+        <artifactId>hash4j</artifactId>
+        <version>${hash4j.version}</version>
       </dependency>
       <!-- JSON for records, generated at build time: no reflection, 250 KB. -->
       <dependency>

@@ -23,6 +23,10 @@
       <groupId>org.bellwether</groupId>
       <artifactId>bellwether-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.dynatrace.hash4j</groupId>
+      <artifactId>hash4j</artifactId>
+    </dependency>
   </dependencies>
   <profiles>
     <!-- Where tests are not even compiled, as in ./bell, there is no jar of core's tests, and none is needed. -->

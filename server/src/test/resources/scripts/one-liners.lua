@@ -48,7 +48,6 @@ return {xpcall(function() redis.call('NOSUCH') end, type)}
 return redis.call('SUBSCRIBE','x')
 return redis.call('MULTI')
 return redis.call('EVAL','return 1',0)
-return redis.call('wait',0,0)
 return #redis.call('time')
 redis.call('set','kept',1) error('after a write')
 return redis.call('get','kept')
@@ -70,7 +69,6 @@ rawset(_G,'x',1)
 KEYS[1]='a' return KEYS
 return KEYS
 return x
-return os
 return io
 return print
 return require

@@ -98,8 +98,8 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int RESP_UNSENT_BYTES_MAX = 16 * 1024 * 1024;
     /// Scans of Redis clients that one node can continue.
     public static final int RESP_CURSORS_MAX = 4_096;
-    /// Channels and patterns that a Redis client can subscribe to on any node, if their names are
-    /// short. The limit is half of the memory for clients.
+    /// Channels and patterns that a Redis client can subscribe to on any node. It can have as many as
+    /// fit into half of the memory for clients.
     public static final int RESP_SUBSCRIPTIONS_MAX = 4_096;
 
     /// The names of those channels and patterns, together.

@@ -37,6 +37,8 @@ public final class Simulation {
     /// Clients use collections in one of this many runs, instead of accounts and pipelines.
     private static final int COLLECTION_SEEDS = 8;
     /// One of this many such runs goes on until the pieces of abandoned uploads have expired.
+    /// One in this many seeds has a cache, unless it has collections.
+    private static final int CACHE_SEEDS = 7;
     private static final int UPLOAD_SEEDS = 5;
     private static final long UPLOAD_LIFETIME = 30 * World.SECOND;
 
@@ -54,6 +56,7 @@ public final class Simulation {
     private final WallClocks wallClocks;
     private final @Nullable ProgramClients programClients;
     private final @Nullable CollectionClients collectionClients;
+    private final @Nullable CacheClients cacheClients;
 
     /// Runs one seed with the real parts.
     public static Report run(long seed) {
@@ -125,6 +128,9 @@ public final class Simulation {
                 ? new CollectionClients(world, chance.split(), nodes, invariants.tables(),
                         wallClocks)
                 : null;
+        this.cacheClients = collectionClients == null && Math.floorMod(seed, CACHE_SEEDS) == 3
+                ? new CacheClients(world, chance.split(), nodes)
+                : null;
     }
 
     private static boolean usesCollections(long seed) {
@@ -155,6 +161,7 @@ public final class Simulation {
         accounts.stop();
         pipelines.stop();
         if (programClients != null) programClients.stop();
+        if (cacheClients != null) cacheClients.stop();
         if (collectionClients != null) collectionClients.stop();
         if (world.violation() == null) requireProgress();
         if (collectionClients != null) checkCollections(collectionClients);
@@ -173,6 +180,7 @@ public final class Simulation {
             collectionClients.start(faultInjector::largeWriteBegins);
         }
         if (programClients != null) programClients.start();
+        if (cacheClients != null) cacheClients.start();
     }
 
     private void play(Scenario.Kind kind) {

@@ -120,4 +120,10 @@ public class CommandScope {
     protected final Setting setting() {
         return setting;
     }
+
+    /// Says that this command has changed only what clients do not watch, such as the time at which a
+    /// consumer was seen. Unless it has announced an event, it then takes no revision.
+    public final void keepContents() {
+        staged.keepsContents = true;
+    }
 }

@@ -141,6 +141,10 @@ public final class StagedDatabase {
         slot.isChanged = true;
     }
 
+    public boolean hasExpiry(Bytes key) {
+        return slot(key).deadline != Versioned.NEVER;
+    }
+
     /// Sets when an existing key expires.
     public void setExpiry(Bytes key, Expiry expiry) {
         var slot = slot(key);

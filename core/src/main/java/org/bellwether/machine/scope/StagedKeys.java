@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The keys that one command has used, with its changes and events. They count only after [#commit].
 final class StagedKeys {
+    /// See [CommandScope#keepContents].
+    boolean keepsContents;
     /// Finding a key's row, and the objects for it.
     private static final int KEY_STEPS = 40;
     /// A slot with its entry in the map, its key, its row and its tree.
@@ -149,6 +151,10 @@ final class StagedKeys {
 
     /// Makes the changes, at one revision. If there are none, it takes no revision, and the events are dropped.
     void commit(ChangedKeyspace to) {
+        if (keepsContents && events.isEmpty()) {
+            commitSameContents(to);
+            return;
+        }
         if (journal != null) recordCommit(journal, true);
         blocks.commit(to);
         boolean isChanged = false;

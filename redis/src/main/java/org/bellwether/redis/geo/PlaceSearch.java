@@ -10,6 +10,7 @@ import org.bellwether.redis.zset.RankRange;
 import org.bellwether.redis.zset.ScoredMember;
 import org.bellwether.redis.zset.SortedSetCommands;
 import org.bellwether.redis.zset.StoredSortedSet;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// One run of `GEOSEARCH`, `GEOSEARCHSTORE` or a `GEORADIUS` command.
@@ -30,6 +31,7 @@ final class PlaceSearch {
     private @Nullable Coordinates center;
     private boolean isAroundMember;
     private @Nullable SearchArea area;
+    private @Nullable Polygon polygon;
     private @Nullable Comparator<Match> order;
     /// 0 for no limit.
     private long count;
@@ -134,6 +136,14 @@ final class PlaceSearch {
             return 2;
         }
         if (!isGeoSearch) throw CommandError.syntax();
+        if (polygon != null) throw CommandError.syntax();
+        if (call.is(at, "bypolygon") && left >= 1 && area == null && center == null && !isAroundMember
+                && (!call.writes() || call.rulesVersion() >= RulesVersion.V5)) {
+            polygon = Polygon.parse(call, at + 1);
+            center = polygon.middle();
+            area = polygon.circle();
+            return 2 + 2 * polygon.corners().size();
+        }
         if (call.is(at, "frommember") && left >= 1 && (center == null || isAroundMember)) {
             centerOnMember(at + 1);
             return 2;
@@ -187,8 +197,10 @@ final class PlaceSearch {
             while (candidates.hasNext()) {
                 call.work().add(PLACE_STEPS);
                 var place = candidates.next();
-                double meters = within.metersIfInside(around, GridCell.decode(place.score()));
-                if (Double.isNaN(meters)) continue;
+                var point = GridCell.decode(place.score());
+                double meters = within.metersIfInside(around, point);
+                if (polygon != null) call.work().add(polygon.corners().size());
+                if (Double.isNaN(meters) || polygon != null && !polygon.contains(point)) continue;
                 call.work().hold(1, 0);
                 matches.add(new Match(place.heldBy(call.work()), meters));
                 if (takesAny && matches.size() == count) return matches;

@@ -25,6 +25,8 @@ final class Claiming {
     private long deliveries = -1;
     private @Nullable Consumer consumer;
     private long claimed;
+    /// Whether the command has done more than to note that its consumer has asked.
+    private boolean hasChanged;
 
     private Claiming(Invocation call) {
         this.call = call;
@@ -46,10 +48,12 @@ final class Claiming {
         if (lastId.isAfter(group.lastId())) {
             group.setPosition(lastId, group.entriesRead());
             group.save();
+            claiming.hasChanged = true;
         }
         for (var id : ids)
             claiming.claim(group, id, group.delivery(id));
         call.reply().insertArray(0, claiming.claimed);
+        if (!claiming.hasChanged && group.stream().hasNewRules()) call.keepContents();
     }
 
     private void see(ConsumerGroup group) {
@@ -118,6 +122,7 @@ final class Claiming {
         reply.array(3);
         EntryReplies.id(call, next == null ? StreamId.MIN : next.id());
         reply.moveBack(end, 0);
+        if (!hasChanged && group.stream().hasNewRules()) call.keepContents();
     }
 
     /// Claims an entry if it is due, and adds it to the reply. A deleted entry stops being pending.
@@ -126,7 +131,7 @@ final class Claiming {
     private boolean claim(ConsumerGroup group, StreamId id, @Nullable Delivery pending) {
         var fields = group.stream().fields(id);
         if (fields == null) {
-            group.acknowledge(id);
+            hasChanged |= group.acknowledge(id);
             return false;
         }
         boolean isDue = pending == null
@@ -134,7 +139,7 @@ final class Claiming {
                 : idleMillisMin <= 0 || call.nowMillis() - pending.atMillis() >= idleMillisMin;
         if (!isDue) return true;
         if (consumer == null) consumer = group.touch(call.raw(3), call.key(1));
-        long count = (pending == null ? 1 : pending.count()) + (repliesIdsOnly ? 0 : 1);
+        long count = pending == null ? (repliesIdsOnly ? 1 : 2) : repliesIdsOnly ? pending.count() : pending.nextCount();
         group.deliver(new Delivery(id, consumer.number(), deliveredMillis,
                 deliveries >= 0 ? deliveries : count));
         if (repliesIdsOnly) {
@@ -143,6 +148,7 @@ final class Claiming {
             EntryReplies.entry(call, id, fields);
         }
         claimed++;
+        hasChanged = true;
         return true;
     }
 

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class ConsumerGroup {
     /// A consumer that finds nothing is noted again after this time, because that takes a write.
     private static final int SEEN_MILLIS = 50;
+    /// Owns the entries that `XNACK` has given back. It is not among the consumers.
+    static final Consumer RELEASED = new Consumer(Element.NONE, 0, 0, -1);
 
     private final StoredStream stream;
     private final Tree tree;
@@ -32,7 +34,12 @@ final class ConsumerGroup {
     /// A pending entry.
     ///
     /// @param consumer the number of the consumer that has received it
-    record Delivery(StreamId id, long consumer, long atMillis, long count) {}
+    record Delivery(StreamId id, long consumer, long atMillis, long count) {
+        /// `XNACK … FATAL` sets the highest count, which stays.
+        long nextCount() {
+            return count == Long.MAX_VALUE && consumer == RELEASED.number ? count : count + 1;
+        }
+    }
 
     ConsumerGroup(StoredStream stream, byte[] name, long number) {
         this.stream = stream;
@@ -149,6 +156,7 @@ final class ConsumerGroup {
     }
 
     byte[] nameOf(long consumer) {
+        if (consumer == RELEASED.number) return RELEASED.name;
         var found = tree.get(nameKey(consumer));
         if (found == null) throw new IllegalStateException("a pending entry has no consumer");
         return found;

@@ -6,6 +6,7 @@ import static org.bellwether.redis.command.Family.STREAM;
 import static org.bellwether.redis.command.KeyFlag.DELETE;
 import static org.bellwether.redis.command.KeyFlag.RW;
 import static org.bellwether.redis.command.KeyFlag.UPDATE;
+import org.bellwether.redis.stream.StreamKeys.Span;
 
 import java.util.List;
 import org.bellwether.redis.command.CommandDefinition;
@@ -20,8 +21,7 @@ public final class EntryDeletion {
     private static final int STILL_USED = 2;
 
     private final Invocation call;
-    private int idCount;
-    private References references = References.KEEPREF;
+    private GroupReferences references = GroupReferences.KEEPREF;
 
     private EntryDeletion(Invocation call) {
         this.call = call;
@@ -40,17 +40,17 @@ public final class EntryDeletion {
 
     private void perform(boolean acknowledges) {
         var stream = StoredStream.find(call, call.key(1));
-        int firstId = parseOptions(acknowledges ? 3 : 2);
+        var ids = parseOptions(acknowledges ? 3 : 2);
         var group = stream == null || !acknowledges ? null : stream.group(call.raw(2));
-        call.reply().array(idCount);
+        call.reply().array(ids.size());
         if (stream == null || acknowledges && group == null) {
-            for (int i = 0; i < idCount; i++)
+            for (int i = 0; i < ids.size(); i++)
                 call.reply().integer(NOT_FOUND);
             return;
         }
-        var groups = references == References.KEEPREF ? List.<ConsumerGroup>of() : stream.groups();
+        var groups = references == GroupReferences.KEEPREF ? List.<ConsumerGroup>of() : stream.groups();
         long length = stream.length();
-        for (int i = firstId; i < firstId + idCount; i++) {
+        for (int i = (int) ids.from(); i < ids.to(); i++) {
             var id = StreamArguments.id(call, i);
             if (group != null && !group.acknowledge(id))
                 call.reply().integer(NOT_FOUND);
@@ -62,30 +62,24 @@ public final class EntryDeletion {
         if (stream.length() < length) call.keys().announce(call.key(1), "xdel");
     }
 
-    /// Returns the index of the first ID.
-    private int parseOptions(int from) {
-        int firstId = 0;
+    /// Returns the positions of the IDs.
+    private Span parseOptions(int from) {
+        Span ids = null;
         boolean hasChoice = false;
         for (int i = from; i < call.count(); i++) {
-            var choice = References.at(call, i);
+            var choice = GroupReferences.at(call, i);
             if (choice != null && !hasChoice) {
                 references = choice;
                 hasChoice = true;
             } else if (call.is(i, "ids") && i + 1 < call.count()) {
-                long count = call.integer(++i, 1, Long.MAX_VALUE,
-                        "ERR Number of IDs must be a positive integer");
-                if (count > call.count() - i - 1) {
-                    throw new CommandError(
-                            "ERR The `numids` parameter must match the number of arguments");
-                }
-                firstId = i + 1;
-                idCount = (int) count;
-                i += idCount;
+                ids = StreamArguments.countedIds(call, i + 1, "ERR Number of IDs must be a positive integer",
+                        "ERR The `numids` parameter must match the number of arguments");
+                i = (int) ids.to() - 1;
             } else {
                 throw CommandError.syntax();
             }
         }
-        if (firstId == 0) throw new CommandError("ERR IDS option is required");
-        return firstId;
+        if (ids == null) throw new CommandError("ERR IDS option is required");
+        return ids;
     }
 }

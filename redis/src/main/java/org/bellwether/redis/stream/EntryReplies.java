@@ -25,8 +25,13 @@ final class EntryReplies {
 
     /// @param fields null for a deleted entry
     static void entry(Invocation call, StreamId id, byte @Nullable [] fields) {
+        entry(call, id, fields, 0);
+    }
+
+    /// @param more elements that the caller adds to the entry
+    static void entry(Invocation call, StreamId id, byte @Nullable [] fields, int more) {
         var reply = call.reply();
-        reply.array(2);
+        reply.array(2L + more);
         id(call, id);
         if (fields == null) {
             reply.nullArray();

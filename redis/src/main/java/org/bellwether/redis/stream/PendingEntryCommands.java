@@ -40,6 +40,9 @@ public final class PendingEntryCommands {
                         .keyUse((_, flagged) -> KeyUse.updating(flagged.written()))
                         .handledBy(RulesVersion.V4, Claiming::xclaim)
                         .since("5.0.0", "Gives a consumer the pending entries with these IDs."),
+                STREAM.command("xnack", -7, WRITE, FAST).key(RW, UPDATE).linearIn("IDs given")
+                        .bounded().handledBy(RulesVersion.V5, PendingEntryCommands::xnack)
+                        .since("8.8.0", "Gives pending entries back, so that any consumer can claim them."),
                 STREAM.command("xpending", -3, READONLY).key(RO, ACCESS)
                         .tips("nondeterministic_output").linearIn("pending entries searched")
                         .handledBy(RulesVersion.V4, PendingEntryCommands::xpending)
@@ -66,6 +69,41 @@ public final class PendingEntryCommands {
             if (group.acknowledge(StreamArguments.id(call, i))) count++;
         }
         call.reply().integer(count);
+    }
+
+    private static void xnack(Invocation call) {
+        var group = group(call);
+        if (!call.is(3, "silent") && !call.is(3, "fail") && !call.is(3, "fatal"))
+            throw new CommandError("ERR mode must be SILENT, FAIL, or FATAL");
+        Span ids = null;
+        long count = call.is(3, "fatal") ? Long.MAX_VALUE : -1;
+        boolean forces = false;
+        for (int i = 4; i < call.count(); i++) {
+            if (call.is(i, "ids") && i + 1 < call.count()) {
+                ids = StreamArguments.countedIds(call, i + 1, "ERR numids must be a positive integer",
+                        "ERR number of IDs doesn't match numids");
+                i = (int) ids.to() - 1;
+            } else if (call.is(i, "retrycount") && i + 1 < call.count()) {
+                count = call.integer(++i);
+                if (count < 0) throw new CommandError("ERR Invalid RETRYCOUNT value, must be >= 0");
+            } else if (call.is(i, "force")) {
+                forces = true;
+            } else {
+                throw new CommandError("ERR Unrecognized XNACK option '" + StreamArguments.quoted(call, i) + "'");
+            }
+        }
+        if (ids == null) throw new CommandError("ERR syntax error, expected IDS keyword");
+        long released = 0;
+        for (int i = (int) ids.from(); i < ids.to(); i++) {
+            var id = StreamArguments.id(call, i);
+            var pending = group.delivery(id);
+            if (pending == null && (!forces || group.stream().fields(id) == null)) continue;
+            long before = pending == null ? 0 : pending.count();
+            group.deliver(new ConsumerGroup.Delivery(id, ConsumerGroup.RELEASED.number(), 0,
+                    count >= 0 ? count : Math.max(0, call.is(3, "silent") ? before - 1 : before)));
+            released++;
+        }
+        call.reply().integer(released);
     }
 
     private static void xpending(Invocation call) {
@@ -105,7 +143,7 @@ public final class PendingEntryCommands {
             reply.array(4);
             EntryReplies.id(call, delivery.id());
             reply.bulkString(group.nameOf(delivery.consumer()));
-            reply.integer(Math.max(0, idleMillis));
+            reply.integer(delivery.consumer() == ConsumerGroup.RELEASED.number() ? -1 : Math.max(0, idleMillis));
             reply.integer(delivery.count());
         }
         reply.insertArray(0, count);

@@ -22,6 +22,7 @@ final class StoredStream {
     private static final int LAST_ID = 2;
     private static final int LAST_NUMBER = 4;
     private static final int MAX_DELETED_ID = 5;
+    private static final int MESSAGE_SECONDS = 7;
 
     final CommandScope scope;
     final Tree tree;
@@ -85,6 +86,15 @@ final class StoredStream {
 
     void setMaxDeletedId(StreamId id) {
         setId(MAX_DELETED_ID, id);
+    }
+
+    /// Returns for how long an [IdempotentAdd] is remembered; 0 for the default.
+    long messageSeconds() {
+        return collection.number(MESSAGE_SECONDS);
+    }
+
+    void setMessageSeconds(long seconds) {
+        collection.setNumber(MESSAGE_SECONDS, seconds);
     }
 
     /// Returns an unused number for a group or a consumer.

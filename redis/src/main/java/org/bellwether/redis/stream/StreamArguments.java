@@ -2,6 +2,7 @@ package org.bellwether.redis.stream;
 
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.stream.StreamKeys.Span;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the IDs among the arguments of stream commands, and makes the errors that quote arguments.
@@ -36,6 +37,13 @@ final class StreamArguments {
         return text.endsWith("-*") && dash == text.length() - 2
                 ? unsigned(text.substring(0, dash))
                 : null;
+    }
+
+    /// Returns the positions of the IDs that follow their number.
+    static Span countedIds(Invocation call, int countAt, String notPositive, String tooMany) {
+        long count = call.integer(countAt, 1, Long.MAX_VALUE, notPositive);
+        if (count >= call.count() - countAt) throw new CommandError(tooMany);
+        return new Span(countAt + 1L, countAt + 1 + count);
     }
 
     /// Returns the first ID of a range. The argument excludes its ID if it begins with `(`.

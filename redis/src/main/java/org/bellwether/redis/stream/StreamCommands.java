@@ -34,8 +34,11 @@ public final class StreamCommands {
                 STREAM.command("xadd", -5, WRITE, DENYOOM, FAST).key(RW, UPDATE)
                         .tips("nondeterministic_output").linearIn("entries trimmed").bounded()
                         .handledBy(RulesVersion.V4, StreamCommands::xadd)
-                        .optionSince(RulesVersion.V5, References::isAmongTrimOptions)
+                        .optionSince(RulesVersion.V5, Trimming::hasNewerOption)
                         .since("5.0.0", "Appends an entry, and can trim the stream."),
+                STREAM.command("xcfgset", -2, WRITE, FAST).key(RW, UPDATE).bounded()
+                        .handledBy(RulesVersion.V5, IdempotentAdd::configure)
+                        .since("8.6.0", "Sets for how long a stream recognises repeated entries."),
                 STREAM.command("xdel", -3, WRITE, FAST).key(RW, DELETE)
                         .linearIn("IDs given").bounded()
                         .handledBy(RulesVersion.V4, StreamCommands::xdel)
@@ -56,7 +59,7 @@ public final class StreamCommands {
                 STREAM.command("xtrim", -4, WRITE).key(RW, DELETE)
                         .tips("nondeterministic_output").linearIn("entries removed").bounded()
                         .handledBy(RulesVersion.V4, StreamCommands::xtrim)
-                        .optionSince(RulesVersion.V5, References::isAmongTrimOptions)
+                        .optionSince(RulesVersion.V5, Trimming::hasNewerOption)
                         .since("5.0.0", "Removes the oldest entries."),
                 STREAM.command("xread", -4, READONLY, BLOCKING).streamKeys(1, RO, ACCESS)
                         .cost(RANGE).waits(WaitForm.STREAM_READ, ValueType.STREAM)
@@ -66,19 +69,24 @@ public final class StreamCommands {
                         .cost(RANGE).waits(WaitForm.GROUP_READ, ValueType.STREAM)
                         .keyUse((_, flagged) -> KeyUse.updating(flagged.read()))
                         .handledBy(RulesVersion.V4, call -> StreamReading.perform(call, true))
+                        .optionSince(RulesVersion.V5, StreamReading::claims)
                         .since("5.0.0", "Like XREAD, for a consumer of a group."));
     }
 
     private static void xadd(Invocation call) {
         var trimming = new Trimming(call);
+        var producer = new IdempotentAdd(call);
         boolean creates = true;
         int idAt = 2;
         while (idAt < call.count()) {
             int next = trimming.parse(idAt);
             if (next == idAt) {
-                if (!call.is(idAt, "nomkstream")) break;
-                creates = false;
-                next++;
+                next = producer.parse(idAt);
+                if (next == idAt && !call.is(idAt, "nomkstream")) break;
+                if (next == idAt) {
+                    creates = false;
+                    next++;
+                }
             }
             idAt = next;
         }
@@ -86,6 +94,7 @@ public final class StreamCommands {
         var millis = usesClock ? null : StreamArguments.millisBeforeStar(call, idAt);
         var given = usesClock || millis != null ? null : StreamArguments.id(call, idAt);
         trimming.check(false);
+        producer.check(usesClock);
         var fields = fields(call, idAt + 1);
         if (StreamId.MIN.equals(given))
             throw new CommandError("ERR The ID specified in XADD must be greater than 0-0");
@@ -94,6 +103,11 @@ public final class StreamCommands {
                 : StoredStream.find(call, call.key(1));
         if (stream == null) {
             call.reply().nullBulkString();
+            return;
+        }
+        var earlier = producer.findEarlier(stream, fields);
+        if (earlier != null) {
+            EntryReplies.id(call, earlier);
             return;
         }
         var lowest = stream.lastId().next();
@@ -113,6 +127,7 @@ public final class StreamCommands {
             id = lowest;
         }
         stream.append(id, fields);
+        producer.remember(stream, id);
         EntryReplies.id(call, id);
         call.keys().announce(call.key(1), "xadd");
         trimming.apply(stream);

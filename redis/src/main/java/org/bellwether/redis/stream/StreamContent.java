@@ -3,6 +3,7 @@ package org.bellwether.redis.stream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.bellwether.api.Bytes;
 import org.bellwether.machine.scope.StoredCollection;
 import org.bellwether.machine.tree.Element;
 import org.bellwether.redis.command.Invocation;
@@ -53,7 +54,14 @@ public record StreamContent(List<Entry> entries, StreamId lastId, StreamId maxDe
 
     private static Group contentOf(ConsumerGroup group) {
         var consumers = new ArrayList<Consumer>();
-        for (var consumer : group.consumers()) {
+        var owners = new ArrayList<>(group.consumers());
+        // The format has no entries without a consumer, so released ones get one.
+        if (group.pendingOf(ConsumerGroup.RELEASED).size() > 0) {
+            var last = owners.isEmpty() ? Element.NONE : owners.getLast().name();
+            owners.add(new ConsumerGroup.Consumer(StreamKeys.join(last, Bytes.utf8("~released").array()),
+                    ConsumerGroup.RELEASED.number(), 0, -1));
+        }
+        for (var consumer : owners) {
             var pending = new ArrayList<Pending>();
             var span = group.pendingOf(consumer);
             var cursor = group.stream().tree.at(span.from());

@@ -14,6 +14,10 @@ final class StreamKeys {
     static final byte CONSUMER_PENDING = 5;
     static final byte ENTRY = 6;
 
+    /// The elements of [IdempotentAdd] follow the pending entries: no group has such a number.
+    static final byte[] MESSAGES = {CONSUMER_PENDING, (byte) 0xF0};
+    static final byte[] MESSAGES_BY_AGE = {CONSUMER_PENDING, (byte) 0xF1};
+
     private static final int PREFIX_BYTES = 1 + Long.BYTES;
 
     private StreamKeys() {}

@@ -1,11 +1,15 @@
 package org.bellwether.redis.stream;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import org.bellwether.api.Limits;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.stream.ConsumerGroup.Delivery;
 import org.bellwether.redis.stream.StreamKeys.Span;
+import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// One run of `XREAD` or `XREADGROUP`. If it would wait, it changes nothing.
@@ -13,6 +17,9 @@ final class StreamReading {
     private final Invocation call;
     private final boolean isForGroup;
     private boolean blocks;
+    private boolean hasDelivered;
+    /// Negative unless the command has `CLAIM`.
+    private long claimIdleMillis = -1;
     private boolean needsAcknowledgement = true;
     private long countMax = Long.MAX_VALUE;
     /// The index of the group's name, which the consumer's name follows.
@@ -33,6 +40,19 @@ final class StreamReading {
         var reading = new StreamReading(call, isForGroup);
         reading.parseOptions();
         reading.read();
+    }
+
+    /// Whether `XREADGROUP` has the option `CLAIM`.
+    static boolean claims(Arguments arguments) {
+        return optionAt(arguments, "claim") > 0;
+    }
+
+    /// Returns the position of an option; 0 if it is not there.
+    static int optionAt(Arguments arguments, String option) {
+        for (int at = 1; at < arguments.count() && !arguments.is(at, "streams");
+                at += arguments.is(at, "group") ? 3 : arguments.is(at, "noack") ? 1 : 2)
+            if (arguments.is(at, option)) return at;
+        return 0;
     }
 
     /// Whether a write should deliver no further entry. `COUNT` is only a maximum, and a consumer that was refused for its
@@ -64,6 +84,12 @@ final class StreamReading {
                 requireGroupCommand("GROUP");
                 groupAt = i + 1;
                 i += 2;
+            } else if (call.is(i, "claim") && left > 0) {
+                requireGroupCommand("CLAIM");
+                claimIdleMillis = call.integer(++i, Long.MIN_VALUE, Long.MAX_VALUE,
+                        "ERR min-idle-time is not an integer or out of range");
+                if (claimIdleMillis < 0)
+                    throw new CommandError("ERR min-idle-time must be a positive integer");
             } else if (call.is(i, "noack")) {
                 requireGroupCommand("NOACK");
                 needsAcknowledgement = false;
@@ -96,6 +122,7 @@ final class StreamReading {
         for (var source : sources) {
             if (isForGroup ? readForGroup(source) : readAfter(source)) found++;
         }
+        if (isForGroup && !hasDelivered && call.rulesVersion() >= RulesVersion.V5) call.keepContents();
         if (found == 0) {
             if (!blocks) reply.nullArray();
         } else if (reply.isResp3()) {
@@ -167,27 +194,58 @@ final class StreamReading {
             return true;
         }
         var indexes = entriesAfter(source.stream, group.lastId());
-        if (indexes.size() == 0 || call.reply().pendingBytes() > 0 && hasDeliveredEnough(call))
-            return false;
+        if (call.reply().pendingBytes() > 0 && hasDeliveredEnough(call)) return false;
+        var idle = claimIdleMillis < 0 ? List.<Delivery>of() : idleEntries(group);
+        if (indexes.size() == 0 && idle.isEmpty()) return false;
         replyKey(source);
-        deliverNew(group, source, indexes);
+        deliver(group, source, idle, indexes.first(countMax - idle.size()));
         return true;
     }
 
-    private void deliverNew(ConsumerGroup group, Source source, Span indexes) {
+    /// Returns the pending entries that `CLAIM` takes, the longest idle first.
+    private List<Delivery> idleEntries(ConsumerGroup group) {
+        var idle = new ArrayList<Delivery>();
+        var span = group.pendingOf(null);
+        for (var cursor = group.stream().tree.at(span.from()); cursor.position() < span.to(); cursor.next()) {
+            var delivery = group.deliveryAt(cursor);
+            if (call.nowMillis() - delivery.atMillis() < claimIdleMillis
+                    || group.stream().fields(delivery.id()) == null)
+                continue;
+            call.work().hold(2, 0);
+            idle.add(delivery);
+        }
+        return idle.stream().sorted(Comparator.comparingLong(Delivery::atMillis)).limit(countMax).toList();
+    }
+
+    private void deliver(ConsumerGroup group, Source source, List<Delivery> idle, Span indexes) {
         var consumer = group.touch(call.raw(groupAt + 1), call.key(source.keyAt));
         int mark = call.reply().pendingBytes();
-        long count = 0;
-        do {
-            var entry = source.stream.at(indexes.from() + count++);
+        int count = 0;
+        for (; count < idle.size() && (count == 0 || !hasDeliveredEnough(call)); count++) {
+            var earlier = idle.get(count);
+            replyEntry(earlier.id(), source.stream.fields(earlier.id()), earlier);
+            group.deliver(new Delivery(earlier.id(), consumer.number(), call.nowMillis(),
+                    earlier.nextCount()));
+        }
+        for (long at = indexes.from(); at < indexes.to() && (count == 0 || !hasDeliveredEnough(call)); at++, count++) {
+            var entry = source.stream.at(at);
             var id = StreamId.atEndOf(entry.key());
-            EntryReplies.entry(call, id, entry.value());
+            replyEntry(id, entry.value(), null);
             group.advanceTo(id);
             if (needsAcknowledgement)
                 group.deliver(new Delivery(id, consumer.number(), call.nowMillis(), 1));
-        } while (count < indexes.size() && !hasDeliveredEnough(call));
+        }
         call.reply().insertArray(mark, count);
         group.save();
+        hasDelivered = true;
+    }
+
+    /// With `CLAIM`, each entry tells for how long it was idle, and how often it was delivered before.
+    private void replyEntry(StreamId id, byte @Nullable [] fields, @Nullable Delivery earlier) {
+        EntryReplies.entry(call, id, fields, claimIdleMillis < 0 ? 0 : 2);
+        if (claimIdleMillis < 0) return;
+        call.reply().integer(earlier == null ? 0 : call.nowMillis() - earlier.atMillis());
+        call.reply().integer(earlier == null ? 0 : earlier.count());
     }
 
     /// Delivers the consumer's pending entries.
@@ -204,7 +262,8 @@ final class StreamReading {
             EntryReplies.entry(call, id, fields);
             if (fields != null) {
                 group.deliver(new Delivery(id, pending.consumer(), call.nowMillis(),
-                        pending.count() + 1));
+                        pending.nextCount()));
+                hasDelivered = true;
             }
             if (++count == countMax || hasDeliveredEnough(call)) break;
             pending = group.firstDelivery(consumer, id.next());

@@ -1,10 +1,12 @@
 package org.bellwether.redis.stream;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.machine.number.Integers;
 import org.bellwether.machine.scope.CommandScope;
+import org.bellwether.redis.toolkit.Arguments;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the state of a stream for clients that wait for entries.
@@ -32,16 +34,22 @@ public final class StreamWaits {
 
     /// Returns an `XCLAIM` for each stream of an `XREADGROUP`, which claims nothing, and so only notes
     /// that the consumer has asked.
-    public static List<List<Bytes>> emptyClaims(WaitingCall read) {
-        var arguments = read.call().arguments();
-        var group = read.group();
-        int consumerAt = 1;
-        while (consumerAt < arguments.size() && !(arguments.get(consumerAt - 1).equals(group)
-                && consumerAt > 1 && arguments.get(consumerAt - 2).toUtf8().equalsIgnoreCase("group")))
-            consumerAt++;
-        if (group == null || consumerAt == arguments.size()) return List.of();
-        var consumer = arguments.get(consumerAt);
-        return read.awaitedKeys().stream().map(key -> List.of(Bytes.utf8("xclaim"), key, group,
-                consumer, Bytes.utf8("0"), Bytes.utf8("0-0"))).toList();
+    public static List<Arguments> emptyClaims(Arguments read, List<Bytes> keys) {
+        int at = StreamReading.optionAt(read, "group");
+        if (at == 0 || at + 2 >= read.count()) return List.of();
+        return keys.stream().map(key -> Arguments.of(Bytes.utf8("xclaim").array(), key.array(),
+                read.raw(at + 1), read.raw(at + 2), new byte[]{'0'}, new byte[]{'0'})).toList();
+    }
+
+    /// Whether an `XREADGROUP` also takes the entries that have been pending for long.
+    public static boolean claims(Arguments read) {
+        return StreamReading.claims(read);
+    }
+
+    /// Returns a blocking `XREADGROUP` with another timeout.
+    public static Arguments withTimeout(Arguments read, long millis) {
+        int at = StreamReading.optionAt(read, "block") + 1;
+        return Arguments.of(IntStream.range(0, read.count())
+                .mapToObj(i -> i == at ? Integers.format(millis) : read.raw(i)).toArray(byte[][]::new));
     }
 }

@@ -2,6 +2,7 @@ package org.bellwether.redis.stream;
 
 import java.util.List;
 import org.bellwether.redis.command.Invocation;
+import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,7 @@ final class Trimming {
     private long lengthMax = ABSENT;
     private @Nullable StreamId idMin;
     private boolean isApproximate;
-    private @Nullable References references;
+    private @Nullable GroupReferences references;
     private long limit = ABSENT;
 
     Trimming(Invocation call) {
@@ -26,7 +27,7 @@ final class Trimming {
 
     /// Parses the option at this argument, and returns the index after it; the same index if there is no such option.
     int parse(int index) {
-        var choice = references == null ? References.at(call, index) : null;
+        var choice = references == null ? GroupReferences.at(call, index) : null;
         if (choice != null) {
             references = choice;
             return index + 1;
@@ -55,6 +56,22 @@ final class Trimming {
         return at + 1;
     }
 
+    /// Whether an option of Redis 8 stands before the ID of `XADD`, or in `XTRIM`.
+    static boolean hasNewerOption(Arguments arguments) {
+        for (int i = 2; i < arguments.count(); i++) {
+            if (GroupReferences.at(arguments, i) != null || arguments.is(i, "idmp")
+                    || arguments.is(i, "idmpauto"))
+                return true;
+            if (arguments.is(i, "maxlen") || arguments.is(i, "minid") || arguments.is(i, "limit")) {
+                i++;
+                if (i < arguments.count() && (arguments.is(i, "~") || arguments.is(i, "="))) i++;
+            } else if (!arguments.is(i, "nomkstream")) {
+                return false;
+            }
+        }
+        return false;
+    }
+
     /// Checks the combination of the parsed options.
     ///
     /// @param needsThreshold whether the command is `XTRIM`
@@ -80,7 +97,7 @@ final class Trimming {
 
     /// Returns how many entries were removed.
     private long remove(StoredStream stream, long count) {
-        var groups = references == null || references == References.KEEPREF
+        var groups = references == null || references == GroupReferences.KEEPREF
                 ? List.<ConsumerGroup>of()
                 : stream.groups();
         if (references == null || groups.isEmpty()) {
@@ -88,7 +105,7 @@ final class Trimming {
             return count;
         }
         // No group has acknowledged an entry after the position of the slowest one.
-        long end = references == References.ACKED
+        long end = references == GroupReferences.ACKED
                 ? groups.stream().mapToLong(group -> stream.countThrough(group.lastId())).min()
                         .orElseThrow()
                 : count;

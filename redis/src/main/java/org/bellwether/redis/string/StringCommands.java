@@ -92,6 +92,9 @@ public final class StringCommands {
                 STRING.command("decrby", 3, WRITE, DENYOOM, FAST).key(RW, ACCESS, UPDATE)
                         .plannedBy(StringCommands::decrby)
                         .since("1.0.0", "Decrements an integer; a missing key counts as 0."),
+                STRING.command("digest", 2, READONLY, FAST).key(RO, ACCESS).linearIn("bytes")
+                        .handledBy(RulesVersion.V5, Digests::digest)
+                        .since("8.4.0", "Returns the XXH3 hash of a value."),
                 STRING.command("get", 2, READONLY, FAST).key(RO, ACCESS)
                         .plannedBy(StringCommands::get)
                         .since("1.0.0", "Returns the value of a key."),
@@ -113,6 +116,9 @@ public final class StringCommands {
                 STRING.command("incrbyfloat", 3, WRITE, DENYOOM, FAST).key(RW, ACCESS, UPDATE)
                         .plannedBy(StringCommands::incrbyfloat)
                         .since("2.6.0", "Adds to a decimal number; a missing key counts as 0."),
+                STRING.command("increx", -2, WRITE, DENYOOM, FAST).key(RW, ACCESS, UPDATE)
+                        .handledBy(RulesVersion.V5, BoundedIncrement::perform)
+                        .since("8.8.0", "Adds to a number within bounds, and sets its expiry time."),
                 STRING.command("lcs", -3, READONLY).keyRange(1, 1, RO, ACCESS)
                         .cost("O(N*M) for strings of N and M bytes.")
                         .handledBy(RulesVersion.V4, CommonSubsequence::lcs)

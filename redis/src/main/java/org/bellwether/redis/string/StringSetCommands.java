@@ -20,26 +20,40 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
+import org.bellwether.api.KeyUse;
+import org.bellwether.machine.scope.StagedDatabase;
+import org.bellwether.machine.scope.StringValue;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.command.PlanContext;
 import org.bellwether.redis.key.ExpiryChoice;
 import org.bellwether.redis.key.ExpiryOption;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormats;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// `SET`, its variants, and the conditional deletes.
 public final class StringSetCommands {
 
+    // With a digest as their condition, these two are calls.
+    private static final CommandDefinition DELEX = STRING.command("delex", -2, WRITE, FAST).key(RW, DELETE)
+            .keyUse((_, flagged) -> KeyUse.updating(flagged.written()))
+            .plannedBy(StringSetCommands::delex).handledBy(RulesVersion.V5, StringSetCommands::deleteByDigest)
+            .since("8.4.0", "Deletes a key if its value meets a condition.");
+    private static final CommandDefinition SET = STRING.command("set", -3, WRITE, DENYOOM)
+            .key(RW, ACCESS, UPDATE, VARIABLE_FLAGS)
+            .note("RW and ACCESS due to the optional `GET` argument")
+            .plannedBy(StringSetCommands::set).handledBy(RulesVersion.V5, StringSetCommands::setByDigest)
+            .since("1.0.0", "Sets a value, optionally with an expiry or a condition.");
+
     private StringSetCommands() {}
 
     public static List<CommandDefinition> definitions() {
         return List.of(
-                STRING.command("delex", -2, WRITE, FAST).key(RW, DELETE)
-                        .plannedBy(StringSetCommands::delex)
-                        .since("8.4.0", "Deletes a key if its value meets a condition."),
+                DELEX,
                 STRING.command("delifeq", 3, WRITE).key(RM, ACCESS, DELETE)
                         .plannedBy(StringSetCommands::delifeq)
                         .since("9.0.0", "Deletes a key if it has a certain value (Valkey)."),
@@ -68,11 +82,7 @@ public final class StringSetCommands {
                 STRING.command("psetex", 4, WRITE, DENYOOM).key(OW, UPDATE)
                         .plannedBy(StringSetCommands::psetex)
                         .since("2.6.0", "Sets a value that expires after some milliseconds."),
-                STRING.command("set", -3, WRITE, DENYOOM)
-                        .key(RW, ACCESS, UPDATE, VARIABLE_FLAGS)
-                        .note("RW and ACCESS due to the optional `GET` argument")
-                        .plannedBy(StringSetCommands::set)
-                        .since("1.0.0", "Sets a value, optionally with an expiry or a condition."),
+                SET,
                 STRING.command("setex", 4, WRITE, DENYOOM).key(OW, UPDATE)
                         .plannedBy(StringSetCommands::setex)
                         .since("2.0.0", "Sets a value that expires after some seconds."),
@@ -87,6 +97,8 @@ public final class StringSetCommands {
         private final ExpiryChoice expiry;
         private @Nullable Condition condition;
         private boolean returnsOld;
+        /// The position of `IFDEQ` or `IFDNE`; 0 without them.
+        private int digestAt;
 
         private Options(Arguments arguments) {
             this.arguments = arguments;
@@ -94,6 +106,7 @@ public final class StringSetCommands {
             int i = 3;
             while (i < arguments.count())
                 i = parse(i);
+            if (digestAt > 0 && condition != null) throw CommandError.syntax();
         }
 
         /// @return the index of the next option
@@ -105,6 +118,10 @@ public final class StringSetCommands {
                 return condition(new Condition.ValueIs(arguments.bytes(i + 1)), i + 1);
             if (hasNext && arguments.is(i, "ifne"))
                 return condition(new Condition.ValueIsNot(arguments.bytes(i + 1)), i + 1);
+            if (digestAt == 0 && Digests.isCondition(arguments, i)) {
+                digestAt = i;
+                return i + 2;
+            }
             if (arguments.is(i, "get")) {
                 returnsOld = true;
                 return i + 1;
@@ -122,10 +139,40 @@ public final class StringSetCommands {
     private static CommandPlan set(PlanContext context, Arguments arguments) {
         var options = new Options(arguments);
         var expiry = options.expiry.expiry("set");
+        if (options.digestAt > 0) return SET.call().plan(context, arguments);
         var put = new Command.Put(arguments.bytes(1), arguments.bytes(2),
                 options.condition == null ? Condition.ALWAYS : options.condition,
                 expiry == null ? Expiry.NEVER : expiry, options.returnsOld);
         return new CommandPlan(put, options.returnsOld ? ReplyFormats.VALUE : ReplyFormats.OK);
+    }
+
+    private static void setByDigest(Invocation call) {
+        var options = new Options(call);
+        if (options.digestAt == 0) throw new CommandError("ERR this SET is no call: use Command.Put");
+        var expiry = Objects.requireNonNullElse(options.expiry.expiry("set"), Expiry.NEVER);
+        var key = call.key(1);
+        var old = StringValue.find(call, key);
+        boolean holds = Digests.holds(call, options.digestAt, old);
+        if (options.returnsOld || !holds)
+            call.reply().bulkString(old == null || !options.returnsOld ? null : old.readAll());
+        else
+            call.reply().ok();
+        if (!holds) return;
+        StringValue.replace(call, key, call.raw(2));
+        call.keys().setExpiry(key, expiry);
+        call.keys().announce(key, "set");
+        if (expiry instanceof Expiry.In || expiry instanceof Expiry.At)
+            call.keys().announce(key, StagedDatabase.GENERIC_EVENT, "expire");
+    }
+
+    private static void deleteByDigest(Invocation call) {
+        if (call.count() != 4 || !Digests.isCondition(call, 2))
+            throw new CommandError("ERR this DELEX is no call: use Command.Delete");
+        var value = StringValue.find(call, call.key(1));
+        boolean deletes = value != null && Digests.holds(call, 2, value);
+        if (deletes && call.keys().delete(call.key(1)))
+            call.keys().announce(call.key(1), StagedDatabase.GENERIC_EVENT, "del");
+        call.reply().flag(deletes);
     }
 
     private static CommandPlan setnx(PlanContext context, Arguments arguments) {
@@ -214,6 +261,7 @@ public final class StringSetCommands {
         var condition = Condition.ALWAYS;
         if (arguments.count() > 2) {
             if (arguments.count() != 4) throw CommandError.wrongNumber("delex");
+            if (Digests.isCondition(arguments, 2)) return DELEX.call().plan(context, arguments);
             condition = comparison(arguments, arguments.bytes(3));
         }
         return new CommandPlan(new Command.Delete(arguments.bytes(1), condition),
@@ -223,6 +271,6 @@ public final class StringSetCommands {
     private static Condition comparison(Arguments arguments, Bytes value) {
         if (arguments.is(2, "ifeq")) return new Condition.ValueIs(value);
         if (arguments.is(2, "ifne")) return new Condition.ValueIsNot(value);
-        throw new CommandError("ERR Invalid condition. Use IFEQ or IFNE");
+        throw new CommandError("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
     }
 }

@@ -10,6 +10,7 @@ import org.bellwether.redis.collection.Doubles;
 import org.bellwether.redis.command.Handler;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.request.RulesVersion;
 
 /// One run of `ZUNION`, `ZINTER`, `ZDIFF`, their `STORE` forms, or `ZINTERCARD`.
 final class Combination {
@@ -29,12 +30,14 @@ final class Combination {
     }
 
     private enum Aggregate {
-        SUM, MIN, MAX;
+        SUM, MIN, MAX,
+        /// Adds the weights of the sets with a member, whatever its scores.
+        COUNT;
 
         /// @param next may be NaN
         double of(double soFar, double next) {
             return switch (this) {
-                case SUM -> zeroIfNaN(soFar + next);
+                case SUM, COUNT -> zeroIfNaN(soFar + next);
                 case MIN -> next < soFar ? next : soFar;
                 case MAX -> next > soFar ? next : soFar;
             };
@@ -122,10 +125,16 @@ final class Combination {
         throw CommandError.syntax();
     }
 
+    private double weighted(Operand operand, double score) {
+        return aggregate == Aggregate.COUNT ? operand.weight : operand.weight * score;
+    }
+
     private Aggregate parseAggregate(int at) {
         if (call.is(at, "sum")) return Aggregate.SUM;
         if (call.is(at, "min")) return Aggregate.MIN;
         if (call.is(at, "max")) return Aggregate.MAX;
+        if (call.is(at, "count") && (!call.writes() || call.rulesVersion() >= RulesVersion.V5))
+            return Aggregate.COUNT;
         throw CommandError.syntax();
     }
 
@@ -144,7 +153,7 @@ final class Combination {
                 call.work().add(ENTRY_STEPS + next.member().length / HASH_STEP_BYTES);
                 int sizeBefore = union.size();
                 union.merge(Bytes.wrap(next.member()),
-                        new ScoredMember(next.member(), zeroIfNaN(operand.weight * next.score())),
+                        new ScoredMember(next.member(), zeroIfNaN(weighted(operand, next.score()))),
                         (soFar, added) -> new ScoredMember(soFar.member(),
                                 aggregate.of(soFar.score(), added.score())));
                 if (union.size() > sizeBefore)
@@ -159,13 +168,13 @@ final class Combination {
         var smallest = operands.getFirst();
         for (var elements = smallest.iterator(); elements.hasNext() && commonCount < limit;) {
             var next = elements.next();
-            double score = zeroIfNaN(smallest.weight * next.score());
+            double score = zeroIfNaN(weighted(smallest, next.score()));
             int found = 1;
             for (; found < operands.size(); found++) {
                 var other = operands.get(found);
                 double otherScore = other.score(next.member());
                 if (Double.isNaN(otherScore)) break;
-                score = aggregate.of(score, other.weight * otherScore);
+                score = aggregate.of(score, weighted(other, otherScore));
             }
             if (found < operands.size()) continue;
             commonCount++;

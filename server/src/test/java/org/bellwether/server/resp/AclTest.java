@@ -1,5 +1,8 @@
 package org.bellwether.server.resp;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import java.io.IOException;
+import org.junit.jupiter.params.provider.CsvSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.bellwether.server.resp.UsersTest.ADMIN;
 import static org.bellwether.server.resp.UsersTest.ANNE;
@@ -120,11 +123,68 @@ class AclTest extends FakeNodeFixture {
         }
     }
 
+    private RespClient userWith(String rules) throws IOException {
+        set("anne resetkeys resetchannels nocommands " + rules);
+        return connect(node, "anne");
+    }
+
+    private static void assertAllowed(RespClient user, boolean isAllowed, String requests)
+            throws IOException {
+        for (var request : CommandRightsTest.split(requests)) {
+            var reply = String.valueOf(user.say(request));
+            assertEquals(isAllowed, !reply.startsWith("-"), request + ": " + reply);
+            if (!isAllowed) assertTrue(reply.startsWith("-NOPERM"), request + ": " + reply);
+        }
+    }
+
+    @Test
+    void singleCommandsNeedTheNewestRules() throws IOException {
+        assertTrue(client.say("ACL SETUSER anne +get").toString().contains("bell upgrade"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            ~app:* +get +set; get app:1, set app:1 x, ping; get other, del app:1, hget app:1 f, info
+            ~* &* +@all -config -debug; set k 1, publish c m, slowlog len, acl list; config get port
+            ~app:* +@all -del; unlink app:1, client list; del app:1, monitor, config get port, acl list
+            %R~* +config|get +type; config get port, type k; config set timeout 0, get k
+            ~* +@string -@slow +set; get k, set k 1, incr n; mset k 1, hget k f
+            ~* +@all -client +client|id -multi; client id, get k; client list, client getname, multi
+            ~celery ~*:jobs &room-? +@all; get celery, set a:jobs 1, publish room-1 m; get celery2, get jobs, publish room-10 m, dbsize
+            """)
+    void rulesOfRedisDecide(String rules, String allowed, String refused) throws Exception {
+        node.store(store -> store.claimsVersion5 = true);
+        try (var anne = userWith(rules)) {
+            assertAllowed(anne, true, allowed);
+            assertAllowed(anne, false, refused);
+        }
+        var before = stored("anne");
+        set("anne reset " + listed("anne"));
+        assertEquals(before, stored("anne"));
+    }
+
+    @Test
+    void userWithPatternsSeesOnlyItsKeysAndItsConnections() throws Exception {
+        node.store(store -> store.claimsVersion5 = true);
+        client.say("MSET a:jobs 1 a:secret 1 celery 1 celery2 1 z:jobs 1");
+        try (var anne = userWith("~celery ~*:jobs +@all")) {
+            assertEquals(List.of("a:jobs", "celery", "z:jobs"), anne.say("KEYS *"));
+            assertEquals(List.of("celery"), anne.say("KEYS celery*"));
+            var clients = anne.say("CLIENT LIST").toString();
+            assertTrue(clients.contains("user=anne") && !clients.contains("user=admin"), clients);
+            anne.say("GET a:secret");
+            anne.say("GET a:secret");
+            anne.say("AUTH anne wrong-password");
+        }
+        var log = client.say("ACL LOG").toString();
+        assertTrue(log.matches("(?s).*reason, auth, context, toplevel, object, AUTH, username, anne.*"
+                + "count, 2, reason, key, context, toplevel, object, a:secret, username, anne.*"), log);
+        assertFalse(log.contains("wrong-password"), log);
+    }
+
     @Test
     void ruleThatCannotBeHonouredIsNamed_andNothingChanges() throws Exception {
-        for (var refused : List.of("nopass", "~exact", "~a*b*", "~a?*", "~a\\*", "&exact", "+get",
-                "-set", "-ping", "+config|get", "+@string", "-@connection", "-@transaction",
-                "+@fast", "+@admin", "+@dangerous", "(~a*)")) {
+        for (var refused : List.of("nopass", "~", "+nothing", "+get|key", "(~a*)")) {
             var reply = client.say("ACL SETUSER anne off " + refused).toString();
             assertTrue(reply.startsWith("-ERR Error in ACL SETUSER modifier '" + refused + "': "),
                     reply);

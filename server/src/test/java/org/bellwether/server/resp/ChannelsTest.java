@@ -7,14 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.management.ObjectName;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.redis.glob.Glob;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.server.resp.connection.RespBounds;
+import org.bellwether.server.resp.connection.RespConfig;
 import org.bellwether.server.resp.pubsub.Channels;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 /// Tests channels over real sockets.
 @Timeout(120)
 class ChannelsTest {
+    private static final String NO_MEMORY = "-ERR the channels and patterns of a connection take at most";
     private FakeNode node;
     private RespClient listener;
     private RespClient speaker;
@@ -189,23 +195,19 @@ class ChannelsTest {
     @Test
     void subscribingToSeveralChannelsIsAtomic() throws Exception {
         listener.say("HELLO 3");
-        for (int i = 0; i < Limits.RESP_SUBSCRIPTIONS_MAX - 1; i++)
-            listener.line("SUBSCRIBE c" + i);
-        for (int i = 0; i < Limits.RESP_SUBSCRIPTIONS_MAX - 1; i++)
-            listener.read();
-        var tooMany = "-ERR a connection listens to at most " + Limits.RESP_SUBSCRIPTIONS_MAX
-                + " channels and patterns";
-        expect(tooMany, listener, "SUBSCRIBE x y");
-        expect(tooMany, listener, "PSUBSCRIBE x y");
-        // Repeated and existing subscriptions count once.
-        listener.line("SUBSCRIBE x x c0");
-        for (var name : List.of("x", "x", "c0")) {
-            assertEquals(List.of("push", "subscribe", name, (long) Limits.RESP_SUBSCRIPTIONS_MAX),
-                    listener.read());
+        var names = Stream.concat(Stream.of("SUBSCRIBE"),
+                IntStream.range(0, 60_000).mapToObj(i -> "c" + i)).toArray(String[]::new);
+        var usual = FakeNode.BOUNDS;
+        var bounds = new RespBounds(usual.connectionsMax(), usual.pipelineMax(), usual.pipelineBytes(),
+                usual.startedBytes(), usual.readsMax(), usual.unsentBytesMax(), 32 << 20,
+                usual.trackedBytesMax(), usual.silence(), usual.linger(), usual.authTimeout());
+        try (var small = new FakeNode(RespConfig.DEFAULT, bounds); var client = small.connect()) {
+            assertTrue(client.call(names).toString().startsWith(NO_MEMORY));
+            assertEquals(List.of(), client.say("PUBSUB CHANNELS"));
+            client.send(Arrays.copyOf(names, 10_001));
+            for (long i = 1; i <= 10_000; i++)
+                assertEquals(i, ((List<?>) client.read()).getLast());
         }
-        expect(tooMany, listener, "PSUBSCRIBE x");
-        expect(List.of("push", "subscribe", "x", (long) Limits.RESP_SUBSCRIPTIONS_MAX), listener,
-                "SUBSCRIBE x");
     }
 
     @Test
@@ -217,14 +219,6 @@ class ChannelsTest {
                     listener.send(command, "fine", "x".repeat(most + 1)).read());
         }
         assertEquals(0L, speaker.say("PUBLISH fine 1"));
-        int fitting = Limits.RESP_SUBSCRIPTION_BYTES_MAX / most;
-        for (int i = 0; i < fitting; i++) {
-            var name = "%04d".formatted(i) + "x".repeat(most - 4);
-            assertEquals("subscribe", ((List<?>) listener.send("SUBSCRIBE", name).read()).get(1));
-        }
-        var reply = (String) listener.send("SUBSCRIBE", "y".repeat(most)).read();
-        assertEquals("-ERR a connection listens to channels and patterns of at most "
-                + Limits.RESP_SUBSCRIPTION_BYTES_MAX + " bytes together", reply);
         // The longest key must fit into a channel name.
         assertEquals("subscribe", ((List<?>) speaker.send("SUBSCRIBE", "__keyspace@0__:"
                 + "k".repeat(Limits.DEFAULT.keyBytesMax())).read()).get(0));
@@ -300,10 +294,6 @@ class ChannelsTest {
         var patterns = new ArrayList<String>(List.of("PSUBSCRIBE"));
         for (int i = 0; i < 2_000; i++)
             patterns.add(bytes + "*" + i);
-        assertEquals("-ERR a connection listens to channels and patterns of at most "
-                + Limits.RESP_SUBSCRIPTION_BYTES_MAX + " bytes together",
-                listener.send(patterns.toArray(String[]::new)).read());
-        expect(0L, speaker, "PUBSUB NUMPAT");
         long before = node.heldBytes();
         for (var command : List.of("PSUBSCRIBE", "PUNSUBSCRIBE")) {
             patterns.set(0, command);
@@ -386,17 +376,6 @@ class ChannelsTest {
         channels.published(Bytes.utf8("c"), Bytes.utf8("1"));
         assertEquals(List.of("first 1", "broken no room for buffers", "last 1", "first 1",
                 "broken no room for buffers", "last 1"), heard);
-    }
-
-    @Test
-    void subscriptionsHaveALimit() throws Exception {
-        listener.say("HELLO 3");
-        for (int i = 0; i < Limits.RESP_SUBSCRIPTIONS_MAX; i++)
-            listener.line("SUBSCRIBE c" + i);
-        for (int i = 0; i < Limits.RESP_SUBSCRIPTIONS_MAX; i++)
-            listener.read();
-        expect("-ERR a connection listens to at most " + Limits.RESP_SUBSCRIPTIONS_MAX
-                + " channels and patterns", listener, "PSUBSCRIBE x");
     }
 
     /// The other subscribers do not wait for it. It must notice that it has lost messages, so its connection closes.

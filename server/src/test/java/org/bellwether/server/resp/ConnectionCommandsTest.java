@@ -61,7 +61,7 @@ class ConnectionCommandsTest extends CommandFixture {
         assertEquals("-ERR Client names cannot contain spaces, newlines or special characters.",
                 client.send("CLIENT", "SETNAME", "a b").read());
         var line = text("CLIENT INFO");
-        assertTrue(line.startsWith("id=1 addr=127.0.0.1:" + client.port() + " laddr=127.0.0.1:"),
+        assertTrue(line.startsWith("id=1001 addr=127.0.0.1:" + client.port() + " laddr=127.0.0.1:"),
                 line);
         assertTrue(line.contains(" name=worker-1 ") && line.contains(" cmd=client|info ")
                 && line.endsWith(" lib-name=jedis lib-ver=8.0.2\n"), line);

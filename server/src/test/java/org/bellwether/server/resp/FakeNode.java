@@ -23,6 +23,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.disk.Folders;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.server.connections.ClientSocket;
 import org.bellwether.server.connections.SocketLoops;
 import org.bellwether.server.loop.EventLoops;
@@ -66,7 +67,12 @@ public final class FakeNode implements AutoCloseable {
 
     /// Returns a node whose cluster time follows the real clock.
     public static FakeNode withRealClock() throws Exception {
-        var node = new FakeNode();
+        return withRealClock(RulesVersion.NEWEST);
+    }
+
+    public static FakeNode withRealClock(int rulesVersion) throws Exception {
+        var node = new FakeNode(new FakeStore(Limits.DEFAULT, rulesVersion), LOOPBACK,
+                new Setup(RespConfig.DEFAULT, BOUNDS), EventLoops.open("resp-test", 1));
         node.store(store -> store.followsClock = true);
         return node;
     }

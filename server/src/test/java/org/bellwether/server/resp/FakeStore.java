@@ -108,8 +108,12 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
     private @Nullable Waits waits;
 
     FakeStore(Limits limits) {
+        this(limits, RulesVersion.NEWEST);
+    }
+
+    FakeStore(Limits limits, int rulesVersion) {
         this.limits = limits;
-        machine.apply(1, Payload.upgrade(RulesVersion.NEWEST, stamp()));
+        machine.apply(1, Payload.upgrade(rulesVersion, stamp()));
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Address;
 import org.bellwether.transport.Ports;
+import org.jspecify.annotations.Nullable;
 
 /// A `redis-server` from the `PATH` with one database and without persistence.
 public final class RealRedis implements AutoCloseable {
@@ -17,9 +18,13 @@ public final class RealRedis implements AutoCloseable {
 
     /// @param dir for its log
     public RealRedis(Path dir) throws IOException {
+        this(dir, "redis-server");
+    }
+
+    public RealRedis(Path dir, String program) throws IOException {
         int port = Ports.row(1);
         address = new Address("127.0.0.1", port);
-        process = new ProcessBuilder("redis-server", "--port", Integer.toString(port), "--bind",
+        process = new ProcessBuilder(program, "--port", Integer.toString(port), "--bind",
                 "127.0.0.1", "--save", "", "--dir", dir.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("redis.log").toFile()).start();
@@ -29,6 +34,16 @@ public final class RealRedis implements AutoCloseable {
     }
 
     /// A condition for JUnit, which skips the tests if Redis is not installed.
+    /// Returns the program of Redis 8.8, which the variable `BELLWETHER_REDIS_8` names; null without it.
+    /// `micromamba create -p DIR -c conda-forge redis-server=8.8` installs it in `DIR/bin`.
+    public static @Nullable String version8() {
+        return System.getenv("BELLWETHER_REDIS_8");
+    }
+
+    public static boolean hasVersion8() {
+        return version8() != null;
+    }
+
     public static boolean isInstalled() {
         for (var folder : System.getenv("PATH").split(File.pathSeparator, -1)) {
             if (Files.isExecutable(Path.of(folder, "redis-server"))) return true;

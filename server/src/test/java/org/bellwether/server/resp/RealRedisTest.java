@@ -1,5 +1,7 @@
 package org.bellwether.server.resp;
 
+import java.util.TreeSet;
+import java.nio.file.Files;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,12 +12,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.bellwether.machine.number.LongDouble;
 import org.bellwether.redis.glob.Glob;
 import org.bellwether.server.resp.commands.CommandCommandTest;
 import org.bellwether.server.resp.commands.CommandTableTest;
+import org.bellwether.server.resp.connection.MissingCommands;
 import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.protocol.Conversation;
 import org.junit.jupiter.api.AfterAll;
@@ -36,7 +40,10 @@ class RealRedisTest {
     private static final Set<String> NOT_IN_REDIS_7_0 = Set.of("client|no-touch",
             "client|reads", "client|setinfo", "delex", "delifeq", "waitaof", "sentinel", "hexpire",
             "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hpersist", "hpexpire", "hpexpireat",
-            "hpexpiretime", "hpttl", "hsetex", "httl");
+            "hpexpiretime", "hpttl", "hsetex", "httl", "cluster|myshardid", "digest", "increx", "msetex",
+"xackdel", "xcfgset", "xdelex", "xnack");
+    /// Scripts can call them since Redis 7.2.
+    private static final String NOT_IN_SCRIPTS_OF_7_0 = "bl(pop|move)|brpop(lpush)?|bzpopm(in|ax)|wait";
     /// Redis explains the flags of their keys in prose, which clients do not use.
     private static final Set<String> WITHOUT_NOTES = Set.of("bitfield", "pfcount", "sort",
             "sort_ro", "xadd");
@@ -73,12 +80,27 @@ class RealRedisTest {
                     command);
             if (WITHOUT_NOTES.contains(name))
                 theirs = theirs.replaceAll("notes, .*?, flags", "flags");
+            if (name.matches(NOT_IN_SCRIPTS_OF_7_0)) theirs = theirs.replace(", noscript", "");
             // `WITHSCORE` is newer than Redis 7.0.
             if (name.matches("z(rev)?rank")) theirs = theirs.replaceFirst("rank, 3,", "rank, -3,");
             assertEquals(theirs, ours, name);
             compared++;
         }
         assertTrue(compared > 100, "only " + compared);
+    }
+
+    @Test
+    void eachCommandOfRedisWorksOrHasAdviceAndStandsInTheManual() throws IOException {
+        var missing = new TreeSet<String>();
+        ((List<?>) say("COMMAND", "LIST")).forEach(name -> missing.add((String) name));
+        CommandTableTest.everything().forEach(command -> missing.remove(command.name()));
+        assertEquals(MissingCommands.names(), missing);
+        var manual = Files.readString(Path.of("../docs/redis-compatibility.md"));
+        var list = manual.substring(manual.indexOf("### Missing commands"), manual.indexOf("## Errors"));
+        for (var name : missing) {
+            var word = name.substring(name.indexOf('|') + 1).toUpperCase(Locale.ROOT);
+            assertTrue(list.contains(word + "`"), name);
+        }
     }
 
     private static String withOurSubcommands(Object reply, ServedCommand command) {

@@ -185,7 +185,7 @@ class ScriptClusterTest {
                 scripts.read();
                 for (int queued = 0; queued < 3; queued++)
                     transactions.read();
-                assertEquals(1L, ((List<?>) transactions.read()).getFirst());
+                assertEquals(2L, ((List<?>) transactions.read()).getFirst());
             }
             for (var written : (List<?>) scripts.say("LRANGE order 0 -1")) {
                 assertEquals(List.of("message", "order", written), first.read());

@@ -123,7 +123,7 @@ class ScriptsTest extends FakeNodeFixture {
             'keys', '*'                                      | ERR This Redis command is not allowed
             'command', 'count'                               | ERR This Redis command is not allowed
             'set', '', 1                                     | ERR the key is empty
-            'spublish', 'news', 1                            | ERR Unknown Redis command
+            'lolwut'                                         | ERR Unknown Redis command
             'hscan', 'h', 0, 'match', string.rep('?', 2000)  | ERR the pattern is too long
             """)
     void errorThatRedisLacksDropsTheWrites_unlessTheScriptHandlesIt(String command, String error)

@@ -22,8 +22,8 @@ class ServerCommandsTest extends CommandFixture {
         expect(List.of("hash-max-listpack-entries", "512", "hash-max-ziplist-entries", "512"),
                 "CONFIG GET hash-max-*-entries");
         expect("+OK", "CONFIG SET databases 16");
-        expect("-ERR CONFIG SET failed (possibly related to argument 'maxmemory') - can't set"
-                + " immutable config", "CONFIG SET maxmemory 5");
+        expect("-ERR CONFIG SET failed (possibly related to argument 'databases') - can't set"
+                + " immutable config", "CONFIG SET databases 5");
         expect("-ERR Unknown option or number of arguments for CONFIG SET - 'nope'",
                 "CONFIG SET nope 5");
         for (var value : List.of("x", "1.5", "05", "99999999999999999999")) {

@@ -1,17 +1,13 @@
 package org.bellwether.server.resp.connection;
 
-import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
-import org.bellwether.api.Bytes;
-import org.bellwether.api.Command;
+import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.Wait;
 import org.bellwether.api.WaitForm;
 import org.bellwether.api.WaitingCall;
-import org.bellwether.redis.RedisCommands;
 import org.bellwether.redis.command.HandledCommand;
 import org.bellwether.redis.stream.StreamWaits;
 import org.bellwether.redis.toolkit.Arguments;
@@ -32,9 +28,8 @@ public final class ConnectionWait {
         }
     };
 
-    private static final long CLAIM_NANOS = Duration.ofSeconds(1).toNanos();
-
     private final RespConnection connection;
+    private final GroupReads groupReads;
     /// Null unless a blocking command is running.
     private @Nullable RespRequest request;
     private Wait wait = Wait.ENDED;
@@ -43,11 +38,10 @@ public final class ConnectionWait {
     /// Whether the connection must end, so that no later command may wait either.
     private boolean isFinal;
     private long secondsWithoutLeader;
-    private List<List<Bytes>> lastClaims = List.of();
-    private long claimedNanos;
 
     ConnectionWait(RespConnection connection) {
         this.connection = connection;
+        this.groupReads = new GroupReads(connection);
     }
 
     /// Returns the call of a request; null if it never waits.
@@ -67,32 +61,16 @@ public final class ConnectionWait {
         started.expectOutcome(FORMAT);
         request = started;
         var waiting = new WaitingCall(session.database(), call);
-        if (call.signature().waitForm() == WaitForm.GROUP_READ) showConsumerAlive(waiting, started.startedNanos());
+        boolean isOfGroup = call.signature().waitForm() == WaitForm.GROUP_READ;
+        if (isOfGroup) groupReads.showConsumerAlive(started, waiting);
         secondsWithoutLeader = 0;
-        var begun = session.server().store().await(waiting,
-                session.consistency(), outcome -> onOutcome(started, outcome));
+        Consumer<Outcome> done = outcome -> onOutcome(started, outcome);
+        var begun = isOfGroup && StreamWaits.claims(started.arguments())
+                ? groupReads.claimOrWait(started, waiting, done)
+                : session.server().store().await(waiting, session.consistency(), done);
         if (request == null) return;
         wait = begun;
         if (isFinal) wait.end();
-    }
-
-    /// A wait writes nothing, but a consumer that asks is not idle. So this node claims no entry for it,
-    /// which counts as activity, once a second at most.
-    private void showConsumerAlive(WaitingCall waiting, long now) {
-        var session = connection.session();
-        var store = session.server().store();
-        var claims = StreamWaits.emptyClaims(waiting);
-        if (!store.executesOnLeader() || claims.equals(lastClaims) && now - claimedNanos < CLAIM_NANOS)
-            return;
-        lastClaims = claims;
-        claimedNanos = now;
-        for (var words : claims) {
-            var claim = new Command.DefinedCall(RedisCommands.call(Arguments.of(
-                    words.stream().map(Bytes::array).toArray(byte[][]::new)), false));
-            store.write(new Command.InDatabase(session.database(), claim), RespRequest.TIMEOUT,
-                    _ -> {
-                    });
-        }
     }
 
     private void onOutcome(RespRequest answered, Outcome outcome) {

@@ -1,18 +1,20 @@
 package org.bellwether.server.resp.pubsub;
 
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.Executor;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import org.bellwether.api.NodeId;
 import org.bellwether.fields.FieldReader;
+import org.bellwether.redis.glob.Glob;
 import org.bellwether.server.resp.nodes.Notices;
 import org.bellwether.server.resp.nodes.Notices.Topic;
 import org.bellwether.server.resp.pubsub.SubscriberCounts.Name;
+import org.jspecify.annotations.Nullable;
 
 /// Tells every other node how many subscribers each channel has here, and keeps what they tell. So
 /// `PUBLISH` and `PUBSUB` count for the cluster without asking (ADR 24).
@@ -78,9 +80,10 @@ public final class ClusterSubscriptions {
 
     /// Counts a local subscription, or its end.
     ///
+    /// @param glob of a pattern
     /// @return the number for [#isConfirmed]
-    long add(Name name, int subscribers) {
-        counts.add(name, subscribers);
+    long add(Name name, @Nullable Glob glob, int subscribers) {
+        counts.add(name, glob, subscribers);
         if (local.merge(name, subscribers, Integer::sum) == 0) local.remove(name);
         for (var peer : outgoing.values())
             peer.unsent.add(name);
@@ -175,7 +178,7 @@ public final class ClusterSubscriptions {
     private void set(Incoming peer, Name name, int subscribers) {
         int before = peer.counts.getOrDefault(name, 0);
         if (before == 0 && remoteBytes >= remoteBytesMax) return;
-        counts.add(name, subscribers - before);
+        counts.add(name, null, subscribers - before);
         remoteBytes += (long) (Integer.signum(subscribers) - Integer.signum(before))
                 * (NAME_BYTES + name.text().length());
         peer.counts.compute(name, (_, _) -> subscribers == 0 ? null : subscribers);

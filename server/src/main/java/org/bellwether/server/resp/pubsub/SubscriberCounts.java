@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.redis.glob.Glob;
+import org.jspecify.annotations.Nullable;
 
 /// The number of subscribers of each channel and each pattern, on all nodes together.
 public final class SubscriberCounts {
@@ -19,7 +20,8 @@ public final class SubscriberCounts {
     private record CountedPattern(Glob glob, int subscribers) {}
 
     /// @param subscribers negative for those that have left
-    void add(Name name, int subscribers) {
+    /// @param glob        null unless the caller has compiled the pattern already
+    void add(Name name, @Nullable Glob glob, int subscribers) {
         if (subscribers == 0) return;
         if (!name.isPattern) {
             if (channels.merge(name.text, subscribers, Integer::sum) == 0)
@@ -28,7 +30,7 @@ public final class SubscriberCounts {
         }
         patterns.compute(name.text, (text, known) -> {
             if (known == null) {
-                return new CountedPattern(Objects.requireNonNull(Glob.compile(text.array())),
+                return new CountedPattern(glob != null ? glob : Objects.requireNonNull(Glob.compile(text.array())),
                         subscribers);
             }
             int left = known.subscribers + subscribers;

@@ -101,12 +101,12 @@ public final class Subscriptions implements Channels.Subscriber {
     private void onChannel(Bytes channel, int added) {
         bytes += (long) added * channel.length();
         if (ShardChannels.isMarked(channel)) shardChannelCount += added;
-        unconfirmedChange = cluster.add(new Name(channel, false), added);
+        unconfirmedChange = cluster.add(new Name(channel, false), null, added);
     }
 
     private void onPattern(Bytes pattern, Glob glob, int added) {
         bytes += added * bytesOf(pattern, glob);
-        unconfirmedChange = cluster.add(new Name(pattern, true), added);
+        unconfirmedChange = cluster.add(new Name(pattern, true), glob, added);
     }
 
     /// Subscribes to all of the patterns, or to none.

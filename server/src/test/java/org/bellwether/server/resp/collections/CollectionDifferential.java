@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.server.resp.FakeNode;
 import org.bellwether.server.resp.RealRedis;
 import org.bellwether.server.resp.RespClient;
@@ -101,6 +102,14 @@ abstract class CollectionDifferential {
         return false;
     }
 
+    String program() {
+        return "redis-server";
+    }
+
+    int rulesVersion() {
+        return RulesVersion.NEWEST;
+    }
+
     // Tools for subclasses.
 
     <T> T oneOf(List<T> choices) {
@@ -145,8 +154,8 @@ abstract class CollectionDifferential {
 
     @BeforeAll
     void start(@TempDir Path dir) throws Exception {
-        var redis = open(new RealRedis(dir));
-        var node = open(FakeNode.withRealClock());
+        var redis = open(new RealRedis(dir, program()));
+        var node = open(FakeNode.withRealClock(rulesVersion()));
         theirs = open(redis.connect());
         ours = open(node.connect());
         theirEvents = open(redis.connect());

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.server.resp.collections.DocumentedCommand.Parameter;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -107,9 +109,11 @@ class StreamDifferentialTest extends CollectionDifferential {
     }
 
     /// Compares replies, except for small differences of times and for the numbers of Redis's nodes.
-    private static boolean isAlike(Object theirPart, Object ourPart, boolean isIdleTimeThird) {
-        if (!(theirPart instanceof List<?> one && ourPart instanceof List<?> other))
+    private boolean isAlike(Object theirPart, Object ourPart, boolean isIdleTimeThird) {
+        if (!(theirPart instanceof List<?> theirList && ourPart instanceof List<?> ourList))
             return theirPart.equals(ourPart);
+        var one = withoutNewerFields(theirList);
+        var other = withoutNewerFields(ourList);
         if (one.size() != other.size()) return false;
         for (int i = 0; i < one.size(); i++) {
             var name = i == 0 ? "" : one.get(i - 1).toString();
@@ -121,6 +125,26 @@ class StreamDifferentialTest extends CollectionDifferential {
             if (!isSame) return false;
         }
         return true;
+    }
+
+    /// Groups count as in Redis 7.0 under version 4 of the rules. [RecentRedisTest] compares the newest.
+    @Override
+    int rulesVersion() {
+        return RulesVersion.V4;
+    }
+
+    /// Returns the fields of `XINFO` that one side lacks, or that it has corrected.
+    Set<String> newerFields() {
+        return Set.of("inactive", "active-time", "lag");
+    }
+
+    private List<?> withoutNewerFields(List<?> reply) {
+        var rest = new ArrayList<Object>(reply);
+        for (var field : newerFields()) {
+            int at = rest.indexOf(field);
+            if (at >= 0 && at + 1 < rest.size()) rest.subList(at, at + 2).clear();
+        }
+        return rest;
     }
 
     private void assertSameLines(String... lines) throws IOException {

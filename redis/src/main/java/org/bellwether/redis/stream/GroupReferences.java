@@ -6,7 +6,7 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.jspecify.annotations.Nullable;
 
 /// What the removal of an entry does to the groups in which it is pending, or not delivered yet.
-enum References {
+enum GroupReferences {
     /// The entry stays pending.
     KEEPREF,
     /// The entry stops being pending.
@@ -15,24 +15,10 @@ enum References {
     ACKED;
 
     /// Returns null if the argument is none of the words.
-    static @Nullable References at(Arguments arguments, int index) {
+    static @Nullable GroupReferences at(Arguments arguments, int index) {
         for (var each : values())
             if (arguments.is(index, each.name().toLowerCase(Locale.ROOT))) return each;
         return null;
-    }
-
-    /// Whether a word of this kind stands among the options of `XADD` or `XTRIM`.
-    static boolean isAmongTrimOptions(Arguments arguments) {
-        for (int i = 2; i < arguments.count(); i++) {
-            if (at(arguments, i) != null) return true;
-            if (arguments.is(i, "maxlen") || arguments.is(i, "minid") || arguments.is(i, "limit")) {
-                i++;
-                if (i < arguments.count() && (arguments.is(i, "~") || arguments.is(i, "="))) i++;
-            } else if (!arguments.is(i, "nomkstream")) {
-                return false;
-            }
-        }
-        return false;
     }
 
     /// Prepares the removal of an entry.

@@ -1,0 +1,170 @@
+package org.bellwether.node.state;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.AfterEach;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Expiry;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Setting;
+import org.bellwether.api.SettingsEdit;
+import org.bellwether.node.LocalCluster;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A cluster of three nodes with a limit for its stored bytes.
+class EvictionTest {
+    private static final int LIMIT_BYTES = 200_000;
+    private static final Bytes VALUE = Bytes.wrap(new byte[950]);
+    /// About as many keys as fit.
+    private static final int ROOM = 200;
+
+    private LocalCluster cluster;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        cluster = new LocalCluster(folder, 3);
+        cluster.awaitReady();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        cluster.close();
+    }
+
+    private Outcome write(Command command) {
+        return cluster.replica().store.write(command, Ack.QUORUM, LocalCluster.TIMEOUT).join();
+    }
+
+    private void set(Setting setting, String value) {
+        assertInstanceOf(Outcome.Applied.class, write(new SettingsEdit(Map.of(setting, value))));
+    }
+
+    private void limit(String policy) {
+        set(Setting.MAXMEMORY_POLICY, policy);
+        set(Setting.MAXMEMORY, Integer.toString(LIMIT_BYTES));
+    }
+
+    private static List<Bytes> keys(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> Bytes.utf8(prefix + i)).toList();
+    }
+
+    private void put(int database, List<Bytes> keys, Expiry expiry) {
+        keys.stream().map(key -> cluster.leader().store.write(
+                new Command.InDatabase(database, new Command.Put(key, VALUE, expiry)), Ack.QUORUM,
+                LocalCluster.TIMEOUT)).toList()
+                .forEach(outcome -> assertInstanceOf(Outcome.Applied.class, outcome.join()));
+    }
+
+    /// Reads on a replica.
+    private long count(int database, Read.Plain read) {
+        var outcome = cluster.replica().store.read(new Read.InDatabase(database, read),
+                Consistency.LINEARIZABLE, LocalCluster.TIMEOUT).join();
+        return outcome instanceof Outcome.Applied(Result.Amount(long count), var _) ? count : fail(outcome.toString());
+    }
+
+    private long present(List<Bytes> keys) {
+        return count(0, new Read.Count(keys));
+    }
+
+    private void awaitRoom() {
+        LocalCluster.await("the keys fit",
+                () -> count(0, new Read.Size()) + count(1, new Read.Size()) <= ROOM);
+    }
+
+    private boolean isRefused() {
+        return write(new Command.Put(Bytes.utf8("probe"), VALUE))
+                instanceof Outcome.Refused(Refusal.StorageFull _);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"allkeys-lru", "allkeys-lfu"})
+    void keysThatAReplicaReadsOutliveNewerOnes(String policy) {
+        limit(policy);
+        var hot = keys("hot:", 20);
+        put(0, hot, Expiry.NEVER);
+        for (int round = 0; round < 20; round++) {
+            for (int i = 0; i < 3; i++)
+                assertEquals(hot.size(), present(hot));
+            put(0, keys(round + ":", 20), Expiry.NEVER);
+            awaitRoom();
+        }
+        assertEquals(hot.size(), present(hot));
+        assertEquals(0, present(keys("0:", 20)));
+        assertTrue(count(0, new Read.Size()) > ROOM * 9 / 10, "too many keys were evicted");
+    }
+
+    @Test
+    void onlyKeysWithThePrefixInTheDatabaseGo() {
+        var jobs = keys("job:", 80);
+        var elsewhere = keys("page:", 80);
+        put(1, jobs, Expiry.NEVER);
+        put(0, elsewhere, Expiry.NEVER);
+        set(Setting.MAXMEMORY_DATABASES, "1");
+        set(Setting.MAXMEMORY_PREFIXES, "page: page:1");
+        limit("allkeys-random");
+        put(1, keys("page:", 500), Expiry.NEVER);
+        awaitRoom();
+        assertEquals(80, count(1, new Read.Count(jobs)));
+        assertEquals(80, present(elsewhere));
+    }
+
+    @Test
+    void theKeysThatExpireNextGoFirstAndThoseWithoutAnExpiryTimeStay() {
+        var lasting = keys("lasting:", 60);
+        var late = keys("late:", 60);
+        put(0, lasting, Expiry.NEVER);
+        put(0, late, Expiry.after(Duration.ofDays(2)));
+        put(0, keys("soon:", 200), Expiry.after(Duration.ofDays(1)));
+        limit("volatile-ttl");
+        awaitRoom();
+        assertEquals(120, present(lasting) + present(late));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"noeviction", "volatile-lru"})
+    void withoutKeysToEvictOnlyWritesThatAddNothingAreApplied(String policy) {
+        var keys = keys("kept:", 300);
+        put(0, keys, Expiry.NEVER);
+        limit(policy);
+        LocalCluster.await("a write is refused", this::isRefused);
+        assertEquals(300, present(keys));
+        assertInstanceOf(Outcome.Applied.class,
+                write(new Command.Rename(keys.getFirst(), Bytes.utf8("renamed"), true)));
+        assertInstanceOf(Outcome.Applied.class, write(new Command.Batch(
+                keys.stream().<Command.Single>map(Command.Delete::new).toList())));
+        assertFalse(isRefused());
+    }
+
+    @Test
+    void theLimitOutlivesItsLeaderAndTheDeletionOfAllKeys() throws Exception {
+        limit("allkeys-lrm");
+        put(0, keys("old:", 10), Expiry.NEVER);
+        write(new Command.Clear());
+        put(0, keys("first:", 150), Expiry.NEVER);
+        var former = cluster.leader();
+        assertInstanceOf(Outcome.Applied.class, write(new Command.Transfer(null)));
+        LocalCluster.await("another node leads", () -> !former.view().leads());
+        put(0, keys("second:", 150), Expiry.NEVER);
+        awaitRoom();
+        assertEquals(150, present(keys("second:", 150)));
+    }
+}
