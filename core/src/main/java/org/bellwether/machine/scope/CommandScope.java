@@ -122,7 +122,7 @@ public class CommandScope {
     }
 
     /// Says that this command has changed only what clients do not watch, such as the time at which a
-    /// consumer was seen. Unless it has announced an event, it then takes no revision.
+    /// consumer was seen. It then takes no revision.
     public final void keepContents() {
         staged.keepsContents = true;
     }

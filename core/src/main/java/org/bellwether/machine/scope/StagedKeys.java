@@ -151,7 +151,7 @@ final class StagedKeys {
 
     /// Makes the changes, at one revision. If there are none, it takes no revision, and the events are dropped.
     void commit(ChangedKeyspace to) {
-        if (keepsContents && events.isEmpty()) {
+        if (keepsContents) {
             commitSameContents(to);
             return;
         }
@@ -178,6 +178,7 @@ final class StagedKeys {
             if (collection != null && collection.isChanged())
                 to.rewrite(at, collection.toRow(collection.tree().root()));
         });
+        events.forEach(to.notifier()::addEvent);
     }
 
     private static boolean commit(Location at, Slot slot, ChangedKeyspace to) {

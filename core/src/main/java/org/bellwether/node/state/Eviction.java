@@ -62,9 +62,9 @@ public final class Eviction implements KeyStatistics.Observer {
     public boolean refusesGrowth() {
         follow(state.machine().catalog().settings());
         if (rule.bytesMax() == 0) return false;
-        long excess = storedBytes() - rule.bytesMax();
-        if (excess <= 0 || isShrinking()) return false;
-        return !rule.evicts() || search != null && search.evictableBytes() < excess;
+        long bytes = storedBytes();
+        if (bytes <= rule.bytesMax() || isShrinking()) return false;
+        return !rule.evicts() || search != null && search.protectedBytes(bytes) > rule.bytesMax();
     }
 
     /// Returns 0 until the rows are counted.
@@ -129,7 +129,7 @@ public final class Eviction implements KeyStatistics.Observer {
         current.closeOldView();
         if (state.storage().appliedIndex() < lastEntryIndex) return;
         long free = rule.bytesMax() - bytes;
-        if (free < rule.bytesMax() / SEARCH_SHARE) current.proceed();
+        if (free < rule.bytesMax() / SEARCH_SHARE) current.proceed(bytes);
         long wanted = rule.bytesMax() / FREE_SHARE - free;
         if (wanted <= 0 || isShrinking()) return;
         current.dropUsed(wanted);

@@ -43,7 +43,9 @@ final class VictimSearch {
     private long passes;
     /// The highest rank that the last pass chooses.
     private long foundRankMax;
-    private long evictableBytes = Long.MAX_VALUE;
+    /// Of the last whole pass: the stored bytes at its start, and the size of the keys that may go.
+    private long storedBytes;
+    private long evictableBytes;
     private boolean isReading;
     private boolean isClosed;
 
@@ -52,12 +54,14 @@ final class VictimSearch {
 
     private static final class Pass {
         final KeyWalk walk;
+        final long storedBytes;
         final List<StoredKey> sample = new ArrayList<>();
         long keptKeys;
         long bytes;
 
-        Pass(KeyWalk walk) {
+        Pass(KeyWalk walk, long storedBytes) {
             this.walk = walk;
+            this.storedBytes = storedBytes;
         }
     }
 
@@ -67,9 +71,10 @@ final class VictimSearch {
         this.resumeNanos = parts.loop.nanoTime();
     }
 
-    /// Returns the size of all keys that the last whole pass could have evicted.
-    long evictableBytes() {
-        return evictableBytes;
+    /// Returns the size of the keys that must stay, as far as it is known. Keys that were written
+    /// after the last whole pass may be of either kind, and do not count.
+    long protectedBytes(long storedNow) {
+        return Math.min(storedBytes, storedNow) - evictableBytes;
     }
 
     /// Returns the chosen keys. The caller removes those that it evicts.
@@ -91,12 +96,12 @@ final class VictimSearch {
     }
 
     /// Looks for more keys, unless enough are found.
-    void proceed() {
+    void proceed(long storedNow) {
         long now = parts.loop.nanoTime();
         if (isReading || isClosed || now - resumeNanos < 0) return;
         closeOldView();
         if (pass == null ? !found.isEmpty() : found.size() >= 2 * Limits.EVICTED_KEYS_MAX) return;
-        if (pass == null) pass = newPass();
+        if (pass == null) pass = newPass(storedNow);
         if (view == null) {
             view = parts.views.get();
             openedNanos = now;
@@ -111,12 +116,12 @@ final class VictimSearch {
         });
     }
 
-    private Pass newPass() {
+    private Pass newPass(long storedNow) {
         passes++;
         var ranks = sample.stream().mapToLong(this::rank).sorted().toArray();
         int samples = (int) rule.settings().number(Setting.MAXMEMORY_SAMPLES);
         foundRankMax = ranks.length == 0 ? Long.MIN_VALUE : ranks[(ranks.length - 1) / samples];
-        return new Pass(new KeyWalk(rule.prefixes()));
+        return new Pass(new KeyWalk(rule.prefixes()), storedNow);
     }
 
     private void onSlice(Pass current, List<StoredKey> keys) {
@@ -135,11 +140,12 @@ final class VictimSearch {
         found.addAll(chosen);
         if (current.walk.isAtEnd()) {
             sample = current.sample;
+            storedBytes = current.storedBytes;
             evictableBytes = current.bytes;
             endPass();
             if (current.bytes == 0) resumeNanos = parts.loop.nanoTime() + PAUSE_NANOS;
         } else {
-            proceed();
+            proceed(current.storedBytes);
         }
     }
 

@@ -96,6 +96,11 @@ final class ConsumerGroup {
         entriesRead = read;
     }
 
+    /// Like [#setPosition], for a count that a client has given.
+    void moveTo(StreamId id, long read) {
+        setPosition(id, stream.hasNewRules() ? Math.min(read, stream.entriesAdded()) : read);
+    }
+
     /// Moves on to the next entry.
     void advanceTo(StreamId id) {
         boolean hasSkipped = stream.hasNewRules()

@@ -61,7 +61,7 @@ public final class ConsumerGroupCommands {
         if (stream.group(call.raw(GROUP_AT)) != null)
             throw new CommandError("BUSYGROUP Consumer Group name already exists");
         var group = new ConsumerGroup(stream, call.raw(GROUP_AT), stream.newNumber());
-        group.setPosition(id, options.entriesRead);
+        group.moveTo(id, options.entriesRead);
         group.save();
         call.keys().announce(call.key(KEY_AT), "xgroup-create");
         call.reply().ok();
@@ -72,7 +72,7 @@ public final class ConsumerGroupCommands {
         var group = group(call);
         if (call.count() > FIRST_OPTION_AT + 2) throw syntax(call);
         var id = call.is(4, "$") ? group.stream().lastId() : StreamArguments.idOrEnd(call, 4, 0);
-        group.setPosition(id, options.entriesRead);
+        group.moveTo(id, options.entriesRead);
         group.save();
         call.keys().announce(call.key(KEY_AT), "xgroup-setid");
         call.reply().ok();

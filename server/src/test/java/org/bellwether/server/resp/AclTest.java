@@ -123,7 +123,7 @@ class AclTest extends FakeNodeFixture {
         }
     }
 
-    private RespClient userWith(String rules) throws IOException {
+    private RespClient userWith(String rules) throws Exception {
         set("anne resetkeys resetchannels nocommands " + rules);
         return connect(node, "anne");
     }

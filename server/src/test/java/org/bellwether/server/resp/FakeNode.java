@@ -23,7 +23,6 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.disk.Folders;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.server.connections.ClientSocket;
 import org.bellwether.server.connections.SocketLoops;
 import org.bellwether.server.loop.EventLoops;
@@ -67,12 +66,7 @@ public final class FakeNode implements AutoCloseable {
 
     /// Returns a node whose cluster time follows the real clock.
     public static FakeNode withRealClock() throws Exception {
-        return withRealClock(RulesVersion.NEWEST);
-    }
-
-    public static FakeNode withRealClock(int rulesVersion) throws Exception {
-        var node = new FakeNode(new FakeStore(Limits.DEFAULT, rulesVersion), LOOPBACK,
-                new Setup(RespConfig.DEFAULT, BOUNDS), EventLoops.open("resp-test", 1));
+        var node = new FakeNode();
         node.store(store -> store.followsClock = true);
         return node;
     }

@@ -108,12 +108,8 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
     private @Nullable Waits waits;
 
     FakeStore(Limits limits) {
-        this(limits, RulesVersion.NEWEST);
-    }
-
-    FakeStore(Limits limits, int rulesVersion) {
         this.limits = limits;
-        machine.apply(1, Payload.upgrade(rulesVersion, stamp()));
+        machine.apply(1, Payload.upgrade(RulesVersion.NEWEST, stamp()));
     }
 
     @Override

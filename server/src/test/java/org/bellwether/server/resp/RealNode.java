@@ -42,7 +42,7 @@ import org.bellwether.storage.Storage;
 import org.bellwether.transport.MemoryNetwork;
 
 /// A node with a real log on a real disk, and a port for Redis clients. It is the leader of a cluster of one node.
-final class RealNode implements AutoCloseable {
+public final class RealNode implements AutoCloseable {
     private static final LogConfig LOG = new LogConfig(1 << 20, 0, 1 << 18);
     private static final NodeId SELF = new NodeId(new UUID(0, 1));
 
@@ -54,7 +54,7 @@ final class RealNode implements AutoCloseable {
     private final RespServer server;
     final Address address;
 
-    RealNode(Path dir) throws Exception {
+    public RealNode(Path dir) throws Exception {
         this(dir, new MemoryStorage());
     }
 
@@ -107,7 +107,7 @@ final class RealNode implements AutoCloseable {
                 .join();
     }
 
-    RespClient connect() throws IOException {
+    public RespClient connect() throws IOException {
         return new RespClient(address);
     }
 

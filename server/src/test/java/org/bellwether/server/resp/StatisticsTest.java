@@ -1,7 +1,6 @@
 package org.bellwether.server.resp;
 
 import java.util.SplittableRandom;
-import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -13,12 +12,12 @@ import org.bellwether.server.resp.statistics.CommandStatistics;
 
 /// The figures and logs that an operator asks a node for.
 class StatisticsTest extends CommandFixture {
-    private List<?> list(String request) throws IOException {
+    private List<?> list(String request) throws Exception {
         return (List<?>) client.say(request);
     }
 
     @Test
-    void callsFailuresAndRejectionsAreCounted() throws IOException {
+    void callsFailuresAndRejectionsAreCounted() throws Exception {
         for (var request : List.of("SET k v", "LLEN k", "LLEN absent", "LLEN", "NOTHING"))
             client.say(request);
         var info = text("INFO everything");
@@ -46,7 +45,7 @@ class StatisticsTest extends CommandFixture {
     }
 
     @Test
-    void slowLogKeepsTheLatestEntriesShortAndWithoutPasswords() throws IOException {
+    void slowLogKeepsTheLatestEntriesShortAndWithoutPasswords() throws Exception {
         expect("+OK", "CONFIG SET slowlog-log-slower-than 0 slowlog-max-len 3");
         client.say("PING");
         client.say("AUTH user secret");
@@ -60,7 +59,7 @@ class StatisticsTest extends CommandFixture {
     }
 
     @Test
-    void missingCommandSaysWhatToUseInstead() throws IOException {
+    void missingCommandSaysWhatToUseInstead() throws Exception {
         var error = text("BGSAVE");
         assertTrue(error.startsWith("-ERR unknown command 'BGSAVE'") && error.contains("bell backup"), error);
     }

@@ -1,5 +1,7 @@
 package org.bellwether.server.resp.collections;
 
+import java.nio.file.Files;
+import java.util.concurrent.Callable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -15,8 +17,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.server.resp.FakeNode;
+import org.bellwether.server.resp.RealNode;
 import org.bellwether.server.resp.RealRedis;
 import org.bellwether.server.resp.RespClient;
 import org.bellwether.server.resp.collections.DocumentedCommand.Parameter;
@@ -53,6 +55,9 @@ abstract class CollectionDifferential {
             "PERSIST %s", "SET k3 text", "GET %s", "MGET %s k2", "DBSIZE");
 
     /// Clients of Redis and of the node, for further tests of the subclass.
+    /// Whether the test compares Redis 8.8 with a real node under the newest rules. Otherwise it compares
+    /// Redis 7.0 with commands as version 4 of the rules performs them.
+    boolean isRecent;
     RespClient theirs;
     RespClient ours;
     RandomGenerator random = new SplittableRandom(SEED);
@@ -102,14 +107,6 @@ abstract class CollectionDifferential {
         return false;
     }
 
-    String program() {
-        return "redis-server";
-    }
-
-    int rulesVersion() {
-        return RulesVersion.NEWEST;
-    }
-
     // Tools for subclasses.
 
     <T> T oneOf(List<T> choices) {
@@ -154,12 +151,14 @@ abstract class CollectionDifferential {
 
     @BeforeAll
     void start(@TempDir Path dir) throws Exception {
-        var redis = open(new RealRedis(dir, program()));
-        var node = open(FakeNode.withRealClock(rulesVersion()));
+        var redis = open(new RealRedis(dir, isRecent ? RealRedis.version8() : "redis-server"));
+        Callable<RespClient> node = isRecent
+                ? open(new RealNode(Files.createDirectory(dir.resolve("node"))))::connect
+                : open(FakeNode.withRealClock())::connect;
         theirs = open(redis.connect());
-        ours = open(node.connect());
+        ours = open(node.call());
         theirEvents = open(redis.connect());
-        ourEvents = open(node.connect());
+        ourEvents = open(node.call());
         for (var listener : List.of(theirEvents, ourEvents)) {
             listener.say("CONFIG SET notify-keyspace-events EA");
             listener.say("PSUBSCRIBE *");
@@ -240,13 +239,14 @@ abstract class CollectionDifferential {
         if ("-ERR the key is empty".equals(ourReply)) return null;
         var theirReply = ask(theirs, request);
         said.add(String.join(" ", request) + "  =>  " + theirReply);
-        if (!theirReply.equals(ourReply) && !areAlike(request, theirReply, ourReply))
+        if (!theirReply.equals(ourReply) && !areAlike(request, theirReply, ourReply)
+ && !(isRecent && ReleasedReplies.explain(request, theirReply, ourReply)))
             return difference(theirReply, ourReply);
         if (!(theirReply instanceof String error && error.matches("-[A-Z].*")))
             noteSuccess(request);
         var theirNews = events(theirs, theirEvents);
         var ourNews = events(ours, ourEvents);
-        return theirNews.equals(ourNews) ? null : difference(theirNews, ourNews);
+        return theirNews.equals(ourNews) || isRecent && sorted(theirNews, 1).equals(sorted(ourNews, 1)) ? null : difference(theirNews, ourNews);
     }
 
     /// Sends a request that could block inside a transaction, where it does not.

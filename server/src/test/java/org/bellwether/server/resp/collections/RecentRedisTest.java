@@ -1,45 +1,59 @@
 package org.bellwether.server.resp.collections;
 
-import org.bellwether.server.resp.collections.DocumentedCommand.Parameter;
-import java.util.List;
-import java.util.Set;
-import org.bellwether.request.RulesVersion;
-import org.bellwether.server.resp.RealRedis;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.api.condition.EnabledIf;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Tag;
+import java.util.List;
+import org.bellwether.server.resp.collections.DocumentedCommand.Parameter;
+import org.junit.jupiter.api.Named;
 
-/// Compares the commands and options that are newer than Redis 7.0 with Redis 8.8.
+/// Runs the random conversations of the differential tests with Redis 8.8, which adds its newer commands
+/// and options to them.
 @Tag("long")
+@Timeout(600)
 @EnabledIf(value = "org.bellwether.server.resp.RealRedis#hasVersion8",
         disabledReason = "BELLWETHER_REDIS_8 does not name a redis-server 8.8")
 class RecentRedisTest {
-    @Nested
-    class Streams extends StreamDifferentialTest {
-        @Override
-        String program() {
-            return RealRedis.version8();
-        }
+    static List<Named<CollectionDifferential>> families() {
+        return List.of(Named.of("strings", new Strings()), Named.of("streams", new Streams()),
+                Named.of("hashes", new Hashes()), Named.of("lists", new ListDifferentialTest()),
+                Named.of("bitmaps", new BitmapDifferentialTest()),
+                Named.of("sorted sets", new SortedSetDifferentialTest()));
+    }
 
-        @Override
-        int rulesVersion() {
-            return RulesVersion.NEWEST;
+    @ParameterizedTest
+    @MethodSource("families")
+    void everyCommandAndOptionRepliesAsInRedis(CollectionDifferential family, @TempDir Path dir)
+            throws Exception {
+        family.isRecent = true;
+        try {
+            family.start(dir);
+            family.everyCommandAndOptionRepliesAsInRedis();
+        } finally {
+            family.stop();
         }
+    }
 
+    private static final class Streams extends StreamDifferentialTest {
         @Override
         boolean includes(DocumentedCommand command) {
             return super.includes(command) && !command.name().equals("xidmprecord");
         }
+    }
 
+    /// Small sets of texts have another order than in Redis 7.0.
+    private static final class Hashes extends HashAndSetDifferentialTest {
         @Override
-        Set<String> newerFields() {
-            return Set.of("idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked", "iids-added",
-                    "iids-duplicates", "nacked-count");
+        boolean includes(DocumentedCommand command) {
+            return command.group().equals("hash") && !command.name().matches("h.*(expire|ttl|etex).*");
         }
     }
 
-    @Nested
-    class Strings extends StringDifferentialTest {
+    private static final class Strings extends StringDifferentialTest {
         @Override
         boolean includes(DocumentedCommand command) {
             return List.of("increx", "digest", "msetex", "delex", "substr").contains(command.name());
@@ -52,38 +66,13 @@ class RecentRedisTest {
 
         @Override
         String value(String command, Parameter parameter) {
-            if (parameter.name().endsWith("digest")) return oneOf(List.of("9555e8555c62dcfd", "9555e8555c62dcfe", "x"));
+            if (parameter.name().endsWith("digest"))
+                return oneOf(List.of("9555e8555c62dcfd", "9555e8555c62dcfe", "x"));
             if (parameter.name().contains("seconds")) return oneOf(List.of("0", "9000000000000"));
-            return parameter.type().equals("double") ? oneOf(List.of("0", "1.5", "-2", "inf")) : super.value(command, parameter);
-        }
-
-        @Override
-        String program() {
-            return RealRedis.version8();
-        }
-    }
-
-    @Nested
-    class Bitmaps extends BitmapDifferentialTest {
-        @Override
-        String program() {
-            return RealRedis.version8();
-        }
-    }
-
-    @Nested
-    class SortedSets extends SortedSetDifferentialTest {
-        @Override
-        String program() {
-            return RealRedis.version8();
-        }
-    }
-
-    @Nested
-    class HashesAndSets extends HashAndSetDifferentialTest {
-        @Override
-        String program() {
-            return RealRedis.version8();
+            if (parameter.name().endsWith("bound")) return Integer.toString(random.nextInt(-3, 9));
+            return parameter.type().equals("double")
+                    ? oneOf(List.of("0", "1.5", "-2", "inf"))
+                    : super.value(command, parameter);
         }
     }
 }

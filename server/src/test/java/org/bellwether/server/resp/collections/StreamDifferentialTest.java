@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
-import org.bellwether.request.RulesVersion;
 import org.bellwether.server.resp.collections.DocumentedCommand.Parameter;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -127,15 +126,12 @@ class StreamDifferentialTest extends CollectionDifferential {
         return true;
     }
 
-    /// Groups count as in Redis 7.0 under version 4 of the rules. [RecentRedisTest] compares the newest.
-    @Override
-    int rulesVersion() {
-        return RulesVersion.V4;
-    }
-
     /// Returns the fields of `XINFO` that one side lacks, or that it has corrected.
-    Set<String> newerFields() {
-        return Set.of("inactive", "active-time", "lag");
+    private Set<String> newerFields() {
+        return isRecent
+                ? Set.of("idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked", "iids-added",
+                        "iids-duplicates", "nacked-count")
+                : Set.of("inactive", "active-time", "lag");
     }
 
     private List<?> withoutNewerFields(List<?> reply) {
