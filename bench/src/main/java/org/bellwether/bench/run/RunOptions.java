@@ -25,8 +25,8 @@ record RunOptions(Path home, @Nullable Path against, Set<Part> parts, int rounds
             bench/run [--against CHECKOUT] [--only redis,http,size,distance,failover,start]
                       [--rounds 3] [--seconds 2] [--keys 10000000] [--dir DIR] [--out DIR]
 
-            Measures this checkout beside the peers on the PATH, in about half an hour. A whole run
-            writes bench/RESULTS.md and its charts; a run with --only writes to bench/target.
+            Builds this checkout and measures it beside the peers on the PATH, in about half an hour. A whole
+            run writes bench/RESULTS.md and its charts; a run with --only writes to bench/target.
             It needs Linux, redis-server and redis-benchmark. Optional: valkey-server, kvrocks, etcd,
             wrk, and node with npm for BullMQ.""";
 
