@@ -23,7 +23,6 @@ import org.bellwether.api.Versioned;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.AppliedKeyspace;
 import org.bellwether.machine.keyspace.Catalog;
-import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ViewKeyspace;
 import org.bellwether.machine.scope.CommandScope;
@@ -243,8 +242,7 @@ public final class Machine implements ChangeFeed {
     }
 
     private DryRun dryRunAt(Stamp now) {
-        var keyspace = new ChangedKeyspace(storage, applied.catalog(), 0, now,
-                new ChangeNotifier(false, now));
+        var keyspace = ChangedKeyspace.forDryRun(storage, applied.catalog(), now);
         return new DryRun(keyspace, calls, limits, keyLimits(), heldBytesLeft(), usedKeys);
     }
 

@@ -75,8 +75,9 @@ final class Broadcast implements NodeLinks {
 
     @Override
     public boolean send(NodeId to, byte[] notice) {
+        // The half on top keeps room for notices on a link that published messages fill.
         boolean fits = notice.length <= NOTICE_BYTES_MAX
-                && transport.bytesWaiting(to) + notice.length <= limits.peerMessagesBytesMax();
+                && transport.bytesWaiting(to) + notice.length <= limits.peerMessagesBytesMax() * 3L / 2;
         if (!fits || context.core() == null || !transport.isLinked(to)) return false;
         context.send(to, new PeerMessage.Notice(notice));
         return true;

@@ -83,7 +83,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "served by lease after|is not linearizable",
                         cores(BuggyCore::forgetsLeasePromise)),
 
-                new PlantedBug("lost acknowledged entries are ignored", 45, "no progress",
+                new PlantedBug("lost acknowledged entries are ignored", 2, "no progress",
                         cores(BuggyCore::ignoresLostEntries)),
 
                 new PlantedBug("replies to repeated requests are ignored", 13,

@@ -1,13 +1,12 @@
 package org.bellwether.cli.membership;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bellwether.api.Setting;
-import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.client.ServerProblem;
@@ -40,15 +39,15 @@ public final class SettingsCommand implements Runnable {
     @Override
     public void run() {
         var named = new ArrayList<Setting>();
-        var query = new StringJoiner("&", PATH + "?", "");
+        var values = new LinkedHashMap<String, String>();
         for (int i = 0; i < words.size(); i += 2) {
             named.add(settingOf(words.get(i)));
             if (i + 1 < words.size())
-                query.add(named.getLast().word() + "=" + NodeClient.escape(words.get(i + 1)));
+                values.put(named.getLast().word(), words.get(i + 1));
             else if (i > 0) throw new Failure(Exit.USAGE, named.getLast().word() + " has no value");
         }
         var answer = nodes.client()
-                .ask(words.size() > 1 ? Call.of("PUT", query.toString()) : Call.get(PATH));
+                .ask(values.isEmpty() ? Call.get(PATH) : Call.json("PUT", PATH, values));
         if (answer.status() != 200) throw ServerProblem.failure(answer);
         print(NodeJson.object(answer), named.isEmpty() ? List.of(Setting.values()) : named);
     }

@@ -68,6 +68,12 @@ public final class ChangedKeyspace implements Keyspace {
                 storage.metadata().version());
     }
 
+    /// Returns keys whose changes are dropped, under the rules that are in effect.
+    public static ChangedKeyspace forDryRun(RowReader storage, Catalog catalog, Stamp now) {
+        return new ChangedKeyspace(storage, catalog, 0, new ChangeNotifier(false, now), now,
+                storage.metadata().version());
+    }
+
     private ChangedKeyspace(RowReader storage, Catalog catalog, int expectedRows,
             ChangeNotifier notifier, Stamp now, int rulesVersion) {
         this.rows = new ChangedRows(storage, catalog, expectedRows);

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.bellwether.machine.call.Growth;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.machine.scope.StagedDatabase;
@@ -65,7 +64,6 @@ public final class BitmapCommands {
                 BITMAP.command("bitop", -4, WRITE, DENYOOM).key(2, OW, UPDATE)
                         .keyRange(3, -1, RO, ACCESS).linearIn("bytes of all strings")
                         .handledBy(RulesVersion.V4, BitmapCommands::combine)
-                        .optionSince(RulesVersion.V5, arguments -> Stream.of("diff", "diff1", "andor", "one").anyMatch(word -> arguments.is(1, word)))
                         .since("2.6.0", "Combines strings bit by bit, and stores the result."),
                 BITMAP.command("bitcount", -2, READONLY).key(RO, ACCESS).linearIn("bytes")
                         .handledBy(RulesVersion.V4, BitRanges::count)
@@ -153,7 +151,9 @@ public final class BitmapCommands {
 
     private static Operator operator(Invocation call) {
         for (var operator : Operator.values())
-            if (call.is(1, operator.name().toLowerCase(Locale.ROOT))) return operator;
+            if (call.is(1, operator.name().toLowerCase(Locale.ROOT))
+                    && (operator.compareTo(Operator.NOT) <= 0 || call.hasNewRules()))
+                return operator;
         throw CommandError.syntax();
     }
 

@@ -51,6 +51,17 @@ public final class Invocation extends CommandScope implements Arguments {
         return arguments.raw(index);
     }
 
+    /// Whether the rules are those of version 5 or later. Under version 4 each node performs the
+    /// call, so it must do exactly what it did in that release, even in a read.
+    public boolean hasNewRules() {
+        return rulesVersion() >= RulesVersion.V5;
+    }
+
+    /// Like [#is], for an option that version 4 of the rules does not know.
+    public boolean isNewOption(int index, String word) {
+        return is(index, word) && hasNewRules();
+    }
+
     /// Returns an argument that names a key.
     public Bytes key(int index) {
         return arguments.bytes(index);
@@ -60,7 +71,7 @@ public final class Invocation extends CommandScope implements Arguments {
     ///
     /// @throws RefusalException if no argument could be this long
     public void checkElement(byte[] element) {
-        var tooLong = rulesVersion() >= RulesVersion.V5
+        var tooLong = hasNewRules()
                 ? Limits.checkString(element.length)
                 : limits().checkValue(element.length);
         if (tooLong != null) throw new RefusalException(tooLong);

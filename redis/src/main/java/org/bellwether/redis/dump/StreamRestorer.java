@@ -23,7 +23,6 @@ import org.bellwether.redis.stream.StreamContent.Entry;
 import org.bellwether.redis.stream.StreamContent.Group;
 import org.bellwether.redis.stream.StreamContent.Pending;
 import org.bellwether.redis.stream.StreamId;
-import org.bellwether.request.RulesVersion;
 
 /// Reads one stream in the format that [StreamDumper] describes, or in that of Redis 5 or 7.2.
 final class StreamRestorer {
@@ -107,7 +106,7 @@ final class StreamRestorer {
     /// in a payload, so they may take far more memory than it.
     private void checkSize(List<byte[]> fields) {
         long bytes = StreamDumper.bytesOf(fields);
-        int bytesMax = call.rulesVersion() >= RulesVersion.V5
+        int bytesMax = call.hasNewRules()
                 ? Limits.WRITE_BYTES_MAX
                 : call.limits().batchBytesMax();
         if (bytes > bytesMax)

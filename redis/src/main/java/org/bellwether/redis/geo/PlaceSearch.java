@@ -10,7 +10,6 @@ import org.bellwether.redis.zset.RankRange;
 import org.bellwether.redis.zset.ScoredMember;
 import org.bellwether.redis.zset.SortedSetCommands;
 import org.bellwether.redis.zset.StoredSortedSet;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// One run of `GEOSEARCH`, `GEOSEARCHSTORE` or a `GEORADIUS` command.
@@ -137,8 +136,7 @@ final class PlaceSearch {
         }
         if (!isGeoSearch) throw CommandError.syntax();
         if (polygon != null) throw CommandError.syntax();
-        if (call.is(at, "bypolygon") && left >= 1 && area == null && center == null && !isAroundMember
-                && (!call.writes() || call.rulesVersion() >= RulesVersion.V5)) {
+        if (call.isNewOption(at, "bypolygon") && left >= 1 && area == null && center == null && !isAroundMember) {
             polygon = Polygon.parse(call, at + 1);
             center = polygon.middle();
             area = polygon.circle();

@@ -7,7 +7,6 @@ import org.bellwether.machine.tree.TreeCursor;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.request.RulesVersion;
 
 /// The commands that walk through a list to find an element by its value.
 final class ListSearches {
@@ -76,7 +75,7 @@ final class ListSearches {
         }
         long wanted = count == 0 || count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
         var start = count < 0 ? ListEnd.RIGHT : ListEnd.LEFT;
-        long removed = call.rulesVersion() >= RulesVersion.V5
+        long removed = call.hasNewRules()
                 ? removeWithNotes(call, list, start, wanted)
                 : searchAndRemove(call, list, start, wanted);
         if (removed > 0) call.keys().announce(call.key(1), "lrem");

@@ -117,9 +117,12 @@ final class ConsumerGroup {
     /// Returns the number of entries that are not delivered yet; null if it is unknown.
     @Nullable
     Long lag() {
-        if (stream.length() == 0) return 0L;
-        var first = stream.firstEntryId();
-        if (first.isAfter(lastId) && first.isAfter(stream.maxDeletedId())) return stream.length();
+        if (stream.entriesAdded() == 0) return 0L;
+        if (stream.hasNewRules()) {
+            if (stream.length() == 0) return 0L;
+            var first = stream.firstEntryId();
+            if (first.isAfter(lastId) && first.isAfter(stream.maxDeletedId())) return stream.length();
+        }
         long read = entriesRead != StoredStream.UNKNOWN && !stream.hasGapFrom(lastId)
                 ? entriesRead
                 : stream.addedThrough(lastId);

@@ -2,7 +2,7 @@ package org.bellwether.redis.stream;
 
 import java.util.List;
 import java.util.Locale;
-import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.command.Invocation;
 import org.jspecify.annotations.Nullable;
 
 /// What the removal of an entry does to the groups in which it is pending, or not delivered yet.
@@ -15,9 +15,9 @@ enum GroupReferences {
     ACKED;
 
     /// Returns null if the argument is none of the words.
-    static @Nullable GroupReferences at(Arguments arguments, int index) {
+    static @Nullable GroupReferences at(Invocation call, int index) {
         for (var each : values())
-            if (arguments.is(index, each.name().toLowerCase(Locale.ROOT))) return each;
+            if (call.isNewOption(index, each.name().toLowerCase(Locale.ROOT))) return each;
         return null;
     }
 

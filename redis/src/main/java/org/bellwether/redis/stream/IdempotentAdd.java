@@ -30,7 +30,7 @@ final class IdempotentAdd {
 
     /// Like [Trimming#parse].
     int parse(int index) {
-        int values = call.is(index, "idmp") ? 2 : call.is(index, "idmpauto") ? 1 : 0;
+        int values = call.isNewOption(index, "idmp") ? 2 : call.isNewOption(index, "idmpauto") ? 1 : 0;
         if (values == 0 || index + values >= call.count()) return index;
         if (optionAt != 0)
             throw new CommandError("ERR syntax error, IDMP/IDMPAUTO specified multiple times");

@@ -34,7 +34,6 @@ public final class StreamCommands {
                 STREAM.command("xadd", -5, WRITE, DENYOOM, FAST).key(RW, UPDATE)
                         .tips("nondeterministic_output").linearIn("entries trimmed").bounded()
                         .handledBy(RulesVersion.V4, StreamCommands::xadd)
-                        .optionSince(RulesVersion.V5, Trimming::hasNewerOption)
                         .since("5.0.0", "Appends an entry, and can trim the stream."),
                 STREAM.command("xcfgset", -2, WRITE, FAST).key(RW, UPDATE).bounded()
                         .handledBy(RulesVersion.V5, IdempotentAdd::configure)
@@ -59,7 +58,6 @@ public final class StreamCommands {
                 STREAM.command("xtrim", -4, WRITE).key(RW, DELETE)
                         .tips("nondeterministic_output").linearIn("entries removed").bounded()
                         .handledBy(RulesVersion.V4, StreamCommands::xtrim)
-                        .optionSince(RulesVersion.V5, Trimming::hasNewerOption)
                         .since("5.0.0", "Removes the oldest entries."),
                 STREAM.command("xread", -4, READONLY, BLOCKING).streamKeys(1, RO, ACCESS)
                         .cost(RANGE).waits(WaitForm.STREAM_READ, ValueType.STREAM)
@@ -69,7 +67,6 @@ public final class StreamCommands {
                         .cost(RANGE).waits(WaitForm.GROUP_READ, ValueType.STREAM)
                         .keyUse((_, flagged) -> KeyUse.updating(flagged.read()))
                         .handledBy(RulesVersion.V4, call -> StreamReading.perform(call, true))
-                        .optionSince(RulesVersion.V5, StreamReading::claims)
                         .since("5.0.0", "Like XREAD, for a consumer of a group."));
     }
 

@@ -58,9 +58,10 @@ public final class StreamInfoCommands {
         var consumers = group.consumers();
         reply.array(consumers.size());
         for (var consumer : consumers) {
-            beginMap(4, consumer.name());
+            beginMap(call.hasNewRules() ? 4 : 3, consumer.name());
             field("pending", group.pendingOf(consumer).size());
             field("idle", Math.max(0, call.nowMillis() - consumer.seenMillis()));
+            if (!call.hasNewRules()) continue;
             field("inactive", consumer.activeMillis() < 0
  ? -1
  : Math.max(0, call.nowMillis() - consumer.activeMillis()));
@@ -114,9 +115,9 @@ public final class StreamInfoCommands {
             reply.bulkString("consumers");
             reply.array(consumers.size());
             for (var consumer : consumers) {
-                beginMap(5, consumer.name());
+                beginMap(call.hasNewRules() ? 5 : 4, consumer.name());
                 field("seen-time", consumer.seenMillis());
-                field("active-time", consumer.activeMillis());
+                if (call.hasNewRules()) field("active-time", consumer.activeMillis());
                 pending(group, consumer, countMax);
             }
         }

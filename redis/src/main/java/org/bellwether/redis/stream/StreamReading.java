@@ -9,7 +9,6 @@ import org.bellwether.redis.stream.ConsumerGroup.Delivery;
 import org.bellwether.redis.stream.StreamKeys.Span;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// One run of `XREAD` or `XREADGROUP`. If it would wait, it changes nothing.
@@ -40,11 +39,6 @@ final class StreamReading {
         var reading = new StreamReading(call, isForGroup);
         reading.parseOptions();
         reading.read();
-    }
-
-    /// Whether `XREADGROUP` has the option `CLAIM`.
-    static boolean claims(Arguments arguments) {
-        return optionAt(arguments, "claim") > 0;
     }
 
     /// Returns the position of an option; 0 if it is not there.
@@ -84,7 +78,7 @@ final class StreamReading {
                 requireGroupCommand("GROUP");
                 groupAt = i + 1;
                 i += 2;
-            } else if (call.is(i, "claim") && left > 0) {
+            } else if (call.isNewOption(i, "claim") && left > 0) {
                 requireGroupCommand("CLAIM");
                 claimIdleMillis = call.integer(++i, Long.MIN_VALUE, Long.MAX_VALUE,
                         "ERR min-idle-time is not an integer or out of range");
@@ -122,7 +116,7 @@ final class StreamReading {
         for (var source : sources) {
             if (isForGroup ? readForGroup(source) : readAfter(source)) found++;
         }
-        if (isForGroup && !hasDelivered && call.rulesVersion() >= RulesVersion.V5) call.keepContents();
+        if (isForGroup && !hasDelivered && call.hasNewRules()) call.keepContents();
         if (found == 0) {
             if (!blocks) reply.nullArray();
         } else if (reply.isResp3()) {
@@ -144,7 +138,7 @@ final class StreamReading {
 
     /// Returns the ID after which to read; null for `$`, which no entry follows yet.
     private @Nullable StreamId position(int index, @Nullable StoredStream stream) {
-        if (call.is(index, "+")) {
+        if (call.isNewOption(index, "+")) {
             if (!isForGroup) return stream == null ? null : stream.lastEntryId().previous();
             throw new CommandError("ERR The + ID is meaningless in the context of XREADGROUP: you"
                     + " want to read the history of this consumer by specifying a proper ID, or"

@@ -43,7 +43,7 @@ public final class StreamWaits {
 
     /// Whether an `XREADGROUP` also takes the entries that have been pending for long.
     public static boolean claims(Arguments read) {
-        return StreamReading.claims(read);
+        return StreamReading.optionAt(read, "claim") > 0;
     }
 
     /// Returns a blocking `XREADGROUP` with another timeout.

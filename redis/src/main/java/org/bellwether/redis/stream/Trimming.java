@@ -2,7 +2,6 @@ package org.bellwether.redis.stream;
 
 import java.util.List;
 import org.bellwether.redis.command.Invocation;
-import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
@@ -54,22 +53,6 @@ final class Trimming {
             idMin = StreamArguments.id(call, at);
         }
         return at + 1;
-    }
-
-    /// Whether an option of Redis 8 stands before the ID of `XADD`, or in `XTRIM`.
-    static boolean hasNewerOption(Arguments arguments) {
-        for (int i = 2; i < arguments.count(); i++) {
-            if (GroupReferences.at(arguments, i) != null || arguments.is(i, "idmp")
-                    || arguments.is(i, "idmpauto"))
-                return true;
-            if (arguments.is(i, "maxlen") || arguments.is(i, "minid") || arguments.is(i, "limit")) {
-                i++;
-                if (i < arguments.count() && (arguments.is(i, "~") || arguments.is(i, "="))) i++;
-            } else if (!arguments.is(i, "nomkstream")) {
-                return false;
-            }
-        }
-        return false;
     }
 
     /// Checks the combination of the parsed options.

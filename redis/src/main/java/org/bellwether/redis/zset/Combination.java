@@ -10,7 +10,6 @@ import org.bellwether.redis.collection.Doubles;
 import org.bellwether.redis.command.Handler;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.toolkit.CommandError;
-import org.bellwether.request.RulesVersion;
 
 /// One run of `ZUNION`, `ZINTER`, `ZDIFF`, their `STORE` forms, or `ZINTERCARD`.
 final class Combination {
@@ -133,7 +132,7 @@ final class Combination {
         if (call.is(at, "sum")) return Aggregate.SUM;
         if (call.is(at, "min")) return Aggregate.MIN;
         if (call.is(at, "max")) return Aggregate.MAX;
-        if (call.is(at, "count") && (!call.writes() || call.rulesVersion() >= RulesVersion.V5))
+        if (call.isNewOption(at, "count"))
             return Aggregate.COUNT;
         throw CommandError.syntax();
     }

@@ -3,6 +3,7 @@ package org.bellwether.server.security;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -50,6 +51,12 @@ public final class Access {
     /// See [AclRules#commandRules].
     public List<CommandRule> commandRules() {
         return acl.commandRules();
+    }
+
+    /// Whether the last of the [rules for commands][#commandRules] with one of these words allows.
+    public boolean hasRuleFor(Set<String> words) {
+        var rule = CommandRule.last(commandRules(), words);
+        return rule != null && rule.allows();
     }
 
     /// Returns what the user may do once it has logged in.

@@ -1,6 +1,9 @@
 package org.bellwether.server.security;
 
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// A rule of `ACL SETUSER` about commands.
 ///
@@ -18,5 +21,12 @@ public record CommandRule(boolean allows, String word) {
     @Override
     public String toString() {
         return (allows ? "+" : "-") + word;
+    }
+
+    /// Returns the last rule with one of these words; null if there is none.
+    public static @Nullable CommandRule last(List<CommandRule> rules, Set<String> words) {
+        for (var rule : rules.reversed())
+            if (words.contains(rule.word)) return rule;
+        return null;
     }
 }

@@ -150,6 +150,8 @@ class AclTest extends FakeNodeFixture {
             %R~* +config|get +type; config get port, type k; config set timeout 0, get k
             ~* +@string -@slow +set; get k, set k 1, incr n; mset k 1, hget k f
             ~* +@all -client +client|id -multi; client id, get k; client list, client getname, multi
+            ~* +@all -@dangerous -del; get k, script exists x; script flush, function flush, del k
+            ~* +@connection +get; get k, client id; client kill id 1, client pause 1
             ~celery ~*:jobs &room-? +@all; get celery, set a:jobs 1, publish room-1 m; get celery2, get jobs, publish room-10 m, dbsize
             """)
     void rulesOfRedisDecide(String rules, String allowed, String refused) throws Exception {
@@ -161,6 +163,17 @@ class AclTest extends FakeNodeFixture {
         var before = stored("anne");
         set("anne reset " + listed("anne"));
         assertEquals(before, stored("anne"));
+    }
+
+    @Test
+    void userThatMayOnlyPublishHearsOnlySentinel() throws Exception {
+        node.store(store -> store.claimsVersion5 = true);
+        try (var anne = userWith("&* +publish")) {
+            anne.say("PSUBSCRIBE *");
+            client.say("PUBLISH secrets x");
+            client.say("PUBLISH +sdown x");
+            assertEquals(List.of("pmessage", "*", "+sdown", "x"), anne.read());
+        }
     }
 
     @Test
@@ -280,8 +293,8 @@ class AclTest extends FakeNodeFixture {
             requests.addAll(CommandRightsTest
                     .split(Objects.requireNonNull(CommandRightsTest.REQUESTS.get(needed))));
         }
-        // Redis 7.0 lacks the first three. `GETEX` without an option only reads here, and `WATCH` needs no category.
-        requests.removeIf(each -> each.matches("delex.*|delifeq.*|.*ifeq.*|getex k|watch.*"));
+        // Redis 7.0 lacks the first six. `GETEX` without an option only reads here, and `WATCH` needs no category.
+        requests.removeIf(each -> each.matches("delex.*|delifeq.*|.*ifeq.*|msetex.*|digest.*|increx.*|getex k|watch.*"));
         return requests;
     }
 

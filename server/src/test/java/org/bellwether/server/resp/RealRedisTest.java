@@ -74,13 +74,16 @@ class RealRedisTest {
         int compared = 0;
         for (var command : CommandTableTest.everything()) {
             var name = command.name();
-            if (NOT_IN_REDIS_7_0.contains(name) || name.startsWith("sentinel|")) continue;
+            // With one shard, a sharded channel needs no slot.
+            if (NOT_IN_REDIS_7_0.contains(name)
+                    || name.matches("sentinel\\|.*|s(publish|subscribe|unsubscribe)"))
+                continue;
             var theirs = withOurSubcommands(say("COMMAND", "INFO", name), command);
             var ours = withOurSubcommands(CommandCommandTest.read(true, "COMMAND INFO " + name),
                     command);
             if (WITHOUT_NOTES.contains(name))
                 theirs = theirs.replaceAll("notes, .*?, flags", "flags");
-            if (name.matches(NOT_IN_SCRIPTS_OF_7_0)) theirs = theirs.replace(", noscript", "");
+            if (name.matches(NOT_IN_SCRIPTS_OF_7_0)) theirs = theirs.replace(", +noscript", "");
             // `WITHSCORE` is newer than Redis 7.0.
             if (name.matches("z(rev)?rank")) theirs = theirs.replaceFirst("rank, 3,", "rank, -3,");
             assertEquals(theirs, ours, name);

@@ -31,6 +31,14 @@ class StatisticsTest extends CommandFixture {
     }
 
     @Test
+    void queuedCommandsCountWhenTheyRun() throws Exception {
+        for (var request : List.of("MULTI", "SET k v", "DISCARD", "MULTI", "GET k", "EXEC"))
+            client.say(request);
+        var info = text("INFO commandstats");
+        assertTrue(info.contains("cmdstat_get:calls=1,") && !info.contains("cmdstat_set"), info);
+    }
+
+    @Test
     void percentilesAreAtMostAnEighthTooHigh() {
         var random = new SplittableRandom(1);
         for (int i = 0; i < 1_000; i++) {

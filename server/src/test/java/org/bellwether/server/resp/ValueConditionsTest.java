@@ -73,7 +73,7 @@ class ValueConditionsTest extends FakeNodeFixture {
         client.say("SET a 1");
         for (var options : List.of("NX IFEQ 1", "IFEQ 1 NX", "XX IFEQ 1", "IFEQ 1 XX", "NX IFNE 1",
                 "IFNE 2 XX", "IFEQ 1 IFNE 2", "IFNE 2 IFEQ 1", "IFEQ 1 IFEQ 2", "IFEQ", "IFNE",
-                "GET IFEQ", "IFEQ 1 2", "IFDEQ 1", "KEEPTTL EX 5 IFEQ 1")) {
+                "GET IFEQ", "IFEQ 1 2", "IFDEQ", "KEEPTTL EX 5 IFEQ 1")) {
             expect("-ERR syntax error", "SET a 2 " + options);
         }
         expect("-ERR invalid expire time in 'set' command", "SET a 2 IFEQ 0 EX 0");
@@ -116,7 +116,7 @@ class ValueConditionsTest extends FakeNodeFixture {
         for (var line : List.of("DELEX a IFEQ", "DELEX a IFEQ 1 2", "DELEX a IFEQ 1 IFNE 2"))
             expect("-ERR wrong number of arguments for 'delex' command", line);
         expect("-ERR wrong number of arguments for 'delifeq' command", "DELIFEQ a");
-        expect("-ERR Invalid condition. Use IFEQ or IFNE", "DELEX a NX 1");
+        expect("-ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE", "DELEX a NX 1");
     }
 
     /// Each command sees the changes of the earlier ones, also between `MULTI` and `EXEC`.

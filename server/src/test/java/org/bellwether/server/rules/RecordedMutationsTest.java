@@ -1,5 +1,6 @@
 package org.bellwether.server.rules;
 
+import java.util.regex.Pattern;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.Test;
 /// A leader executes every command of the recorded log of version 4, and a replica replays its
 /// mutations. [#main] records those as the log of version 5.
 class RecordedMutationsTest {
+    /// Version 5 follows Redis 7.4 in these; the differential tests compare them.
+    private static final Pattern CORRECTED = Pattern.compile("(?i)XREADGROUP|XINFO|CLAIM|NOVALUES");
     /// Entries that the leader has executed and not applied.
     private static final int LAYERS = 3;
     private static final WriteLimits LIMITS = new WriteLimits(
@@ -89,7 +92,9 @@ class RecordedMutationsTest {
         }
         append(recorded.source(), entry);
         // Version 5 has other limits.
-        if (asBefore.toString().contains("over the limit")) return;
+        if (asBefore.toString().contains("over the limit")
+                || CORRECTED.matcher(recorded.source()).find())
+            return;
         assertEquals(asBefore.stream().map(StableText::of).toList(),
                 outcomes.stream().map(StableText::of).toList(), recorded.source());
         comparedOutcomes++;

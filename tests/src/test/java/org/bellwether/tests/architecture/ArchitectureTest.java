@@ -46,6 +46,7 @@ class ArchitectureTest {
 
     private static final String JDK = "java..";
     private static final String SLF4J = "org.slf4j..";
+    private static final String HASH4J = "com.dynatrace.hash4j..";
     private static final String NETTY = "io.netty..";
     /// Passwords, certificates and TLS of the JDK.
     private static final String JDK_SECURITY = "javax..";
@@ -91,13 +92,13 @@ class ArchitectureTest {
             redisPart("redis.command"),
             redisPart("redis.collection").uses("redis.command", "redis.glob"),
             family("redis.key"),
-            family("redis.string").uses("redis.key"),
+            family("redis.string").uses("redis.key").outside(HASH4J),
             family("redis.hash"),
             family("redis.list"),
             family("redis.set"),
             family("redis.zset").uses("redis.set"),
             family("redis.geo").uses("redis.zset"),
-            family("redis.stream"),
+            family("redis.stream").outside(HASH4J),
             family("redis.bits"),
             family("redis.hyperloglog"),
             family("redis.sort").uses("redis.hash", "redis.list", "redis.set", "redis.zset"),
@@ -111,7 +112,7 @@ class ArchitectureTest {
             module("node.config").uses("node.loop", "machine.tree", "log", "raft", "api")
                     .outside(JDK),
             module("node.context")
-                    .uses("node.loop", "transport", "machine", "storage", "raft", "api")
+                    .uses("node.loop", "transport", "machine", "machine.keyspace", "storage", "raft", "api")
                     .outside(JDK),
             module("node.requests")
                     .uses("machine.call", "request", "node.loop", "transport", "machine",
@@ -161,7 +162,7 @@ class ArchitectureTest {
             module("server.connections").uses("request", "api").outside(JDK, "com.sun.management",
                     "jdk.net",
                     SLF4J, NETTY),
-            module("server.security").uses("request", "fields", "disk", "api").outside(JDK,
+            module("server.security").uses("redis.glob", "request", "fields", "disk", "api").outside(JDK,
                     JDK_SECURITY,
                     SLF4J,
                     "io.avaje.."),
@@ -181,9 +182,11 @@ class ArchitectureTest {
                             "server.security", "server.tls", "api")
                     .outside(JDK, NETTY),
             respPart("server.resp.protocol").outside(NETTY),
-            respPart("server.resp.pubsub").uses("server.resp.protocol", "server.security"),
-            respPart("server.resp.rights").uses("server.resp.pubsub", "server.security"),
-            respPart("server.resp.connection")
+            respPart("server.resp.statistics"),
+            respPart("server.resp.nodes").uses("fields", "server.connections").outside(SLF4J),
+            respPart("server.resp.pubsub").uses("server.resp.nodes", "server.resp.statistics", "server.resp.protocol", "server.security", "fields"),
+            respPart("server.resp.rights").uses("server.resp.statistics", "server.resp.pubsub", "server.security"),
+            respPart("server.resp.connection").uses("server.resp.nodes", "server.resp.statistics", "redis", "redis.stream")
                     .uses("server.resp.rights", "server.resp.pubsub", "server.resp.protocol",
                             "server.connections", "server.security")
                     .outside(SLF4J, NETTY),
@@ -191,18 +194,18 @@ class ArchitectureTest {
                     "redis"),
             respPart("server.resp.cluster").uses("server.resp.table", "server.resp.connection",
                     "server.resp.rights", "server.resp.pubsub", "server.resp.protocol"),
-            respPart("server.resp.scripts")
+            respPart("server.resp.scripts").uses("server.resp.statistics")
                     .uses("server.resp.table", "server.resp.connection", "server.resp.rights",
                             "server.resp.pubsub", "server.resp.protocol", "server.connections",
                             "server.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
-            respPart("server.resp.commands")
+            respPart("server.resp.commands").uses("server.resp.nodes", "server.resp.statistics", "fields")
                     .uses("server.resp.scripts", "server.resp.cluster", "server.resp.table",
                             "server.resp.connection", "server.resp.rights", "server.resp.pubsub",
                             "server.resp.protocol", "server.connections", "server.security",
                             "redis.key", "request")
                     .outside(NETTY),
-            respPart("server.resp")
+            respPart("server.resp").uses("server.resp.nodes")
                     .uses("server.resp.commands", "server.resp.scripts", "server.resp.cluster",
                             "server.resp.connection", "server.resp.pubsub", "server.resp.protocol",
                             "server.connections", "server.security", "server.tls")
@@ -212,7 +215,7 @@ class ArchitectureTest {
                     SLF4J,
                     NETTY),
             module("server.metrics")
-                    .uses("server.connections", "storage.rocksdb", "node", "api")
+                    .uses("server.resp.statistics", "server.connections", "storage.rocksdb", "node", "api")
                     .outside(JDK, SLF4J, "io.micrometer..", "io.prometheus.."),
             module("server.transport").uses("server.tls", "server.loop", "transport", "log", "api")
                     .outside(JDK, JDK_SECURITY, SLF4J, NETTY),

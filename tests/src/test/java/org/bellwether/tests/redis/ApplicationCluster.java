@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bellwether.server.config.StartException;
@@ -66,6 +67,12 @@ final class ApplicationCluster implements AutoCloseable {
         return addresses.stream().map(LoadBalancer::port).toList();
     }
 
+    /// Returns the nodes' own ports, which lead nowhere while their node is down.
+    List<String> nodePorts() {
+        return cluster.nodes().stream().map(node -> Integer.toString(cluster.resp(node).port()))
+                .toList();
+    }
+
     /// Starts a program, which runs until the cluster is closed.
     BellProcess start(List<String> command, String... args) {
         var program = BellProcess.startAs(command, args);
@@ -101,6 +108,15 @@ final class ApplicationCluster implements AutoCloseable {
         int leader = cluster.awaitLeader(cluster.nodes());
         cluster.kill(leader);
         cluster.awaitLeader(cluster.others(leader));
+    }
+
+    /// Kills each node in turn, and starts it again.
+    void restartEach(IntConsumer afterRestart) {
+        for (int node : cluster.nodes()) {
+            cluster.kill(node);
+            cluster.restart(node);
+            afterRestart.accept(node);
+        }
     }
 
     int unansweredPops() {

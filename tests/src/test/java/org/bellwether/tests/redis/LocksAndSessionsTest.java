@@ -58,7 +58,7 @@ class LocksAndSessionsTest {
 
     @Test
     void locksOfRedissonHaveOneHolderAtATime() throws Exception {
-        var program = run("RedissonLocks.java");
+        var program = run(cluster.ports(), "RedissonLocks.java");
         var clients = List.of("plain", "fair", "write").stream().flatMap(
                 kind -> cluster.ports().stream().map(port -> "held " + kind + " " + port))
                 .toList();
@@ -73,7 +73,7 @@ class LocksAndSessionsTest {
     @ParameterizedTest
     @ValueSource(strings = {"plain", "indexed"})
     void sessionsOfSpringSurvive(String repository) throws Exception {
-        var program = run("SpringSessions.java", repository);
+        var program = run(cluster.ports(), "SpringSessions.java", repository);
         var clients = cluster.ports().stream().map(port -> "saved " + port).toList();
         awaitMore(program, clients);
         cluster.killLeader();
@@ -86,12 +86,26 @@ class LocksAndSessionsTest {
             cluster.ports().forEach(port -> program.awaitLine("expired " + port));
     }
 
-    private BellProcess run(String file, String... args) throws Exception {
+    /// Spring switches the notifications on only once, at its start.
+    @Test
+    void springHearsOfExpiredSessionsAfterARestartOfEachNode() throws Exception {
+        var ports = cluster.nodePorts();
+        var program = run(ports, "SpringSessions.java", "indexed");
+        var clients = ports.stream().map(port -> "saved " + port).toList();
+        awaitMore(program, clients);
+        cluster.restartEach(_ -> awaitMore(program, clients));
+        program.type("check");
+        program.awaitLine("checked");
+        assertEquals(List.of(), lines(program, "lost"));
+        ports.forEach(port -> program.awaitLine("expired " + port));
+    }
+
+    private BellProcess run(List<String> ports, String file, String... args) throws Exception {
         var command = new ArrayList<>(List.of(BellProgram.JAVA, "-XX:TieredStopAtLevel=1", "-cp",
                 Files.readString(libraries.resolve("classpath")),
                 PROGRAMS.resolve(file).toString()));
         command.addAll(List.of(args));
-        return cluster.start(command, cluster.ports().toArray(String[]::new));
+        return cluster.start(command, ports.toArray(String[]::new));
     }
 
     private static void awaitMore(BellProcess program, List<String> beginnings) {

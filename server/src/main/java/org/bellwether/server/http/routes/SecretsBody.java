@@ -1,10 +1,6 @@
 package org.bellwether.server.http.routes;
 
-import io.avaje.json.JsonException;
-import io.avaje.json.stream.JsonStream;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.server.http.exchange.BadRequest;
 import org.bellwether.server.security.Authority;
@@ -17,12 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// @param password  of the first administrator
 /// @param authority from `bell ca create`
 record SecretsBody(@Nullable String password, @Nullable Authority authority) {
-    private static final JsonStream STREAM = JsonStream.builder().build();
-
     /// @param body may be empty
     /// @param fields those that the route takes: `password`, `authority`
     static SecretsBody parse(Bytes body, String... fields) {
-        var given = body.isEmpty() ? Map.<String, String>of() : texts(body);
+        var given = TextFields.parse(body);
         if (!List.of(fields).containsAll(given.keySet()))
             throw BadRequest.of("the body has only these fields: " + String.join(", ", fields));
         var password = given.get("password");
@@ -32,20 +26,6 @@ record SecretsBody(@Nullable String password, @Nullable Authority authority) {
             return new SecretsBody(password, authority == null ? null : Pem.authority(authority));
         } catch (IllegalArgumentException unfit) {
             throw BadRequest.of(String.valueOf(unfit.getMessage()));
-        }
-    }
-
-    private static Map<String, String> texts(Bytes body) {
-        var texts = new HashMap<String, String>();
-        try (var json = STREAM.reader(body.array())) {
-            json.beginObject();
-            while (json.hasNextField())
-                texts.put(json.nextField(), json.readString());
-            json.endObject();
-            return texts;
-        } catch (JsonException | IllegalStateException | IllegalArgumentException malformed) {
-            // Its message could contain a secret.
-            throw BadRequest.of("the body is a JSON object with texts, or is empty");
         }
     }
 

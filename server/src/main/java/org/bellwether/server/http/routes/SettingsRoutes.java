@@ -3,6 +3,7 @@ package org.bellwether.server.http.routes;
 import io.netty.handler.codec.http.HttpMethod;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.Objects;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
@@ -21,7 +22,6 @@ import org.bellwether.server.http.exchange.Routes;
 /// `/v1/settings`: shows and changes the cluster's [Settings].
 public final class SettingsRoutes {
     private static final String PATH = "/v1/settings";
-    /// Fixed, because the parameter `timeout` is a setting here.
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final KeyValueStore store;
@@ -48,20 +48,20 @@ public final class SettingsRoutes {
     }
 
     private void change(Exchange exchange) {
-        var parameters = new Parameters(exchange);
+        var timeout = new Parameters(exchange).remainingOptions(store).timeout();
         var values = new EnumMap<Setting, String>(Setting.class);
-        for (var setting : Setting.values()) {
-            var text = parameters.bytes(setting.word());
+        TextFields.parse(exchange.body()).forEach((name, text) -> {
+            var setting = Setting.named(name);
+            if (setting == null) throw BadRequest.of("GET " + PATH + " has the names of all settings");
             try {
-                if (text != null) values.put(setting, setting.parse(text.toUtf8()));
+                values.put(setting, setting.parse(Objects.requireNonNullElse(text, setting.defaultValue())));
             } catch (IllegalArgumentException invalid) {
                 throw BadRequest.of(setting.word() + ": " + invalid.getMessage());
             }
-        }
-        parameters.refuseRemaining();
-        if (values.isEmpty()) throw BadRequest.of("name a setting, as in ?maxmemory=2gb");
+        });
+        if (values.isEmpty()) throw BadRequest.of("the body names no setting, as {\"maxmemory\":\"2gb\"} does");
         var edit = new SettingsEdit(values);
-        exchange.store().configure(edit, TIMEOUT, outcome -> exchange.answer(
+        exchange.store().configure(edit, timeout, outcome -> exchange.answer(
                 outcome instanceof Outcome.Applied
                         ? reply(store.settings().with(edit))
                         : ProblemResponse.of(outcome)));

@@ -54,7 +54,7 @@ final class ClientCommands {
                                 .immediate(ClientCommands::noTouch)
                                 .since("7.2.0", "Has no effect; accesses are not stored."),
                         onAllNodes(all("pause", -3))
-                                .since("3.0.0", "Holds back the commands of all clients, or their writes."),
+                                .since("2.9.50", "Holds back the commands of all clients, or their writes."),
                         onAllNodes(all("unpause", 2)).since("6.2.0", "Ends a pause."),
                         own("reads", -2).immediate(ClientCommands::reads).since("7.4.0",
                                 "Sets or returns the consistency of this connection's reads."),

@@ -153,10 +153,7 @@ final class ConfigCommand {
                 request.answer(out -> out.error(OutcomeErrors.of(outcome)));
                 return;
             }
-            node.store().awaitCaughtUp(Consistency.LINEARIZABLE, RespRequest.TIMEOUT, _ -> {
-                node.dropLocal(edit);
-                request.answer(ReplyWriter::ok);
-            });
+            node.dropLocal(edit, () -> request.answer(ReplyWriter::ok));
         });
     }
 
@@ -166,8 +163,8 @@ final class ConfigCommand {
         var node = session.server().node();
         var edit = editIn(session, arguments);
         setLocally(node, edit);
-        if (node.store().executesOnLeader()) store(session, edit, _ -> {
-        });
+        if (node.store().executesOnLeader()) store(session, edit, _ -> node.dropLocal(edit, () -> {
+        }));
         out.ok();
     }
 

@@ -109,7 +109,11 @@ final class Transaction implements ReplyFormat {
         var multi = session.multi();
         if (!multi.isOpen()) throw new CommandError("ERR EXEC without MULTI");
         var watches = multi.watches();
-        new Transaction(session, multi.take(), scripts).start(request, watches);
+        var queued = multi.take();
+        // The time counts for `EXEC`.
+        var statistics = session.server().node().statistics().commands();
+        queued.forEach(each -> statistics.onAnswered(each.name(), 1, false));
+        new Transaction(session, queued, scripts).start(request, watches);
     }
 
     private Part part(RespRequest queued) {

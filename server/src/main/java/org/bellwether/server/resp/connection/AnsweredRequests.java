@@ -16,6 +16,8 @@ import org.bellwether.server.security.User;
 /// Enters each answered request into the figures and the logs of its node.
 final class AnsweredRequests {
     private static final int NANOS_PER_MICRO = 1_000;
+    /// Each key takes a read of its own, all in one turn of the loop.
+    private static final int MISSES_MAX = 1_024;
 
     private final RespNode node;
     private final ClientStatistics statistics;
@@ -33,6 +35,7 @@ final class AnsweredRequests {
             if (named != null) statistics.commands().onRejected(named.name());
             return;
         }
+        if (request.isQueued()) return;
         var session = request.session();
         long micros = Math.max(1, (nowNanos - request.startedNanos()) / NANOS_PER_MICRO);
         statistics.commands().onAnswered(command.name(), micros, hasFailed);
@@ -74,7 +77,7 @@ final class AnsweredRequests {
     private void reportMisses(RespRequest request) {
         var session = request.session();
         int database = session.database();
-        request.readKeys().forEach(key -> node.store().read(
+        request.readKeys().limit(MISSES_MAX).forEach(key -> node.store().read(
                 CommandPlan.inDatabase(database, new Read.Count(List.of(key))), Consistency.LOCAL,
                 RespRequest.TIMEOUT, outcome -> {
                     if (outcome instanceof Outcome.Applied(Result.Amount(long found), var _)

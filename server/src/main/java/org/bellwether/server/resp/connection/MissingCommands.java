@@ -33,8 +33,7 @@ public final class MissingCommands {
                 "debug lolwut latency|doctor latency|graph memory|doctor memory|malloc-stats"
                         + " memory|purge cluster|count-failure-reports");
         add(all, "PFCOUNT and GET show a HyperLogLog", "pfdebug pfselftest");
-        add(all, "there is no debugger; MONITOR and redis.log() show what a script does",
-                "script|debug");
+        add(all, "use CLUSTER REPLICAS", "cluster|slaves");
         return Collections.unmodifiableMap(all);
     }
 

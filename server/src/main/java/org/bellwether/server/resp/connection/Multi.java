@@ -105,6 +105,7 @@ public final class Multi {
             throw refused;
         }
         queued.add(request);
+        request.markQueued();
         bytes += request.bytes();
         out.simpleString("QUEUED");
     }

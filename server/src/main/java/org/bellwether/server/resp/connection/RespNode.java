@@ -1,17 +1,19 @@
 package org.bellwether.server.resp.connection;
 
 import io.netty.channel.EventLoop;
-import java.util.concurrent.TimeUnit;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
+import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyStatistics;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Messages;
+import org.bellwether.api.Outcome;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.api.SettingsEdit;
@@ -47,6 +49,8 @@ public final class RespNode {
     private Settings ofCluster = Settings.DEFAULT;
     private Settings settings = Settings.DEFAULT;
     private List<ScheduledFuture<?>> timers = List.of();
+    /// Whether the local values wait for the end of an upgrade.
+    private boolean awaitsUpgrade;
     private long lastId;
     private int number;
 
@@ -81,6 +85,7 @@ public final class RespNode {
     private void onSecond() {
         statistics.onSecond();
         monitors.onSecond();
+        if (awaitsUpgrade && store.executesOnLeader()) storeLocalValues();
         // Lets the node count its keys before the first `INFO` asks.
         if (!ports.isEmpty()) usage();
     }
@@ -106,15 +111,29 @@ public final class RespNode {
         configure();
     }
 
-    /// Changes settings on this node alone, without storing them.
+    private void storeLocalValues() {
+        awaitsUpgrade = false;
+        var edit = new SettingsEdit(localValues);
+        store.write(edit, RespRequest.TIMEOUT, outcome -> {
+            awaitsUpgrade = !(outcome instanceof Outcome.Applied);
+            if (!awaitsUpgrade) dropLocal(edit, () -> {
+            });
+        });
+    }
+
+    /// Changes settings on this node alone. During an upgrade, they become the cluster's at its end.
     public void setLocally(SettingsEdit edit) {
+        awaitsUpgrade |= !store.executesOnLeader() && !edit.values().isEmpty();
         localValues.putAll(edit.values());
         configure();
     }
 
-    /// Called when the cluster has these values.
-    public void dropLocal(SettingsEdit edit) {
-        if (localValues.keySet().removeAll(edit.values().keySet())) configure();
+    /// Follows the cluster again, once this node has applied the write that has stored these values.
+    public void dropLocal(SettingsEdit edit, Runnable done) {
+        store.awaitCaughtUp(Consistency.LINEARIZABLE, RespRequest.TIMEOUT, _ -> {
+            if (localValues.keySet().removeAll(edit.values().keySet())) configure();
+            done.run();
+        });
     }
 
     private void configure() {

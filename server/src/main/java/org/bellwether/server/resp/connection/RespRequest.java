@@ -60,6 +60,7 @@ public final class RespRequest implements ReadCaller {
     private final Action action;
     /// Whether the client may cache the keys that the request names.
     private final boolean isCacheable;
+    private boolean isQueued;
     /// At least 1, also for commands without keys.
     private final int keyCount;
     private final int bytes;
@@ -191,6 +192,15 @@ public final class RespRequest implements ReadCaller {
                 .flatMap(RespRequest::readKeys).filter(key -> access.hasPattern(Right.READ, key))
                 .toList();
         session().tracking().onRead(trackedKeys);
+    }
+
+    /// Whether it was put aside for an `EXEC`.
+    boolean isQueued() {
+        return isQueued;
+    }
+
+    void markQueued() {
+        isQueued = true;
     }
 
     Stream<Bytes> readKeys() {

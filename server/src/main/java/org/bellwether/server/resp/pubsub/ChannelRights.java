@@ -9,7 +9,9 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.redis.glob.Glob;
 import org.bellwether.server.security.Access;
+import org.bellwether.server.security.CommandRule;
 import org.bellwether.server.security.Right;
+import org.jspecify.annotations.Nullable;
 
 /// Decides which channels a user may use, and which messages it receives.
 ///
@@ -26,6 +28,11 @@ public final class ChannelRights {
     private static final List<Bytes> SENTINEL_PREFIXES = bytes("+", "-", "[-+]", "[+-]",
             "switch-master");
     private static final Bytes ALL = Bytes.utf8("*");
+
+    private static final Set<String> OF_SUBSCRIBE = Set.of(CommandRule.ALL, "@pubsub", "@slow",
+            "subscribe");
+    private static final Set<String> OF_PSUBSCRIBE = Set.of(CommandRule.ALL, "@pubsub", "@slow",
+            "psubscribe");
 
     private ChannelRights() {}
 
@@ -74,6 +81,14 @@ public final class ChannelRights {
         int keyAt = access.isAdmin() ? 0 : prefixLength(channel, KEYSPACE);
         return keyAt == 0 || access.allows(Right.READ,
                 Bytes.wrap(Arrays.copyOfRange(channel.array(), keyAt, channel.length())));
+    }
+
+    /// Whether the message is held back because the user has its subscription only for the sake of
+    /// Sentinel: its rules do not allow the command.
+    static boolean isBeyondSentinel(Access access, @Nullable Bytes pattern, Bytes channel) {
+        return !access.commandRules().isEmpty() && !SENTINEL_EVENTS.contains(channel)
+                && isForSentinel(pattern == null ? channel : pattern)
+                && !access.hasRuleFor(pattern == null ? OF_SUBSCRIBE : OF_PSUBSCRIBE);
     }
 
     /// The message on a keyevent channel is a key.

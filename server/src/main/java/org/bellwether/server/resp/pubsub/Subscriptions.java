@@ -224,7 +224,10 @@ public final class Subscriptions implements Channels.Subscriber {
     @Override
     public void receive(@Nullable Bytes pattern, Bytes to, Bytes message) {
         var channel = ShardChannels.nameOf(to);
-        if (!ChannelRights.mayReceive(connection.login().access().ofRedis(), channel, message)) return;
+        var access = connection.login().access().ofRedis();
+        if (!ChannelRights.mayReceive(access, channel, message)
+                || ChannelRights.isBeyondSentinel(access, pattern, to))
+            return;
         if (!connection.reserveMessage((long) channel.length() + message.length())) return;
         connection.push(out -> {
             out.push(pattern == null ? 3 : 4);

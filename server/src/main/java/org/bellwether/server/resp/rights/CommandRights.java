@@ -31,16 +31,20 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
     private static final Set<String> OBSERVING = Set.of("config|get", "slowlog", "latency",
             "monitor", "client|no-evict");
     private static final Set<String> OF_CLIENT_LIST = Set.of(CommandRule.ALL, "client", "client|list",
-            "@admin", "@dangerous", "@connection", "@slow");
+            "@admin", "@dangerous");
 
     public CommandRights(CommandSpec spec, Permission permission) {
         this(spec, permission, kindOf(spec, permission), wordsOf(spec));
     }
 
     private static Set<String> wordsOf(CommandSpec spec) {
-        return Stream.concat(Stream.of(CommandRule.ALL, spec.name(), spec.name().split("\\|", -1)[0]),
+        return Stream.concat(Stream.of(CommandRule.ALL, spec.name(), containerOf(spec)),
                 spec.categories().stream().map(category -> category.word))
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static String containerOf(CommandSpec spec) {
+        return spec.name().split("\\|", -1)[0];
     }
 
     private static @Nullable CommandKind kindOf(CommandSpec spec, Permission permission) {
@@ -92,22 +96,23 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
     /// The last rule that names the command decides. `-@all` leaves the commands without a kind, which
     /// libraries send to set up a connection.
     public boolean isAllowedBy(List<CommandRule> rules) {
-        var rule = lastRule(rules, words);
-        if (spec.is(CommandFlag.NO_AUTH) || rule != null && rule.allows()) return true;
+        var rule = CommandRule.last(rules, words);
+        if (spec.is(CommandFlag.NO_AUTH)) return true;
+        if (rule != null && rule.allows()) return kind != CommandKind.ADMIN || isAskedFor(rules);
         return kind == null && (rule == null || rule.word().equals(CommandRule.ALL));
     }
 
-    private static @Nullable CommandRule lastRule(List<CommandRule> rules, Set<String> words) {
-        for (int i = rules.size() - 1; i >= 0; i--)
-            if (words.contains(rules.get(i).word())) return rules.get(i);
-        return null;
+    /// A command of administrators needs more than a category such as `@scripting` or `@connection`.
+    private boolean isAskedFor(List<CommandRule> rules) {
+        var rule = CommandRule.last(rules, Set.copyOf(List.of(CommandRule.ALL, "@admin",
+                "@dangerous", spec.name(), containerOf(spec))));
+        return rule != null && rule.allows();
     }
 
     /// Whether `CLIENT LIST` shows the connections of other users.
     public static boolean seesAllClients(Access access) {
-        var rule = lastRule(access.commandRules(), OF_CLIENT_LIST);
         return access.isAdmin()
-                || rule != null && rule.allows() && access.hasPattern(Right.READ, Bytes.EMPTY);
+                || access.hasRuleFor(OF_CLIENT_LIST) && access.hasPattern(Right.READ, Bytes.EMPTY);
     }
 
     /// The command, key or channel for which a request was refused.

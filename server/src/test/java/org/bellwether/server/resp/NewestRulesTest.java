@@ -1,0 +1,93 @@
+package org.bellwether.server.resp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Behaviour of Redis 7.4 and later that no differential test reaches.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(120)
+class NewestRulesTest {
+    private RealNode node;
+    private RespClient client;
+
+    @BeforeAll
+    void start(@TempDir Path dir) throws Exception {
+        node = new RealNode(dir);
+        client = node.connect();
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        client.close();
+        node.close();
+    }
+
+    @Test
+    void theEmptyKeyIsAKey() throws IOException {
+        assertEquals("+OK", client.say("SELECT 5"));
+        assertEquals(2L, client.call("RPUSH", "", "a", "b"));
+        assertEquals(List.of(""), client.say("KEYS *"));
+        assertEquals("+OK", client.say("SELECT 0"));
+        assertEquals("+OK", client.call("SET", "", "v"));
+        assertEquals(List.of("v", "null"), client.call("MGET", "", "absent"));
+        assertEquals("+OK", client.call("RENAME", "", "named"));
+        assertEquals(0L, client.call("EXISTS", ""));
+    }
+
+    @Test
+    void aKeyIsNotReadAfterItsEnd() throws Exception {
+        for (int i = 0; i < 20; i++) {
+            client.say("SET brief v PX 5");
+            Thread.sleep(7);
+            assertEquals("null", client.say("GET brief"));
+        }
+    }
+
+    @Test
+    void onlyAReadOfAnAbsentKeyIsAMiss() throws IOException {
+        try (var listener = node.connect()) {
+            client.say("CONFIG SET notify-keyspace-events Em");
+            listener.say("SUBSCRIBE __keyevent@0__:keymiss");
+            for (var request : List.of("MULTI", "SET found v", "GET found", "EXEC",
+                    "MGET found missed"))
+                client.say(request);
+            assertEquals(List.of("message", "__keyevent@0__:keymiss", "missed"), listener.read());
+        }
+    }
+
+    @Test
+    void aWaitingConsumerClaimsAnEntryThatBecomesIdle() throws IOException {
+        client.say("XGROUP CREATE jobs workers 0 MKSTREAM");
+        client.say("XADD jobs 1-1 f v");
+        client.say("XREADGROUP GROUP workers dead STREAMS jobs >");
+        var reply = client.say("XREADGROUP GROUP workers alive BLOCK 0 CLAIM 200 STREAMS jobs >");
+        assertTrue(reply.toString().matches("\\[\\[jobs, \\[\\[1-1, \\[f, v], [0-9]{3,}, 1]]]]"),
+                reply::toString);
+    }
+
+    @Test
+    void aScriptThatOnlyReadsKnowsTheNewOptions() throws IOException {
+        client.say("HSET fields f v");
+        assertEquals(List.of("0", List.of("f")),
+                client.say("EVAL_RO return(redis.call('hscan','fields',0,'novalues')) 0"));
+    }
+
+    /// The polygon is an L, whose corner leaves out the second place.
+    @Test
+    void aPolygonContainsOnlyThePlacesInside() throws IOException {
+        client.say("GEOADD places 1 1 inside 3 3 corner 1 3 upper 9 9 far");
+        assertEquals(List.of("inside", "upper"), ((List<?>) client
+                .say("GEOSEARCH places BYPOLYGON 6 0 0 4 0 4 2 2 2 2 4 0 4")).stream().sorted()
+                .toList());
+    }
+}

@@ -1,0 +1,37 @@
+package org.bellwether.tests.redis;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Libraries that ask Redis who else is there, with a client on each node.
+@Tag("long")
+@Timeout(600)
+class SpreadClientsTest {
+    private static final List<String> SOCKET_IO = List.of("socket.io@4.8.1",
+            "socket.io-client@4.8.1", "@socket.io/redis-adapter@8.3.0");
+
+    @Test
+    void socketIoAndBullMqSeeAllTheirPeersAfterARestartOfEachNode(@TempDir Path dir,
+            @TempDir Path libraries) throws Exception {
+        var command = ApplicationCluster.node(libraries, "spread.js",
+                Stream.concat(SOCKET_IO.stream(), QueueLibrary.BULLMQ_PACKAGES.stream()).toList());
+        try (var cluster = new ApplicationCluster(dir)) {
+            var program = cluster.start(command, cluster.nodePorts().toArray(String[]::new));
+            program.awaitLine("ready");
+            program.type("start");
+            program.awaitLine("counted start");
+            cluster.restartEach(node -> {
+                program.type("restart " + node);
+                program.awaitLine("counted restart " + node);
+            });
+            assertEquals(List.of(), cluster.refusals());
+        }
+    }
+}
