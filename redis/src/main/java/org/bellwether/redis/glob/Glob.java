@@ -111,6 +111,11 @@ public final class Glob {
         return words == 1 ? matchesInOneWord(rows, text, end) : matchesInWords(rows, text, end);
     }
 
+    /// Like [#matches], but a single star also takes the empty key, as `KEYS` and `SCAN` do.
+    public boolean matchesKey(byte[] key) {
+        return matches(key) || pattern.length == 1 && pattern[0] == '*';
+    }
+
     private boolean matchesInOneWord(long[] table, byte[] text, int end) {
         long state = 1;
         long stays = table[0];

@@ -103,15 +103,18 @@ final class ConsumerGroup {
 
     /// Moves on to the next entry.
     void advanceTo(StreamId id) {
-        boolean hasSkipped = stream.hasNewRules()
-                ? stream.firstEntryId().isAfter(lastId) || stream.hasGapFrom(lastId)
-                : stream.hasGapFrom(id);
-        if (entriesRead != StoredStream.UNKNOWN && !hasSkipped) {
+        if (entriesRead != StoredStream.UNKNOWN && !skipsEntries(id)) {
             entriesRead++;
         } else if (stream.entriesAdded() != 0) {
             entriesRead = stream.addedThrough(id);
         }
         lastId = id;
+    }
+
+    private boolean skipsEntries(StreamId next) {
+        return stream.hasNewRules()
+                ? stream.firstEntryId().isAfter(lastId) || stream.hasGapFrom(lastId)
+                : stream.hasGapFrom(next);
     }
 
     /// Returns the number of entries that are not delivered yet; null if it is unknown.

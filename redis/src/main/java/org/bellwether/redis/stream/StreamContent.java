@@ -56,7 +56,7 @@ public record StreamContent(List<Entry> entries, StreamId lastId, StreamId maxDe
         var consumers = new ArrayList<Consumer>();
         var owners = new ArrayList<>(group.consumers());
         // The format has no entries without a consumer, so released ones get one.
-        if (group.pendingOf(ConsumerGroup.RELEASED).size() > 0) {
+        if (group.stream().hasNewRules() && group.pendingOf(ConsumerGroup.RELEASED).size() > 0) {
             var last = owners.isEmpty() ? Element.NONE : owners.getLast().name();
             owners.add(new ConsumerGroup.Consumer(StreamKeys.join(last, Bytes.utf8("~released").array()),
                     ConsumerGroup.RELEASED.number(), 0, -1));

@@ -67,7 +67,7 @@ final class ScanCommands {
 
     private static void keys(RespRequest request) {
         var pattern = compile(request.arguments().raw(1));
-        KeyListing.list(request, pattern.prefix(), pattern::matches);
+        KeyListing.list(request, pattern.prefix(), pattern::matchesKey);
     }
 
     /// The arguments of `SCAN`.
@@ -77,7 +77,7 @@ final class ScanCommands {
             for (int i = 0; i < page.keys().size(); i++) {
                 if (type != null && !type.equalsIgnoreCase(page.types().get(i))) continue;
                 var key = page.keys().get(i);
-                if (pattern.matches(key.array())) matching.add(key);
+                if (pattern.matchesKey(key.array())) matching.add(key);
             }
             return matching;
         }
