@@ -120,6 +120,11 @@ public final class StoreFutures implements KeyValueClient {
     private CompletableFuture<Outcome> call(StoreRequest request,
             Consumer<Consumer<Outcome>> start) {
         var refusal = Limits.checkNoEmptyKey(request);
-        return call(refusal == null ? start::accept : reply -> reply.accept(new Outcome.Refused(refusal)));
+        return call(reply -> {
+            if (refusal == null)
+                start.accept(reply);
+            else
+                reply.accept(new Outcome.Refused(refusal));
+        });
     }
 }

@@ -64,7 +64,8 @@ import picocli.CommandLine.ScopeType;
                 "130, 143 stopped by Ctrl-C or SIGTERM"})
 final class Bell {
     static final List<Class<?>> COMMANDS = List.of(ServeCommand.class, DevCommand.class,
-            GetCommand.class, PutCommand.class, DeleteCommand.class, ListCommand.class, KeysCommand.class, SettingsCommand.class,
+            GetCommand.class, PutCommand.class, DeleteCommand.class, ListCommand.class,
+            KeysCommand.class, SettingsCommand.class,
             StatusCommand.class, TopCommand.class, EventsCommand.class, InitCommand.class,
             LeaveCommand.class, RemoveCommand.class, TransferCommand.class, UpgradeCommand.class,
             VotersCommand.class, LeaseCommand.class, SecureCommand.class, ConnectCommand.class,

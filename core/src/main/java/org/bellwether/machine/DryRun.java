@@ -50,7 +50,8 @@ public final class DryRun {
     public record Run(Outcome outcome, Command.@Nullable Transaction effects, long steps) {}
 
     /// @param heldBytesMax for each command of a program
-    DryRun(ChangedKeyspace keyspace, CallTable calls, Limits limits, Limits readLimits, long heldBytesMax,
+    DryRun(ChangedKeyspace keyspace, CallTable calls, Limits limits, Limits readLimits,
+            long heldBytesMax,
             UsedKeys usedKeys) {
         this.usedKeys = usedKeys;
         this.keyspace = keyspace;

@@ -28,7 +28,8 @@ final class Broadcast implements NodeLinks {
     private BiConsumer<NodeId, byte[]> noticeListener = (_, _) -> {
     };
 
-    Broadcast(NodeId self, Limits limits, NodeContext context, Transport transport, Machine machine) {
+    Broadcast(NodeId self, Limits limits, NodeContext context, Transport transport,
+            Machine machine) {
         this.transport = transport;
         this.machine = machine;
         this.self = self;
@@ -36,7 +37,7 @@ final class Broadcast implements NodeLinks {
         this.context = context;
     }
 
-    void listen(Messages.Listener listener) {
+    void addListener(Messages.Listener listener) {
         listeners.add(listener);
     }
 
@@ -77,7 +78,8 @@ final class Broadcast implements NodeLinks {
     public boolean send(NodeId to, byte[] notice) {
         // The half on top keeps room for notices on a link that published messages fill.
         boolean fits = notice.length <= NOTICE_BYTES_MAX
-                && transport.bytesWaiting(to) + notice.length <= limits.peerMessagesBytesMax() * 3L / 2;
+                && transport.bytesWaiting(to) + notice.length <= limits.peerMessagesBytesMax() * 3L
+                        / 2;
         if (!fits || context.core() == null || !transport.isLinked(to)) return false;
         context.send(to, new PeerMessage.Notice(notice));
         return true;

@@ -112,7 +112,8 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public void readAll(List<Bytes> keys, Consistency consistency, Duration timeout,
             ReadCaller reply) {
-        read(new Read.GetMany(keys), machine.keyLimits().checkEach(keys), consistency, timeout, reply);
+        read(new Read.GetMany(keys), machine.keyLimits().checkEach(keys), consistency, timeout,
+                reply);
     }
 
     @Override
@@ -120,7 +121,10 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
             ReadCaller reply) {
         boolean isValid = getMany.read() instanceof Read.GetMany && getMany.database() >= 0
                 && getMany.database() < Limits.DATABASES;
-        read(getMany, isValid ? machine.keyLimits().checkEach(getMany.keys()) : writeLimits().check(getMany),
+        read(getMany,
+                isValid
+                        ? machine.keyLimits().checkEach(getMany.keys())
+                        : writeLimits().check(getMany),
                 consistency, timeout, reply);
     }
 
@@ -161,7 +165,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
 
     @Override
     public void listen(Listener listener) {
-        broadcast.listen(listener);
+        broadcast.addListener(listener);
     }
 
     @Override

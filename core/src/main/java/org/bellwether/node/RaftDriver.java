@@ -163,7 +163,8 @@ final class RaftDriver implements LogWriter.Owner {
     boolean proposeEviction(Deque<StoredKey> chosen, Settings chosenBy, long bytes) {
         var leading = terms.leading();
         return leading != null && acceptsEntries() && leading.acceptsWrites(core)
-                && writes.appendEviction(core, leading, entry -> entry.evict(chosen, chosenBy, bytes));
+                && writes.appendEviction(core, leading,
+                        entry -> entry.evict(chosen, chosenBy, bytes));
     }
 
     private boolean acceptsEntries() {

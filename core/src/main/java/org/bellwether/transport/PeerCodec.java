@@ -122,7 +122,8 @@ public final class PeerCodec {
                 head.write(out.u8(SNAPSHOT_BEGIN).i64(transfer));
                 yield finish(out, List.of());
             }
-            case PeerMessage.SnapshotSlice(long transfer, int part, boolean last, var rows) -> withPayload(begin(64).u8(SNAPSHOT_SLICE).i64(transfer).i32(part).bool(last), rows);
+            case PeerMessage.SnapshotSlice(long transfer, int part, boolean last, var rows) ->
+                withPayload(begin(64).u8(SNAPSHOT_SLICE).i64(transfer).i32(part).bool(last), rows);
             case PeerMessage.SnapshotGone(long transfer) ->
                 finish(begin(32).u8(SNAPSHOT_GONE).i64(transfer), List.of());
             case PeerMessage.Published(var channel, var said) -> {
@@ -175,7 +176,8 @@ public final class PeerCodec {
                 finish(begin(32).u8(PIECE_OFFER).i64(id).i32(bytes), List.of());
             case PeerMessage.PieceRequest(long id, int untilBytes) ->
                 finish(begin(32).u8(PIECE_REQUEST).i64(id).i32(untilBytes), List.of());
-            case PeerMessage.Piece(long id, int offset, var content) -> withPayload(begin(64).u8(PIECE).i64(id).i32(offset), content);
+            case PeerMessage.Piece(long id, int offset, var content) ->
+                withPayload(begin(64).u8(PIECE).i64(id).i32(offset), content);
         };
     }
 

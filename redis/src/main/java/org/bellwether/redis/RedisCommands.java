@@ -56,7 +56,8 @@ public final class RedisCommands implements CallTable {
             ListCommands.definitions(), SetCommands.definitions(), SetAlgebraCommands.definitions(),
             SortedSetCommands.definitions(), StreamCommands.definitions(),
             ConsumerGroupCommands.definitions(), PendingEntryCommands.definitions(),
-            StreamInfoCommands.definitions(), EntryDeletion.definitions(), GeoCommands.definitions(),
+            StreamInfoCommands.definitions(), EntryDeletion.definitions(),
+            GeoCommands.definitions(),
             BitmapCommands.definitions(), HyperLogLogCommands.definitions())
             .flatMap(List::stream).toList());
     private final Map<String, HandledCommand> calls = table.all()

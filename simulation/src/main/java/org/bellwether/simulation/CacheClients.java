@@ -38,7 +38,8 @@ final class CacheClients {
         this.world = world;
         this.chance = chance;
         this.nodes = nodes;
-        var policies = Setting.POLICIES.stream().filter(each -> each.startsWith("allkeys")).toList();
+        var policies = Setting.POLICIES.stream().filter(each -> each.startsWith("allkeys"))
+                .toList();
         this.limit = new SettingsEdit(Map.of(Setting.MAXMEMORY, Integer.toString(LIMIT_BYTES),
                 Setting.MAXMEMORY_PREFIXES, PREFIX,
                 Setting.MAXMEMORY_POLICY, policies.get(chance.below(policies.size()))));

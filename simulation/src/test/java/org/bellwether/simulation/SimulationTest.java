@@ -60,7 +60,8 @@ class SimulationTest {
             FaultCounts.Kind.LOST_ACKNOWLEDGED,
             FaultCounts.Kind.CONGESTED_COMMITS, FaultCounts.Kind.SLOW_COMMITS,
             FaultCounts.Kind.SLOW_PROCESSORS,
-            FaultCounts.Kind.LATE_REPORTS, FaultCounts.Kind.SCENARIOS, FaultCounts.Kind.EVICTED, FaultCounts.Kind.PIPELINED);
+            FaultCounts.Kind.LATE_REPORTS, FaultCounts.Kind.SCENARIOS, FaultCounts.Kind.EVICTED,
+            FaultCounts.Kind.PIPELINED);
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.HOURS)

@@ -27,7 +27,8 @@ record DataLoad(double keys, double expiring, double storedBytes, double expired
             var before = answers.before();
             if (now == null || before == null || !answers.isRecent()) continue;
             double[] own = {now.sum("bellwether_keys"), now.sum("bellwether_expiring_keys"),
-                    now.sum("bellwether_stored_bytes"), now.rate(before, "bellwether_expired_keys_total"),
+                    now.sum("bellwether_stored_bytes"),
+                    now.rate(before, "bellwether_expired_keys_total"),
                     now.rate(before, "bellwether_evicted_keys_total")};
             Arrays.setAll(highest, i -> Math.max(highest[i], own[i]));
             slow += Math.max(0, now.rate(before, "bellwether_redis_slow_commands_total"));
@@ -39,7 +40,8 @@ record DataLoad(double keys, double expiring, double storedBytes, double expired
         var busiest = new LinkedHashMap<String, Double>();
         calls.entrySet().stream().sorted(Map.Entry.<String, Double>comparingByValue().reversed())
                 .limit(SHOWN_COMMANDS).forEach(each -> busiest.put(each.getKey(), each.getValue()));
-        return new DataLoad(highest[0], highest[1], highest[2], highest[3], highest[4], slow, busiest);
+        return new DataLoad(highest[0], highest[1], highest[2], highest[3], highest[4], slow,
+                busiest);
     }
 
     String text() {

@@ -30,16 +30,20 @@ import picocli.CommandLine.Option;
         "Names the largest or the busiest keys of all databases, while clients go on.",
         "`bell list` prints all keys."})
 public final class KeysCommand implements Runnable {
-    @Option(names = "--big", description = "The largest keys. One node goes through all keys in the background.")
+    @Option(names = "--big",
+            description = "The largest keys. One node goes through all keys in the background.")
     private boolean big;
 
-    @Option(names = "--hot", description = "The keys that are read and written most. All nodes count for a while.")
+    @Option(names = "--hot",
+            description = "The keys that are read and written most. All nodes count for a while.")
     private boolean hot;
 
-    @Option(names = "--limit", paramLabel = "N", description = "Print N keys (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--limit", paramLabel = "N",
+            description = "Print N keys (default: ${DEFAULT-VALUE}).")
     private int limit = 20;
 
-    @Option(names = "--seconds", paramLabel = "N", description = "For how long --hot counts (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", paramLabel = "N",
+            description = "For how long --hot counts (default: ${DEFAULT-VALUE}).")
     private int seconds = 3;
 
     @Option(names = "--json", description = "Print each key as a JSON object, one per line.")
@@ -85,7 +89,8 @@ public final class KeysCommand implements Runnable {
         for (int database = 0; database < Limits.DATABASES; database++) {
             var cursor = "";
             do {
-                var page = ask(client, "/v1/keys/largest?database=" + database + "&cursor=" + cursor);
+                var page = ask(client,
+                        "/v1/keys/largest?database=" + database + "&cursor=" + cursor);
                 found.addAll(NodeJson.objects(page, "keys"));
                 found = new ArrayList<>(top(found, "bytes"));
                 cursor = page.containsKey("next") ? NodeJson.text(page, "next") : "";
@@ -117,7 +122,8 @@ public final class KeysCommand implements Runnable {
         }
         if (failures.size() == counts.size() && !failures.isEmpty()) throw failures.getFirst();
         for (var failure : failures)
-            System.err.println("bell: one node is left out: " + Printable.line(failure.getMessage()));
+            System.err
+                    .println("bell: one node is left out: " + Printable.line(String.valueOf(failure.getMessage())));
         var keys = new ArrayList<Map<?, ?>>();
         sums.forEach((name, uses) -> {
             var key = new LinkedHashMap<Object, Object>(name);
@@ -140,7 +146,8 @@ public final class KeysCommand implements Runnable {
 
     private List<Map<?, ?>> top(List<Map<?, ?>> keys, String figure) {
         return keys.stream()
-                .sorted(Comparator.<Map<?, ?>>comparingLong(key -> NodeJson.number(key, figure)).reversed())
+                .sorted(Comparator.<Map<?, ?>>comparingLong(key -> NodeJson.number(key, figure))
+                        .reversed())
                 .limit(limit).toList();
     }
 }

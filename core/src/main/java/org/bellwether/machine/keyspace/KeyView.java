@@ -36,7 +36,9 @@ public record KeyView(View rows, Catalog catalog) implements AutoCloseable {
 
     /// Like [#scan], with the empty key, which only Redis clients have.
     public @Nullable Bytes scanAll(int database, Bytes prefix, Bytes from, View.Visitor visitor) {
-        var row = catalog.hasSpaces() && from.isEmpty() ? rows.get(catalog.rowKey(database, from)) : null;
+        var row = catalog.hasSpaces() && from.isEmpty()
+                ? rows.get(catalog.rowKey(database, from))
+                : null;
         return row != null && !visitor.visit(from, row)
                 ? View.after(from)
                 : scan(database, prefix, from, visitor);
@@ -74,7 +76,8 @@ public record KeyView(View rows, Catalog catalog) implements AutoCloseable {
 
     /// Answers a [Read.Scan].
     public Result.Page page(Read.Scan scan) {
-        return new Result.Page(page(0, scan, (key, row) -> !key.isEmpty() && !CollectionRow.isIn(row)).keys());
+        return new Result.Page(
+                page(0, scan, (key, row) -> !key.isEmpty() && !CollectionRow.isIn(row)).keys());
     }
 
     /// Answers a [Read.ScanDatabase].
@@ -82,7 +85,8 @@ public record KeyView(View rows, Catalog catalog) implements AutoCloseable {
         return page(read.database(), read.scan(), (_, _) -> true);
     }
 
-    private Result.TypedPage page(int database, Read.Scan scan, BiPredicate<Bytes, Versioned> isWanted) {
+    private Result.TypedPage page(int database, Read.Scan scan,
+            BiPredicate<Bytes, Versioned> isWanted) {
         var prefix = scan.prefix();
         var after = scan.after();
         var from = after == null || after.compareTo(prefix) < 0 ? prefix : View.after(after);

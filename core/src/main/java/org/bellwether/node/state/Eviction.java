@@ -142,7 +142,8 @@ public final class Eviction implements KeyStatistics.Observer {
         if (!rule.needsUses()) return;
         if (reads == null) reads = ByteBuffer.allocate(Integer.BYTES * REPORTED_MAX);
         if (leader != null && reads.position() > 0)
-            context.send(leader, new PeerMessage.KeysRead(Arrays.copyOf(reads.array(), reads.position())));
+            context.send(leader,
+                    new PeerMessage.KeysRead(Arrays.copyOf(reads.array(), reads.position())));
         reads.clear();
     }
 

@@ -52,7 +52,8 @@ record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boo
         if (prefixes.isEmpty()) prefixes.add(Bytes.EMPTY);
         return IntStream.range(0, Limits.DATABASES)
                 .filter(each -> databases.isEmpty() || databases.contains(Integer.toString(each)))
-                .boxed().flatMap(each -> prefixes.stream().map(prefix -> new Location(each, prefix)))
+                .boxed()
+                .flatMap(each -> prefixes.stream().map(prefix -> new Location(each, prefix)))
                 .toList();
     }
 

@@ -57,8 +57,9 @@ final class NodeStatistics implements KeyStatistics {
         if (totals == null) return null;
         var catalog = machine.catalog();
         return new Usage(totals.bytes(), IntStream.range(0, Limits.DATABASES)
-.mapToObj(machine::keysIn).toList(), IntStream.range(0, Limits.DATABASES)
-                .mapToObj(database -> totals.expiring(catalog.space(database))).toList());
+                .mapToObj(machine::keysIn).toList(),
+                IntStream.range(0, Limits.DATABASES)
+                        .mapToObj(database -> totals.expiring(catalog.space(database))).toList());
     }
 
     @Override
@@ -112,7 +113,8 @@ final class NodeStatistics implements KeyStatistics {
         }
 
         void proceed() {
-            if (searches.contains(this)) background.read(this::compareSlice, this::onSlice, this::fail);
+            if (searches.contains(this))
+                background.read(this::compareSlice, this::onSlice, this::fail);
         }
 
         private int compareSlice() {

@@ -85,7 +85,8 @@ final class RecentUses {
     }
 
     private long countIn(long slot, long revision) {
-        return (slot >>> TIME_BITS & COUNT_MAX) >> Math.min(Byte.SIZE, age(slot, revision) / halfLife);
+        return (slot >>> TIME_BITS & COUNT_MAX) >> Math.min(Byte.SIZE,
+                age(slot, revision) / halfLife);
     }
 
     private static long age(long slot, long revision) {

@@ -78,7 +78,9 @@ class EvictionTest {
     private long count(int database, Read.Plain read) {
         var outcome = cluster.replica().store.read(new Read.InDatabase(database, read),
                 Consistency.LINEARIZABLE, LocalCluster.TIMEOUT).join();
-        return outcome instanceof Outcome.Applied(Result.Amount(long count), var _) ? count : fail(outcome.toString());
+        return outcome instanceof Outcome.Applied(Result.Amount(long count), var _)
+                ? count
+                : fail(outcome.toString());
     }
 
     private long present(List<Bytes> keys) {
@@ -91,8 +93,8 @@ class EvictionTest {
     }
 
     private boolean isRefused() {
-        return write(new Command.Put(Bytes.utf8("probe"), VALUE))
-                instanceof Outcome.Refused(Refusal.StorageFull _);
+        return write(new Command.Put(Bytes.utf8("probe"),
+                VALUE)) instanceof Outcome.Refused(Refusal.StorageFull _);
     }
 
     @ParameterizedTest

@@ -145,7 +145,8 @@ public final class BitmapCommands {
         }
         for (int i = 0; i < repeated.length; i++)
             result[i] &= (byte) ~repeated[i];
-        if (operator.singlesOutFirst()) combineFirst(operator, StringValue.find(call, call.key(3)), result);
+        if (operator.singlesOutFirst())
+            combineFirst(operator, StringValue.find(call, call.key(3)), result);
         store(call, result);
     }
 
@@ -185,7 +186,8 @@ public final class BitmapCommands {
     }
 
     /// @param others the union of the other strings; it becomes the result
-    private static void combineFirst(Operator operator, @Nullable StringValue first, byte[] others) {
+    private static void combineFirst(Operator operator, @Nullable StringValue first,
+            byte[] others) {
         int firstFlip = operator == Operator.DIFF1 ? -1 : 0;
         int othersFlip = operator == Operator.DIFF ? -1 : 0;
         for (int at = 0; at < others.length; at += StringPieces.PIECE_BYTES) {

@@ -15,7 +15,8 @@ record Polygon(List<Coordinates> corners) {
     static Polygon parse(Invocation call, int index) {
         long count = call.integer(index, "ERR invalid number of vertices");
         if (count < CORNERS_MIN || count > (call.count() - index - 1) / 2) {
-            throw new CommandError("ERR GEOSEARCH BYPOLYGON must have at least " + CORNERS_MIN + " vertices");
+            throw new CommandError(
+                    "ERR GEOSEARCH BYPOLYGON must have at least " + CORNERS_MIN + " vertices");
         }
         return new Polygon(IntStream.range(0, (int) count)
                 .mapToObj(i -> Coordinates.parse(call, index + 1 + 2 * i)).toList());
@@ -43,7 +44,8 @@ record Polygon(List<Coordinates> corners) {
         var longitudes = corners.stream().mapToDouble(Coordinates::longitude).summaryStatistics();
         var latitudes = corners.stream().mapToDouble(Coordinates::latitude).summaryStatistics();
         // A way along a parallel and then a meridian is never shorter than the direct one.
-        double degrees = reach(longitudes, middle.longitude()) + reach(latitudes, middle.latitude());
+        double degrees = reach(longitudes, middle.longitude())
+                + reach(latitudes, middle.latitude());
         double meters = Math.toRadians(degrees) * Coordinates.EARTH_RADIUS_METERS;
         return new SearchArea(false, meters, meters, 1);
     }
@@ -59,7 +61,8 @@ record Polygon(List<Coordinates> corners) {
         for (var to : corners) {
             double share = (point.latitude() - from.latitude()) / (to.latitude() - from.latitude());
             if (from.latitude() > point.latitude() != to.latitude() > point.latitude()
-                    && point.longitude() < from.longitude() + share * (to.longitude() - from.longitude()))
+                    && point.longitude() < from.longitude()
+                            + share * (to.longitude() - from.longitude()))
                 isInside = !isInside;
             from = to;
         }

@@ -139,7 +139,9 @@ final class Claiming {
                 : idleMillisMin <= 0 || call.nowMillis() - pending.atMillis() >= idleMillisMin;
         if (!isDue) return true;
         if (consumer == null) consumer = group.touch(call.raw(3), call.key(1));
-        long count = pending == null ? (repliesIdsOnly ? 1 : 2) : repliesIdsOnly ? pending.count() : pending.nextCount();
+        long count = pending == null
+                ? (repliesIdsOnly ? 1 : 2)
+                : repliesIdsOnly ? pending.count() : pending.nextCount();
         group.deliver(new Delivery(id, consumer.number(), deliveredMillis,
                 deliveries >= 0 ? deliveries : count));
         if (repliesIdsOnly) {

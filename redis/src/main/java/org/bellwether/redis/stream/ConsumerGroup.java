@@ -124,7 +124,8 @@ final class ConsumerGroup {
         if (stream.hasNewRules()) {
             if (stream.length() == 0) return 0L;
             var first = stream.firstEntryId();
-            if (first.isAfter(lastId) && first.isAfter(stream.maxDeletedId())) return stream.length();
+            if (first.isAfter(lastId) && first.isAfter(stream.maxDeletedId()))
+                return stream.length();
         }
         long read = entriesRead != StoredStream.UNKNOWN && !stream.hasGapFrom(lastId)
                 ? entriesRead
@@ -186,7 +187,8 @@ final class ConsumerGroup {
         return store(consumerName, known, known == null ? -1 : known.activeMillis, key);
     }
 
-    private Consumer store(byte[] consumerName, @Nullable Consumer known, long activeMillis, Bytes key) {
+    private Consumer store(byte[] consumerName, @Nullable Consumer known, long activeMillis,
+            Bytes key) {
         var consumer = new Consumer(consumerName, known == null ? stream.newNumber() : known.number,
                 stream.scope.nowMillis(), activeMillis);
         if (known == null || known.seenMillis != consumer.seenMillis

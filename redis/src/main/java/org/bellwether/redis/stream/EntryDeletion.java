@@ -48,7 +48,9 @@ public final class EntryDeletion {
                 call.reply().integer(NOT_FOUND);
             return;
         }
-        var groups = references == GroupReferences.KEEPREF ? List.<ConsumerGroup>of() : stream.groups();
+        var groups = references == GroupReferences.KEEPREF
+                ? List.<ConsumerGroup>of()
+                : stream.groups();
         long length = stream.length();
         for (int i = (int) ids.from(); i < ids.to(); i++) {
             var id = StreamArguments.id(call, i);
@@ -72,7 +74,8 @@ public final class EntryDeletion {
                 references = choice;
                 hasChoice = true;
             } else if (call.is(i, "ids") && i + 1 < call.count()) {
-                ids = StreamArguments.countedIds(call, i + 1, "ERR Number of IDs must be a positive integer",
+                ids = StreamArguments.countedIds(call, i + 1,
+                        "ERR Number of IDs must be a positive integer",
                         "ERR The `numids` parameter must match the number of arguments");
                 i = (int) ids.to() - 1;
             } else {

@@ -30,7 +30,9 @@ final class IdempotentAdd {
 
     /// Like [Trimming#parse].
     int parse(int index) {
-        int values = call.isNewOption(index, "idmp") ? 2 : call.isNewOption(index, "idmpauto") ? 1 : 0;
+        int values = call.isNewOption(index, "idmp")
+                ? 2
+                : call.isNewOption(index, "idmpauto") ? 1 : 0;
         if (values == 0 || index + values >= call.count()) return index;
         if (optionAt != 0)
             throw new CommandError("ERR syntax error, IDMP/IDMPAUTO specified multiple times");
@@ -101,7 +103,8 @@ final class IdempotentAdd {
     static void configure(Invocation call) {
         var stream = StoredStream.find(call, call.key(1));
         if (stream == null) throw StreamArguments.noSuchKey();
-        if (call.count() == 2) throw new CommandError("ERR At least one parameter must be specified");
+        if (call.count() == 2)
+            throw new CommandError("ERR At least one parameter must be specified");
         for (int i = 2; i < call.count(); i += 2) {
             boolean isDuration = call.is(i, "idmp-duration");
             if (i + 1 == call.count() || !isDuration && !call.is(i, "idmp-maxsize"))

@@ -42,7 +42,8 @@ public final class PendingEntryCommands {
                         .since("5.0.0", "Gives a consumer the pending entries with these IDs."),
                 STREAM.command("xnack", -7, WRITE, FAST).key(RW, UPDATE).linearIn("IDs given")
                         .bounded().handledBy(RulesVersion.V5, PendingEntryCommands::xnack)
-                        .since("8.8.0", "Gives pending entries back, so that any consumer can claim them."),
+                        .since("8.8.0",
+                                "Gives pending entries back, so that any consumer can claim them."),
                 STREAM.command("xpending", -3, READONLY).key(RO, ACCESS)
                         .tips("nondeterministic_output").linearIn("pending entries searched")
                         .handledBy(RulesVersion.V4, PendingEntryCommands::xpending)
@@ -80,7 +81,8 @@ public final class PendingEntryCommands {
         boolean forces = false;
         for (int i = 4; i < call.count(); i++) {
             if (call.is(i, "ids") && i + 1 < call.count()) {
-                ids = StreamArguments.countedIds(call, i + 1, "ERR numids must be a positive integer",
+                ids = StreamArguments.countedIds(call, i + 1,
+                        "ERR numids must be a positive integer",
                         "ERR number of IDs doesn't match numids");
                 i = (int) ids.to() - 1;
             } else if (call.is(i, "retrycount") && i + 1 < call.count()) {
@@ -89,7 +91,8 @@ public final class PendingEntryCommands {
             } else if (call.is(i, "force")) {
                 forces = true;
             } else {
-                throw new CommandError("ERR Unrecognized XNACK option '" + StreamArguments.quoted(call, i) + "'");
+                throw new CommandError(
+                        "ERR Unrecognized XNACK option '" + StreamArguments.quoted(call, i) + "'");
             }
         }
         if (ids == null) throw new CommandError("ERR syntax error, expected IDS keyword");
@@ -143,7 +146,9 @@ public final class PendingEntryCommands {
             reply.array(4);
             EntryReplies.id(call, delivery.id());
             reply.bulkString(group.nameOf(delivery.consumer()));
-            reply.integer(delivery.consumer() == ConsumerGroup.RELEASED.number() ? -1 : Math.max(0, idleMillis));
+            reply.integer(delivery.consumer() == ConsumerGroup.RELEASED.number()
+                    ? -1
+                    : Math.max(0, idleMillis));
             reply.integer(delivery.count());
         }
         reply.insertArray(0, count);

@@ -58,7 +58,8 @@ public record StreamContent(List<Entry> entries, StreamId lastId, StreamId maxDe
         // The format has no entries without a consumer, so released ones get one.
         if (group.stream().hasNewRules() && group.pendingOf(ConsumerGroup.RELEASED).size() > 0) {
             var last = owners.isEmpty() ? Element.NONE : owners.getLast().name();
-            owners.add(new ConsumerGroup.Consumer(StreamKeys.join(last, Bytes.utf8("~released").array()),
+            owners.add(new ConsumerGroup.Consumer(
+                    StreamKeys.join(last, Bytes.utf8("~released").array()),
                     ConsumerGroup.RELEASED.number(), 0, -1));
         }
         for (var consumer : owners) {

@@ -63,8 +63,8 @@ public final class StreamInfoCommands {
             field("idle", Math.max(0, call.nowMillis() - consumer.seenMillis()));
             if (!call.hasNewRules()) continue;
             field("inactive", consumer.activeMillis() < 0
- ? -1
- : Math.max(0, call.nowMillis() - consumer.activeMillis()));
+                    ? -1
+                    : Math.max(0, call.nowMillis() - consumer.activeMillis()));
         }
     }
 

@@ -43,8 +43,10 @@ final class StreamReading {
 
     /// Returns the position of an option; 0 if it is not there.
     static int optionAt(Arguments arguments, String option) {
-        for (int at = 1; at < arguments.count() && !arguments.is(at, "streams");
-                at += arguments.is(at, "group") ? 3 : arguments.is(at, "noack") ? 1 : 2)
+        for (int at = 1; at < arguments.count()
+                && !arguments.is(at, "streams"); at += arguments.is(at, "group")
+                        ? 3
+                        : arguments.is(at, "noack") ? 1 : 2)
             if (arguments.is(at, option)) return at;
         return 0;
     }
@@ -200,7 +202,8 @@ final class StreamReading {
     private List<Delivery> idleEntries(ConsumerGroup group) {
         var idle = new ArrayList<Delivery>();
         var span = group.pendingOf(null);
-        for (var cursor = group.stream().tree.at(span.from()); cursor.position() < span.to(); cursor.next()) {
+        for (var cursor = group.stream().tree.at(span.from()); cursor.position() < span.to(); cursor
+                .next()) {
             var delivery = group.deliveryAt(cursor);
             if (call.nowMillis() - delivery.atMillis() < claimIdleMillis
                     || group.stream().fields(delivery.id()) == null)
@@ -208,7 +211,8 @@ final class StreamReading {
             call.work().hold(2, 0);
             idle.add(delivery);
         }
-        return idle.stream().sorted(Comparator.comparingLong(Delivery::atMillis)).limit(countMax).toList();
+        return idle.stream().sorted(Comparator.comparingLong(Delivery::atMillis)).limit(countMax)
+                .toList();
     }
 
     private void deliver(ConsumerGroup group, Source source, List<Delivery> idle, Span indexes) {
@@ -221,7 +225,8 @@ final class StreamReading {
             group.deliver(new Delivery(earlier.id(), consumer.number(), call.nowMillis(),
                     earlier.nextCount()));
         }
-        for (long at = indexes.from(); at < indexes.to() && (count == 0 || !hasDeliveredEnough(call)); at++, count++) {
+        for (long at = indexes.from(); at < indexes.to()
+                && (count == 0 || !hasDeliveredEnough(call)); at++, count++) {
             var entry = source.stream.at(at);
             var id = StreamId.atEndOf(entry.key());
             replyEntry(id, entry.value(), null);

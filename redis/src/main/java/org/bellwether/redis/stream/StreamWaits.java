@@ -50,6 +50,7 @@ public final class StreamWaits {
     public static Arguments withTimeout(Arguments read, long millis) {
         int at = StreamReading.optionAt(read, "block") + 1;
         return Arguments.of(IntStream.range(0, read.count())
-                .mapToObj(i -> i == at ? Integers.format(millis) : read.raw(i)).toArray(byte[][]::new));
+                .mapToObj(i -> i == at ? Integers.format(millis) : read.raw(i))
+                .toArray(byte[][]::new));
     }
 }

@@ -37,7 +37,8 @@ final class BoundedIncrement {
             if (WITH_VALUE.contains(word)) i++;
             if (!WITH_VALUE.contains(word) && !FLAGS.contains(word))
                 i = choice.parse(i);
-            else if (i == call.count() || options.put(word, i++) != null) throw CommandError.syntax();
+            else if (i == call.count() || options.put(word, i++) != null)
+                throw CommandError.syntax();
         }
         this.isDecimal = options.containsKey("byfloat");
         this.expiry = choice.expiry("increx");
@@ -54,14 +55,17 @@ final class BoundedIncrement {
 
     private void perform() {
         var step = option(isDecimal ? "byfloat" : "byint", "Increment", BigDecimal.ONE);
-        var lowest = option("lbound", "LBOUND", isDecimal ? HUGE.negate() : BigDecimal.valueOf(Long.MIN_VALUE));
-        var highest = option("ubound", "UBOUND", isDecimal ? HUGE : BigDecimal.valueOf(Long.MAX_VALUE));
-        if (step.abs().equals(HUGE)) throw new CommandError("ERR BYFLOAT increment cannot be Infinity");
+        var lowest = option("lbound", "LBOUND",
+                isDecimal ? HUGE.negate() : BigDecimal.valueOf(Long.MIN_VALUE));
+        var highest = option("ubound", "UBOUND",
+                isDecimal ? HUGE : BigDecimal.valueOf(Long.MAX_VALUE));
+        if (step.abs().compareTo(HUGE) == 0)
+            throw new CommandError("ERR BYFLOAT increment cannot be Infinity");
         if (lowest.compareTo(highest) > 0)
             throw new CommandError("ERR LBOUND can't be greater than UBOUND");
         var stored = call.keys().string(call.key(1));
         var before = stored == null ? BigDecimal.ZERO : number(stored.array(), "value");
-        if (before.abs().equals(HUGE)) throw new CommandError("ERR value cannot be Infinity");
+        if (before.abs().compareTo(HUGE) == 0) throw new CommandError("ERR value cannot be Infinity");
         var sum = before.add(step);
         var after = sum.max(lowest).min(highest);
         if (after.compareTo(sum) != 0 && !options.containsKey("saturate")) {
@@ -69,7 +73,7 @@ final class BoundedIncrement {
             return;
         }
         var applied = after.subtract(before);
-        if (isDecimal ? after.abs().equals(HUGE) : applied.toBigInteger().bitLength() >= Long.SIZE)
+        if (isDecimal ? after.abs().compareTo(HUGE) == 0 : applied.toBigInteger().bitLength() >= Long.SIZE)
             throw new CommandError("ERR applied increment would overflow");
         store(text(after));
         reply(after, applied);
@@ -85,7 +89,8 @@ final class BoundedIncrement {
         if (expiry == null || (hadExpiry ? options.containsKey("enx") : persists)) return;
         keys.setExpiry(key, expiry);
         boolean isPast = expiry instanceof Expiry.At(long millis) && millis <= call.nowMillis();
-        keys.announce(key, StagedDatabase.GENERIC_EVENT, isPast ? "del" : persists ? "persist" : "expire");
+        keys.announce(key, StagedDatabase.GENERIC_EVENT,
+                isPast ? "del" : persists ? "persist" : "expire");
     }
 
     private BigDecimal option(String name, String what, BigDecimal absent) {

@@ -28,7 +28,8 @@ final class Digests {
     }
 
     static boolean isCondition(Arguments arguments, int at) {
-        return at + 1 < arguments.count() && (arguments.is(at, "ifdeq") || arguments.is(at, "ifdne"));
+        return at + 1 < arguments.count()
+                && (arguments.is(at, "ifdeq") || arguments.is(at, "ifdne"));
     }
 
     /// @param at where the condition stands

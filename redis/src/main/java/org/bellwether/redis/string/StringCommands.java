@@ -118,7 +118,8 @@ public final class StringCommands {
                         .since("2.6.0", "Adds to a decimal number; a missing key counts as 0."),
                 STRING.command("increx", -2, WRITE, DENYOOM, FAST).key(RW, ACCESS, UPDATE)
                         .handledBy(RulesVersion.V5, BoundedIncrement::perform)
-                        .since("8.8.0", "Adds to a number within bounds, and sets its expiry time."),
+                        .since("8.8.0",
+                                "Adds to a number within bounds, and sets its expiry time."),
                 STRING.command("lcs", -3, READONLY).keyRange(1, 1, RO, ACCESS)
                         .cost("O(N*M) for strings of N and M bytes.")
                         .handledBy(RulesVersion.V4, CommonSubsequence::lcs)

@@ -39,14 +39,17 @@ import org.jspecify.annotations.Nullable;
 public final class StringSetCommands {
 
     // With a digest as their condition, these two are calls.
-    private static final CommandDefinition DELEX = STRING.command("delex", -2, WRITE, FAST).key(RW, DELETE)
+    private static final CommandDefinition DELEX = STRING.command("delex", -2, WRITE, FAST)
+            .key(RW, DELETE)
             .keyUse((_, flagged) -> KeyUse.updating(flagged.written()))
-            .plannedBy(StringSetCommands::delex).handledBy(RulesVersion.V5, StringSetCommands::deleteByDigest)
+            .plannedBy(StringSetCommands::delex)
+            .handledBy(RulesVersion.V5, StringSetCommands::deleteByDigest)
             .since("8.4.0", "Deletes a key if its value meets a condition.");
     private static final CommandDefinition SET = STRING.command("set", -3, WRITE, DENYOOM)
             .key(RW, ACCESS, UPDATE, VARIABLE_FLAGS)
             .note("RW and ACCESS due to the optional `GET` argument")
-            .plannedBy(StringSetCommands::set).handledBy(RulesVersion.V5, StringSetCommands::setByDigest)
+            .plannedBy(StringSetCommands::set)
+            .handledBy(RulesVersion.V5, StringSetCommands::setByDigest)
             .since("1.0.0", "Sets a value, optionally with an expiry or a condition.");
 
     private StringSetCommands() {}
@@ -148,7 +151,8 @@ public final class StringSetCommands {
 
     private static void setByDigest(Invocation call) {
         var options = new Options(call);
-        if (options.digestAt == 0) throw new CommandError("ERR this SET is no call: use Command.Put");
+        if (options.digestAt == 0)
+            throw new CommandError("ERR this SET is no call: use Command.Put");
         var expiry = Objects.requireNonNullElse(options.expiry.expiry("set"), Expiry.NEVER);
         var key = call.key(1);
         var old = StringValue.find(call, key);
@@ -233,7 +237,8 @@ public final class StringSetCommands {
         var expiry = Objects.requireNonNullElse(choice.expiry("msetex"), Expiry.NEVER);
         var puts = new ArrayList<Command.Single>((int) keys);
         for (int i = 2; i < end; i += 2)
-            puts.add(new Command.Put(arguments.bytes(i), arguments.bytes(i + 1), condition, expiry, false));
+            puts.add(new Command.Put(arguments.bytes(i), arguments.bytes(i + 1), condition, expiry,
+                    false));
         return new CommandPlan(new Command.Batch(puts), ReplyFormats.DONE);
     }
 

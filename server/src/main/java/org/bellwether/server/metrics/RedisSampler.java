@@ -22,14 +22,17 @@ final class RedisSampler {
         clients.commands().commands().forEach((name, figures) -> sample(samples, name, figures));
         var errors = new TreeMap<String, Long>();
         clients.commands().errors().forEach(
-                (code, count) -> errors.merge(CODES.contains(code) ? code : "other", count, Long::sum));
+                (code, count) -> errors.merge(CODES.contains(code) ? code : "other", count,
+                        Long::sum));
         errors.forEach((code, count) -> samples.counter("bellwether_redis_errors_total",
                 "Error replies to Redis clients, by their first word.", count, "code", code));
         samples.counter("bellwether_redis_slow_commands_total", "Entries of the slow log.",
                 clients.slowLog().total());
         var lookups = "Strings that Redis clients have read, or not found.";
-        samples.counter("bellwether_redis_lookups_total", lookups, clients.counters().hits, "result", "hit");
-        samples.counter("bellwether_redis_lookups_total", lookups, clients.counters().misses, "result", "miss");
+        samples.counter("bellwether_redis_lookups_total", lookups, clients.counters().hits,
+                "result", "hit");
+        samples.counter("bellwether_redis_lookups_total", lookups, clients.counters().misses,
+                "result", "miss");
         samples.gauge("bellwether_stored_limit_bytes", "The setting maxmemory; 0 for no limit.",
                 store.settings().number(Setting.MAXMEMORY));
         var keys = store.statistics();
@@ -39,21 +42,25 @@ final class RedisSampler {
     private static void sample(Samples samples, String command, CommandFigures figures) {
         var name = "bellwether_redis_commands_total";
         var help = "Commands of Redis clients.";
-        samples.counter(name, help, figures.calls() - figures.failed(), "command", command, "outcome", "ok");
+        samples.counter(name, help, figures.calls() - figures.failed(), "command", command,
+                "outcome", "ok");
         if (figures.failed() > 0)
             samples.counter(name, help, figures.failed(), "command", command, "outcome", "failed");
         if (figures.rejected() > 0)
-            samples.counter(name, help, figures.rejected(), "command", command, "outcome", "rejected");
+            samples.counter(name, help, figures.rejected(), "command", command, "outcome",
+                    "rejected");
         samples.counter("bellwether_redis_command_seconds_total",
                 "Time from the start of commands to their replies.", figures.micros() / MICROS,
                 "command", command);
     }
 
     private static void sample(Samples samples, KeyStatistics keys) {
-        samples.counter("bellwether_evicted_keys_total", "Keys that were evicted.", keys.evictedKeys());
+        samples.counter("bellwether_evicted_keys_total", "Keys that were evicted.",
+                keys.evictedKeys());
         var usage = keys.usage();
         if (usage == null) return;
-        samples.gauge("bellwether_stored_bytes", "Size of the data, as maxmemory counts it.", usage.bytes());
+        samples.gauge("bellwether_stored_bytes", "Size of the data, as maxmemory counts it.",
+                usage.bytes());
         samples.gauge("bellwether_expiring_keys", "Keys with an expiry time, in all databases.",
                 usage.expiring().stream().mapToLong(Long::longValue).sum());
     }

@@ -97,7 +97,7 @@ public final class Access {
     /// Whether there is a key that the client may write.
     public boolean mayWriteAnyKey() {
         return isAdmin || rules.stream().anyMatch(rule -> rule.right() == Right.WRITE)
- || globsFor(Right.WRITE).findAny().isPresent();
+                || globsFor(Right.WRITE).findAny().isPresent();
     }
 
     /// Whether a key pattern of the user gives this right, whatever commands the user may run.

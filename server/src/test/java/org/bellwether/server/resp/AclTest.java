@@ -143,17 +143,18 @@ class AclTest extends FakeNodeFixture {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = ';', textBlock = """
-            ~app:* +get +set; get app:1, set app:1 x, ping; get other, del app:1, hget app:1 f, info
-            ~* &* +@all -config -debug; set k 1, publish c m, slowlog len, acl list; config get port
-            ~app:* +@all -del; unlink app:1, client list; del app:1, monitor, config get port, acl list
-            %R~* +config|get +type; config get port, type k; config set timeout 0, get k
-            ~* +@string -@slow +set; get k, set k 1, incr n; mset k 1, hget k f
-            ~* +@all -client +client|id -multi; client id, get k; client list, client getname, multi
-            ~* +@all -@dangerous -del; get k, script exists x; script flush, function flush, del k
-            ~* +@connection +get; get k, client id; client kill id 1, client pause 1
-            ~celery ~*:jobs &room-? +@all; get celery, set a:jobs 1, publish room-1 m; get celery2, get jobs, publish room-10 m, dbsize
-            """)
+    @CsvSource(delimiter = ';',
+            textBlock = """
+                    ~app:* +get +set; get app:1, set app:1 x, ping; get other, del app:1, hget app:1 f, info
+                    ~* &* +@all -config -debug; set k 1, publish c m, slowlog len, acl list; config get port
+                    ~app:* +@all -del; unlink app:1, client list; del app:1, monitor, config get port, acl list
+                    %R~* +config|get +type; config get port, type k; config set timeout 0, get k
+                    ~* +@string -@slow +set; get k, set k 1, incr n; mset k 1, hget k f
+                    ~* +@all -client +client|id -multi; client id, get k; client list, client getname, multi
+                    ~* +@all -@dangerous -del; get k, script exists x; script flush, function flush, del k
+                    ~* +@connection +get; get k, client id; client kill id 1, client pause 1
+                    ~celery ~*:jobs &room-? +@all; get celery, set a:jobs 1, publish room-1 m; get celery2, get jobs, publish room-10 m, dbsize
+                    """)
     void rulesOfRedisDecide(String rules, String allowed, String refused) throws Exception {
         node.store(store -> store.claimsVersion5 = true);
         try (var anne = userWith(rules)) {
@@ -190,8 +191,10 @@ class AclTest extends FakeNodeFixture {
             anne.say("AUTH anne wrong-password");
         }
         var log = client.say("ACL LOG").toString();
-        assertTrue(log.matches("(?s).*reason, auth, context, toplevel, object, AUTH, username, anne.*"
-                + "count, 2, reason, key, context, toplevel, object, a:secret, username, anne.*"), log);
+        assertTrue(
+                log.matches("(?s).*reason, auth, context, toplevel, object, AUTH, username, anne.*"
+                        + "count, 2, reason, key, context, toplevel, object, a:secret, username, anne.*"),
+                log);
         assertFalse(log.contains("wrong-password"), log);
     }
 
@@ -294,7 +297,8 @@ class AclTest extends FakeNodeFixture {
                     .split(Objects.requireNonNull(CommandRightsTest.REQUESTS.get(needed))));
         }
         // Redis 7.0 lacks the first six. `GETEX` without an option only reads here, and `WATCH` needs no category.
-        requests.removeIf(each -> each.matches("delex.*|delifeq.*|.*ifeq.*|msetex.*|digest.*|increx.*|getex k|watch.*"));
+        requests.removeIf(each -> each
+                .matches("delex.*|delifeq.*|.*ifeq.*|msetex.*|digest.*|increx.*|getex k|watch.*"));
         return requests;
     }
 

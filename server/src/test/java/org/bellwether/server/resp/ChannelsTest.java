@@ -198,7 +198,8 @@ class ChannelsTest {
         var names = Stream.concat(Stream.of("SUBSCRIBE"),
                 IntStream.range(0, 60_000).mapToObj(i -> "c" + i)).toArray(String[]::new);
         var usual = FakeNode.BOUNDS;
-        var bounds = new RespBounds(usual.connectionsMax(), usual.pipelineMax(), usual.pipelineBytes(),
+        var bounds = new RespBounds(usual.connectionsMax(), usual.pipelineMax(),
+                usual.pipelineBytes(),
                 usual.startedBytes(), usual.readsMax(), usual.unsentBytesMax(), 32 << 20,
                 usual.trackedBytesMax(), usual.silence(), usual.linger(), usual.authTimeout());
         try (var small = new FakeNode(RespConfig.DEFAULT, bounds); var client = small.connect()) {

@@ -82,7 +82,7 @@ public final class RealNode implements AutoCloseable {
         var scripts = new RespScripts(node.store(), ClusterSecurity.alwaysOpen(eventLoop));
         node.runPrograms(scripts);
         var backend = new RespBackend(
- new RespNode(node.store(), node.store(), node.store(), eventLoop), scripts);
+                new RespNode(node.store(), node.store(), node.store(), eventLoop), scripts);
         server = new RespServer(
                 backend,
                 "test",

@@ -40,8 +40,9 @@ class RealRedisTest {
     private static final Set<String> NOT_IN_REDIS_7_0 = Set.of("client|no-touch",
             "client|reads", "client|setinfo", "delex", "delifeq", "waitaof", "sentinel", "hexpire",
             "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hpersist", "hpexpire", "hpexpireat",
-            "hpexpiretime", "hpttl", "hsetex", "httl", "cluster|myshardid", "digest", "increx", "msetex",
-"xackdel", "xcfgset", "xdelex", "xnack");
+            "hpexpiretime", "hpttl", "hsetex", "httl", "cluster|myshardid", "digest", "increx",
+            "msetex",
+            "xackdel", "xcfgset", "xdelex", "xnack");
     /// Scripts can call them since Redis 7.2.
     private static final String NOT_IN_SCRIPTS_OF_7_0 = "bl(pop|move)|brpop(lpush)?|bzpopm(in|ax)|wait";
     /// Redis explains the flags of their keys in prose, which clients do not use.
@@ -99,7 +100,8 @@ class RealRedisTest {
         CommandTableTest.everything().forEach(command -> missing.remove(command.name()));
         assertEquals(MissingCommands.names(), missing);
         var manual = Files.readString(Path.of("../docs/redis-compatibility.md"));
-        var list = manual.substring(manual.indexOf("### Missing commands"), manual.indexOf("## Errors"));
+        var list = manual.substring(manual.indexOf("### Missing commands"),
+                manual.indexOf("## Errors"));
         for (var name : missing) {
             var word = name.substring(name.indexOf('|') + 1).toUpperCase(Locale.ROOT);
             assertTrue(list.contains(word + "`"), name);

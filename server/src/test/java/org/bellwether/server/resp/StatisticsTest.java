@@ -1,14 +1,15 @@
 package org.bellwether.server.resp;
 
-import java.util.SplittableRandom;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
 import org.bellwether.server.resp.statistics.CommandStatistics;
+import org.junit.jupiter.api.Test;
 
 /// The figures and logs that an operator asks a node for.
 class StatisticsTest extends CommandFixture {
@@ -21,7 +22,10 @@ class StatisticsTest extends CommandFixture {
         for (var request : List.of("SET k v", "LLEN k", "LLEN absent", "LLEN", "NOTHING"))
             client.say(request);
         var info = text("INFO everything");
-        assertTrue(info.matches("(?s).*cmdstat_llen:calls=2,[^\\r]*rejected_calls=1,failed_calls=1\\r.*"), info);
+        assertTrue(
+                info.matches(
+                        "(?s).*cmdstat_llen:calls=2,[^\\r]*rejected_calls=1,failed_calls=1\\r.*"),
+                info);
         assertTrue(info.contains("errorstat_ERR:count=2\r\nerrorstat_WRONGTYPE:count=1\r\n"), info);
         assertTrue(info.contains("latency_percentiles_usec_set:p50="), info);
         var figures = (List<?>) list("LATENCY HISTOGRAM llen unknown").getLast();
@@ -45,9 +49,10 @@ class StatisticsTest extends CommandFixture {
             long micros = 1 + random.nextLong(1L << random.nextInt(1, 36));
             var statistics = new CommandStatistics();
             statistics.onAnswered("get", micros, false);
-            var figures = statistics.commands().get("get");
+            var figures = Objects.requireNonNull(statistics.commands().get("get"));
             long shown = figures.percentileMicros(99);
-            assertTrue(shown >= micros && shown <= micros + micros / 8 + 1, micros + " as " + shown);
+            assertTrue(shown >= micros && shown <= micros + micros / 8 + 1,
+                    micros + " as " + shown);
             assertEquals(Map.of(Long.highestOneBit(2 * micros - 1), 1L), figures.histogram());
         }
     }
@@ -59,7 +64,8 @@ class StatisticsTest extends CommandFixture {
         client.say("AUTH user secret");
         client.say("SET k " + "v".repeat(130));
         client.say("SADD s" + " m".repeat(40));
-        var requests = list("SLOWLOG GET -1").stream().map(entry -> (List<?>) ((List<?>) entry).get(3)).toList();
+        var requests = list("SLOWLOG GET -1").stream()
+                .map(entry -> (List<?>) ((List<?>) entry).get(3)).toList();
         assertEquals(3, requests.size());
         assertEquals("... (11 more arguments)", requests.get(0).getLast());
         assertEquals("v".repeat(128) + "... (2 more bytes)", requests.get(1).getLast());
@@ -69,6 +75,8 @@ class StatisticsTest extends CommandFixture {
     @Test
     void missingCommandSaysWhatToUseInstead() throws Exception {
         var error = text("BGSAVE");
-        assertTrue(error.startsWith("-ERR unknown command 'BGSAVE'") && error.contains("bell backup"), error);
+        assertTrue(
+                error.startsWith("-ERR unknown command 'BGSAVE'") && error.contains("bell backup"),
+                error);
     }
 }

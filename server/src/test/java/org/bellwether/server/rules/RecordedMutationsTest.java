@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 /// mutations. [#main] records those as the log of version 5.
 class RecordedMutationsTest {
     /// Version 5 follows Redis 7.4 in these; the differential tests compare them.
-    private static final Pattern CORRECTED = Pattern.compile("(?i)XREAD|XSETID|XINFO|CLAIM|NOVALUES");
+    private static final Pattern CORRECTED = Pattern
+            .compile("(?i)XREAD|XSETID|XINFO|CLAIM|NOVALUES");
     /// Entries that the leader has executed and not applied.
     private static final int LAYERS = 3;
     private static final WriteLimits LIMITS = new WriteLimits(

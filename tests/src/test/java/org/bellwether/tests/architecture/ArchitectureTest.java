@@ -112,7 +112,8 @@ class ArchitectureTest {
             module("node.config").uses("node.loop", "machine.tree", "log", "raft", "api")
                     .outside(JDK),
             module("node.context")
-                    .uses("node.loop", "transport", "machine", "machine.keyspace", "storage", "raft", "api")
+                    .uses("node.loop", "transport", "machine", "machine.keyspace", "storage",
+                            "raft", "api")
                     .outside(JDK),
             module("node.requests")
                     .uses("machine.call", "request", "node.loop", "transport", "machine",
@@ -162,10 +163,11 @@ class ArchitectureTest {
             module("server.connections").uses("request", "api").outside(JDK, "com.sun.management",
                     "jdk.net",
                     SLF4J, NETTY),
-            module("server.security").uses("redis.glob", "request", "fields", "disk", "api").outside(JDK,
-                    JDK_SECURITY,
-                    SLF4J,
-                    "io.avaje.."),
+            module("server.security").uses("redis.glob", "request", "fields", "disk", "api")
+                    .outside(JDK,
+                            JDK_SECURITY,
+                            SLF4J,
+                            "io.avaje.."),
             module("server.json").outside(JDK, "io.avaje.."),
             module("server.text").outside(JDK),
             module("server.tls").uses("server.text", "server.security", "api")
@@ -184,9 +186,12 @@ class ArchitectureTest {
             respPart("server.resp.protocol").outside(NETTY),
             respPart("server.resp.statistics"),
             respPart("server.resp.nodes").uses("fields", "server.connections").outside(SLF4J),
-            respPart("server.resp.pubsub").uses("server.resp.nodes", "server.resp.statistics", "server.resp.protocol", "server.security", "fields"),
-            respPart("server.resp.rights").uses("server.resp.statistics", "server.resp.pubsub", "server.security"),
-            respPart("server.resp.connection").uses("server.resp.nodes", "server.resp.statistics", "redis", "redis.stream")
+            respPart("server.resp.pubsub").uses("server.resp.nodes", "server.resp.statistics",
+                    "server.resp.protocol", "server.security", "fields"),
+            respPart("server.resp.rights").uses("server.resp.statistics", "server.resp.pubsub",
+                    "server.security"),
+            respPart("server.resp.connection")
+                    .uses("server.resp.nodes", "server.resp.statistics", "redis", "redis.stream")
                     .uses("server.resp.rights", "server.resp.pubsub", "server.resp.protocol",
                             "server.connections", "server.security")
                     .outside(SLF4J, NETTY),
@@ -199,7 +204,8 @@ class ArchitectureTest {
                             "server.resp.pubsub", "server.resp.protocol", "server.connections",
                             "server.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
-            respPart("server.resp.commands").uses("server.resp.nodes", "server.resp.statistics", "fields")
+            respPart("server.resp.commands")
+                    .uses("server.resp.nodes", "server.resp.statistics", "fields")
                     .uses("server.resp.scripts", "server.resp.cluster", "server.resp.table",
                             "server.resp.connection", "server.resp.rights", "server.resp.pubsub",
                             "server.resp.protocol", "server.connections", "server.security",
@@ -215,7 +221,8 @@ class ArchitectureTest {
                     SLF4J,
                     NETTY),
             module("server.metrics")
-                    .uses("server.resp.statistics", "server.connections", "storage.rocksdb", "node", "api")
+                    .uses("server.resp.statistics", "server.connections", "storage.rocksdb", "node",
+                            "api")
                     .outside(JDK, SLF4J, "io.micrometer..", "io.prometheus.."),
             module("server.transport").uses("server.tls", "server.loop", "transport", "log", "api")
                     .outside(JDK, JDK_SECURITY, SLF4J, NETTY),

@@ -42,7 +42,8 @@ class OneServerTest {
         cluster.startAll();
         nodes = cluster.nodes();
         cluster.awaitLeader(nodes);
-        Await.until("all nodes see each other's clients", () -> nodes.stream().allMatch(this::reaches));
+        Await.until("all nodes see each other's clients",
+                () -> nodes.stream().allMatch(this::reaches));
     }
 
     private boolean reaches(int node) {
@@ -177,7 +178,8 @@ class OneServerTest {
         var client = connect(leader);
         cluster.signal(hanging, "STOP");
         try {
-            assertEquals(List.of("subscribe", "calls", 1L), say(connect(leader), "SUBSCRIBE calls"));
+            assertEquals(List.of("subscribe", "calls", 1L),
+                    say(connect(leader), "SUBSCRIBE calls"));
             assertTrue(text(client, "CLIENT LIST").contains("cmd=client|list"));
             Await.until("its subscriber does not count",
                     () -> say(client, "PUBLISH calls x").equals(1L));
@@ -217,6 +219,7 @@ class OneServerTest {
         var report = CompletableFuture.supplyAsync(() -> bell("keys", "--hot", "--seconds", "1"));
         while (!report.isDone())
             say(client, "MGET busiest other busiest");
-        assertTrue(report.get().matches("(?s).*KEY\\s+[0-9.]+ +5 +busiest\\s.*other\\s*"), report.get());
+        assertTrue(report.get().matches("(?s).*KEY\\s+[0-9.]+ +5 +busiest\\s.*other\\s*"),
+                report.get());
     }
 }

@@ -95,7 +95,8 @@ public final class KeyStatisticsRoutes {
         int count = number(parameters, "limit", DEFAULT_COUNT, 1, COUNT_MAX);
         parameters.refuseRemaining();
         if (observers == OBSERVERS_MAX) {
-            exchange.answer(ProblemResponse.busy(OBSERVERS_MAX + " counts of busy keys are running"));
+            exchange.answer(
+                    ProblemResponse.busy(OBSERVERS_MAX + " counts of busy keys are running"));
             return;
         }
         var keys = new BusiestKeys();

@@ -37,7 +37,9 @@ public final class SettingsRoutes {
 
     private void show(Exchange exchange) {
         store.awaitCaughtUp(Consistency.LINEARIZABLE, TIMEOUT, outcome -> exchange.answer(
-                outcome instanceof Outcome.Applied ? reply(store.settings()) : ProblemResponse.of(outcome)));
+                outcome instanceof Outcome.Applied
+                        ? reply(store.settings())
+                        : ProblemResponse.of(outcome)));
     }
 
     private static Reply reply(Settings settings) {
@@ -52,14 +54,17 @@ public final class SettingsRoutes {
         var values = new EnumMap<Setting, String>(Setting.class);
         TextFields.parse(exchange.body()).forEach((name, text) -> {
             var setting = Setting.named(name);
-            if (setting == null) throw BadRequest.of("GET " + PATH + " has the names of all settings");
+            if (setting == null)
+                throw BadRequest.of("GET " + PATH + " has the names of all settings");
             try {
-                values.put(setting, setting.parse(Objects.requireNonNullElse(text, setting.defaultValue())));
+                values.put(setting,
+                        setting.parse(Objects.requireNonNullElse(text, setting.defaultValue())));
             } catch (IllegalArgumentException invalid) {
                 throw BadRequest.of(setting.word() + ": " + invalid.getMessage());
             }
         });
-        if (values.isEmpty()) throw BadRequest.of("the body names no setting, as {\"maxmemory\":\"2gb\"} does");
+        if (values.isEmpty())
+            throw BadRequest.of("the body names no setting, as {\"maxmemory\":\"2gb\"} does");
         var edit = new SettingsEdit(values);
         exchange.store().configure(edit, timeout, outcome -> exchange.answer(
                 outcome instanceof Outcome.Applied

@@ -107,7 +107,8 @@ public final class ClusterCommands {
                 && !arguments.is(2, "takeover"))
             throw CommandError.syntax();
         var node = request.session().server().store().node();
-        if (node.leads()) throw new CommandError("ERR You should send CLUSTER FAILOVER to a replica");
+        if (node.leads())
+            throw new CommandError("ERR You should send CLUSTER FAILOVER to a replica");
         request.write(new Command.Transfer(node.self().id()), ReplyFormats.OK);
     }
 

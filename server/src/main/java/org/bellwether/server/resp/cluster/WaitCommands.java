@@ -43,11 +43,13 @@ public final class WaitCommands implements ReplicaWaits.Wait {
 
     public static List<ServedCommand> rows() {
         return List.of(
-                REPLICATION.command("wait", 3).inScript(WaitCommands::inScript).needs(Permission.LOGIN)
+                REPLICATION.command("wait", 3).inScript(WaitCommands::inScript)
+                        .needs(Permission.LOGIN)
                         .tips("request_policy:all_shards", "response_policy:agg_min")
                         .exclusive(request -> start(request, -1, 1), WaitCommands::count)
                         .since("3.0.0", "Waits until enough replicas have this client's writes."),
-                REPLICATION.command("waitaof", 4).inScript(WaitCommands::inScript).needs(Permission.LOGIN)
+                REPLICATION.command("waitaof", 4).inScript(WaitCommands::inScript)
+                        .needs(Permission.LOGIN)
                         .tips("request_policy:all_shards", "response_policy:agg_min")
                         .exclusive(request -> start(request, localDisks(request.arguments()), 2),
                                 WaitCommands::countWithDisk)

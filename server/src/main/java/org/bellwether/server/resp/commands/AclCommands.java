@@ -345,8 +345,9 @@ final class AclCommands {
             var server = request.session().server();
             var user = new AclChange(server.commands(), settings, name).apply(rules, hashes);
             if (user.aclRules().isDetailed() && !server.store().executesOnLeader()) {
-                throw new IllegalArgumentException("single commands, and patterns other than a prefix"
-                        + " with a star, need version 5 of the cluster's rules; see `bell upgrade`");
+                throw new IllegalArgumentException(
+                        "single commands, and patterns other than a prefix"
+                                + " with a star, need version 5 of the cluster's rules; see `bell upgrade`");
             }
             return settings.withUser(user);
         }

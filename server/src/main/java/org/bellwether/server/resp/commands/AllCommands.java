@@ -25,7 +25,8 @@ public final class AllCommands {
 
     public static CommandTable<ServedCommand> table(NodeScripts scripts) {
         return new CommandTable<>(Stream.of(
-                StoreCommands.rows(ServerCommands.subcommands()), SlowCommands.rows(), ConnectionCommands.rows(), ClientCommands.rows(),
+                StoreCommands.rows(ServerCommands.subcommands()), SlowCommands.rows(),
+                ConnectionCommands.rows(), ClientCommands.rows(),
                 ScanCommands.rows(), TransactionCommands.rows(scripts), PubSubCommands.rows(),
                 ServerCommands.rows(), CommandCommand.rows(), ConfigCommand.rows(scripts),
                 InfoCommand.rows(scripts), LeadershipCommands.rows(), WaitCommands.rows(),

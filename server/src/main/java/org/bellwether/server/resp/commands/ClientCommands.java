@@ -42,7 +42,8 @@ final class ClientCommands {
                         onAllNodes(all("kill", -3))
                                 .cost("O(N) where N is the number of connections.")
                                 .since("2.4.0", "Closes connections."),
-                        onAllNodes(all("list", -2)).needs(Permission.LOGIN).tips("nondeterministic_output")
+                        onAllNodes(all("list", -2)).needs(Permission.LOGIN)
+                                .tips("nondeterministic_output")
                                 .cost("O(N) where N is the number of connections.")
                                 .since("2.4.0", "Returns the properties of all connections."),
                         all("no-evict", 3)
@@ -54,7 +55,8 @@ final class ClientCommands {
                                 .immediate(ClientCommands::noTouch)
                                 .since("7.2.0", "Has no effect; accesses are not stored."),
                         onAllNodes(all("pause", -3))
-                                .since("2.9.50", "Holds back the commands of all clients, or their writes."),
+                                .since("2.9.50",
+                                        "Holds back the commands of all clients, or their writes."),
                         onAllNodes(all("unpause", 2)).since("6.2.0", "Ends a pause."),
                         own("reads", -2).immediate(ClientCommands::reads).since("7.4.0",
                                 "Sets or returns the consistency of this connection's reads."),

@@ -25,7 +25,8 @@ final class ClientFilter {
 
     /// @param callerId of the client that has sent the command
     static Predicate<Session> ofKill(Arguments arguments, long callerId) {
-        if (arguments.count() == 3) return each -> ClientLine.remote(each).equals(arguments.text(2));
+        if (arguments.count() == 3)
+            return each -> ClientLine.remote(each).equals(arguments.text(2));
         boolean skipsCaller = true;
         var conditions = new ArrayList<Predicate<Session>>();
         for (int i = 2; i < arguments.count(); i += 2) {

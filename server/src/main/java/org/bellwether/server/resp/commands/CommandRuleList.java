@@ -55,7 +55,8 @@ final class CommandRuleList {
     }
 
     AclRules rulesWith(List<Rule> patterns, List<GlobRule> globs) {
-        if (!isChanged) return new AclRules(patterns, before.commands(), globs, before.commandRules());
+        if (!isChanged)
+            return new AclRules(patterns, before.commands(), globs, before.commandRules());
         var kinds = EnumSet.noneOf(CommandKind.class);
         for (var rule : rules)
             AclText.apply(rule.allows(), rule.word(), kinds);

@@ -131,7 +131,8 @@ final class InfoCommand {
         if (wanted.contains("all") || wanted.contains("everything")) return SECTIONS;
         boolean hasDefault = wanted.isEmpty() || wanted.contains("default");
         return SECTIONS.stream()
-                .filter(each -> wanted.contains(each) || hasDefault && !LONG_SECTIONS.contains(each))
+                .filter(each -> wanted.contains(each)
+                        || hasDefault && !LONG_SECTIONS.contains(each))
                 .toList();
     }
 
@@ -300,7 +301,8 @@ final class InfoCommand {
     private void latencyStats(String command, CommandFigures its) {
         if (its.calls() == 0) return;
         line("latency_percentiles_usec_" + command, PERCENTILES.stream()
-                .map(each -> "p" + each + "=" + its.percentileMicros(Double.parseDouble(each)) + ".000")
+                .map(each -> "p" + each + "=" + its.percentileMicros(Double.parseDouble(each))
+                        + ".000")
                 .collect(Collectors.joining(",")));
     }
 

@@ -39,7 +39,9 @@ final class PubSubCommands {
                 subscription("psubscribe", -2, Permission.PATTERNS, PubSubCommands::psubscribe)
                         .since("2.0.0", "Subscribes to the channels that match patterns."),
                 CHANNELS.command("publish", 3, PUBSUB, LOADING, STALE, FAST)
-                        .needs(Permission.CHANNEL).simple((context, arguments, out) -> publish(context, arguments, false, out))
+                        .needs(Permission.CHANNEL)
+                        .simple((context, arguments, out) -> publish(context, arguments, false,
+                                out))
                         .cost("O(N) where N is the number of subscribers.")
                         .since("2.0.0", "Sends a message to a channel."),
                 subscription("punsubscribe", -1, Permission.LOGIN, PubSubCommands::punsubscribe)
@@ -52,9 +54,11 @@ final class PubSubCommands {
                         about("numsub", -2).immediate(numsub(false)).cost(PER_CHANNEL)
                                 .since("2.8.0", "Returns the number of subscribers of channels."),
                         about("shardchannels", -2).immediate(channels(true)).cost(PER_CHANNEL)
-                                .since("7.0.0", "Returns the shard channels that have subscribers."),
+                                .since("7.0.0",
+                                        "Returns the shard channels that have subscribers."),
                         about("shardnumsub", -2).immediate(numsub(true)).cost(PER_CHANNEL)
-                                .since("7.0.0", "Returns the number of subscribers of shard channels.")))
+                                .since("7.0.0",
+                                        "Returns the number of subscribers of shard channels.")))
                         .help("6.2.0").since("2.8.0", "Commands about channels."),
                 CHANNELS.command("spublish", 3, PUBSUB, LOADING, STALE, FAST)
                         .needs(Permission.CHANNEL)

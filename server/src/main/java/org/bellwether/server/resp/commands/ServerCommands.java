@@ -42,7 +42,8 @@ final class ServerCommands {
                                 .immediate((_, _, out) -> out.array(0))
                                 .since("4.0.0", "Returns an empty list.")))
                         .since("4.0.0", "Commands about modules, of which there are none."),
-                ClusterClients.onAllNodes(SERVER.command("monitor", 1, ADMIN, NOSCRIPT, LOADING, STALE))
+                ClusterClients
+                        .onAllNodes(SERVER.command("monitor", 1, ADMIN, NOSCRIPT, LOADING, STALE))
                         .needs(Permission.ADMIN).with(Trait.NOT_IN_TRANSACTION)
                         .since("1.0.0", "Shows the commands that all nodes receive."),
                 SERVER.command("time", 1, LOADING, STALE, FAST).tips(NONDETERMINISTIC)

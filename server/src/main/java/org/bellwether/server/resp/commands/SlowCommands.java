@@ -42,7 +42,8 @@ final class SlowCommands {
                         latency("reset", -2).tips(ALL_NODES, ALL_SUCCEEDED)
                                 .immediate(SlowCommands::resetSpikes)
                                 .since("2.8.13", "Forgets the seconds with a slow command.")))
-                        .help("2.8.13").since("2.8.13", "Commands about the durations of commands."),
+                        .help("2.8.13")
+                        .since("2.8.13", "Commands about the durations of commands."),
                 SERVER.command("slowlog", -2).subcommands(List.of(
                         slowlog("get", -2).tips(ALL_NODES, NONDETERMINISTIC)
                                 .immediate(SlowCommands::entries)

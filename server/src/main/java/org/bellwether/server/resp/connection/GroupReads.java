@@ -71,18 +71,21 @@ final class GroupReads {
         }
 
         void read() {
-            store.write(call.asCommand(), RespRequest.TIMEOUT, outcome -> ifEmpty(outcome, this::await));
+            store.write(call.asCommand(), RespRequest.TIMEOUT,
+                    outcome -> ifEmpty(outcome, this::await));
         }
 
         private void await() {
-            var words = StreamWaits.withTimeout(arguments, Math.clamp(leftMillis(), 1, ROUND_MILLIS));
+            var words = StreamWaits.withTimeout(arguments,
+                    Math.clamp(leftMillis(), 1, ROUND_MILLIS));
             round = store.await(new WaitingCall(call.database(),
                     RedisCommands.call(words, call.call().isResp3())), Consistency.LINEARIZABLE,
                     outcome -> ifEmpty(outcome, this::read));
         }
 
         private void ifEmpty(Outcome outcome, Runnable next) {
-            if (outcome instanceof Outcome.Applied(Result.Absent _, var _) && !isEnded && leftMillis() > 0)
+            if (outcome instanceof Outcome.Applied(Result.Absent _, var _) && !isEnded
+                    && leftMillis() > 0)
                 next.run();
             else
                 done.accept(outcome);

@@ -58,6 +58,8 @@ public final class MissingCommands {
         var advice = adviceFor(name);
         if (advice == null && arguments.count() > 1)
             advice = adviceFor(name + "|" + arguments.text(1).toLowerCase(Locale.ROOT));
-        return advice == null ? error : error.stripTrailing() + " (not in Bellwether: " + advice + ")";
+        return advice == null
+                ? error
+                : error.stripTrailing() + " (not in Bellwether: " + advice + ")";
     }
 }

@@ -30,7 +30,8 @@ public final class ReadableKeys {
         this.count = scan.count();
         this.after = first;
         this.prefixes = access.readablePrefixes(scan.prefix()).stream()
-                .filter(each -> first == null || each.compareTo(first) > 0 || first.startsWith(each))
+                .filter(each -> first == null || each.compareTo(first) > 0
+                        || first.startsWith(each))
                 .collect(Collectors.toCollection(ArrayDeque::new));
     }
 
@@ -38,7 +39,9 @@ public final class ReadableKeys {
     public Read.@Nullable Scan nextScan() {
         if (keys.size() == count || prefixes.isEmpty()) return null;
         var prefix = prefixes.getFirst();
-        askedCount = access.allowsAll(Right.READ, prefix) ? count - keys.size() : Limits.SCAN_KEYS_MAX;
+        askedCount = access.allowsAll(Right.READ, prefix)
+                ? count - keys.size()
+                : Limits.SCAN_KEYS_MAX;
         return new Read.Scan(prefix, after, askedCount);
     }
 

@@ -142,7 +142,8 @@ final class RequestReader {
         var table = server.commands();
         var command = table.find(arguments);
         var refusal = table.refusal(command, arguments);
-        if (refusal != null && command == null) refusal = MissingCommands.withAdvice(refusal, arguments);
+        if (refusal != null && command == null)
+            refusal = MissingCommands.withAdvice(refusal, arguments);
         var request = refusal == null && command != null
                 ? new RespRequest(connection, command, arguments)
                 : new RespRequest(connection, command, arguments, String.valueOf(refusal));

@@ -166,7 +166,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     }
 
     private boolean mayStart(@Nullable RespRequest next) {
-        return !holdsReplies && !server.node().pause().holds(next) && !server.turnLimit().isReached() && !isClogged() && !writes.isHeld()
+        return !holdsReplies && !server.node().pause().holds(next)
+                && !server.turnLimit().isReached() && !isClogged() && !writes.isHeld()
                 && (pending.isIdle() || !quota.isFull(writes.expectedBytes()));
     }
 
@@ -495,8 +496,8 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     public boolean isBlocked() {
         var first = pending.first();
         return blocking.isBlocked() || (first == null
- ? server.node().pause().holds(pending.firstWaiting())
- : first.name().startsWith("wait"));
+                ? server.node().pause().holds(pending.firstWaiting())
+                : first.name().startsWith("wait"));
     }
 
     public Session session() {

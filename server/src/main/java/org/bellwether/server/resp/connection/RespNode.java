@@ -75,7 +75,8 @@ public final class RespNode {
         configure();
         feed.followSettings(this::onSettings);
         timers = List.of(
-                loop.scheduleAtFixedRate(subscriptions::check, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS),
+                loop.scheduleAtFixedRate(subscriptions::check, 0, CHECK_MILLIS,
+                        TimeUnit.MILLISECONDS),
                 loop.scheduleAtFixedRate(() -> {
                     onSecond();
                     everySecond.run();

@@ -73,8 +73,9 @@ public final class Session implements CommandContext {
         this.server = server;
         this.connection = connection;
         this.id = id;
-        this.subscriptions = new Subscriptions(server.channels(), server.node().subscriptions(), connection,
- server.store().limits().channelBytesMax(), server.memory().bytesMax() / 2);
+        this.subscriptions = new Subscriptions(server.channels(), server.node().subscriptions(),
+                connection,
+                server.store().limits().channelBytesMax(), server.memory().bytesMax() / 2);
         this.tracking = new Tracking(connection, server.trackedKeys(),
                 server.store().limits().keyBytesMax());
         this.multi = new Multi(server);

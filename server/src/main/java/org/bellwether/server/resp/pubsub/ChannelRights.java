@@ -70,7 +70,8 @@ public final class ChannelRights {
 
     public static boolean maySubscribeToPattern(Access access, Bytes pattern) {
         if (access.allows(Right.CHANNEL, Bytes.EMPTY) || isForSentinel(pattern)
- || access.hasChannelPattern(pattern)) return true;
+                || access.hasChannelPattern(pattern))
+            return true;
         var glob = Glob.compile(pattern.array());
         return glob != null && access.allowsAll(Right.CHANNEL, glob.prefix());
     }

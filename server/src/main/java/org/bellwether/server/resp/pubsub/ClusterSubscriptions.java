@@ -95,7 +95,8 @@ public final class ClusterSubscriptions {
     /// Whether all nodes that answer know a change. If not, the connection is activated later.
     boolean isConfirmed(long change, PushConnection connection) {
         boolean isConfirmed = outgoing.entrySet().stream().allMatch(
-                each -> each.getValue().confirmedChanges >= change || notices.isSilent(each.getKey()));
+                each -> each.getValue().confirmedChanges >= change
+                        || notices.isSilent(each.getKey()));
         if (!isConfirmed) waiting.add(connection);
         return isConfirmed;
     }
@@ -111,10 +112,9 @@ public final class ClusterSubscriptions {
             if (age > PATIENCE_NANOS) notices.onSilent(peer);
             if (link == null || age > 2 * INTERVAL_NANOS) outgoing.put(peer, new Outgoing());
         }
-        for (var peer : List.copyOf(incoming.keySet())) {
-            if (!peers.contains(peer) || now - incoming.get(peer).heardNanos > SILENCE_NANOS)
-                drop(peer);
-        }
+        Map.copyOf(incoming).forEach((peer, known) -> {
+            if (!peers.contains(peer) || now - known.heardNanos > SILENCE_NANOS) drop(peer);
+        });
         sendUpdates();
         resumeWaiting();
     }
@@ -186,6 +186,7 @@ public final class ClusterSubscriptions {
 
     private void drop(NodeId peer) {
         var dropped = incoming.remove(peer);
-        if (dropped != null) List.copyOf(dropped.counts.keySet()).forEach(name -> set(dropped, name, 0));
+        if (dropped != null)
+            List.copyOf(dropped.counts.keySet()).forEach(name -> set(dropped, name, 0));
     }
 }

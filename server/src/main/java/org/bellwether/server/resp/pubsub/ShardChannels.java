@@ -33,7 +33,8 @@ public final class ShardChannels {
     ///
     /// @throws CommandError if it would be taken for a shard channel
     public static Bytes unmarked(Bytes name) {
-        if (isMarked(name)) throw new CommandError("ERR the first bytes of this channel are reserved");
+        if (isMarked(name))
+            throw new CommandError("ERR the first bytes of this channel are reserved");
         return name;
     }
 }

@@ -30,7 +30,8 @@ public final class SubscriberCounts {
         }
         patterns.compute(name.text, (text, known) -> {
             if (known == null) {
-                return new CountedPattern(glob != null ? glob : Objects.requireNonNull(Glob.compile(text.array())),
+                return new CountedPattern(
+                        glob != null ? glob : Objects.requireNonNull(Glob.compile(text.array())),
                         subscribers);
             }
             int left = known.subscribers + subscribers;

@@ -87,7 +87,8 @@ public final class Subscriptions implements Channels.Subscriber {
         for (var channel : names) {
             var shared = all.subscribe(channel, this);
             if (channels.add(shared)) onChannel(shared, 1);
-            confirm("subscribe", ShardChannels.isMarked(channel), ShardChannels.nameOf(channel), out);
+            confirm("subscribe", ShardChannels.isMarked(channel), ShardChannels.nameOf(channel),
+                    out);
         }
         largestCount = Math.max(largestCount, count());
     }
@@ -231,7 +232,9 @@ public final class Subscriptions implements Channels.Subscriber {
         if (!connection.reserveMessage((long) channel.length() + message.length())) return;
         connection.push(out -> {
             out.push(pattern == null ? 3 : 4);
-            out.bulkString(pattern != null ? "pmessage" : ShardChannels.isMarked(to) ? "smessage" : "message");
+            out.bulkString(pattern != null
+                    ? "pmessage"
+                    : ShardChannels.isMarked(to) ? "smessage" : "message");
             if (pattern != null) out.bulkString(pattern);
             out.bulkString(channel);
             out.bulkString(message);

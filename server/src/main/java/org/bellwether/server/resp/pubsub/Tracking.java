@@ -253,7 +253,8 @@ public final class Tracking {
     /// Called for each change while the client tracks prefixes.
     void onChanged(KeyEvent event) {
         var key = event.key();
-        if (options == null || !connection.login().access().ofRedis().allows(Right.READ, key)) return;
+        if (options == null || !connection.login().access().ofRedis().allows(Right.READ, key))
+            return;
         for (var prefix : options.prefixes()) {
             if (!startsWith(key, prefix)) continue;
             onCopyChanged(event);

@@ -30,7 +30,8 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
     /// The commands of administrators that change nothing, beside the node's own figures.
     private static final Set<String> OBSERVING = Set.of("config|get", "slowlog", "latency",
             "monitor", "client|no-evict");
-    private static final Set<String> OF_CLIENT_LIST = Set.of(CommandRule.ALL, "client", "client|list",
+    private static final Set<String> OF_CLIENT_LIST = Set.of(CommandRule.ALL, "client",
+            "client|list",
             "@admin", "@dangerous");
 
     public CommandRights(CommandSpec spec, Permission permission) {
@@ -86,11 +87,14 @@ public record CommandRights(CommandSpec spec, Permission permission, @Nullable C
     /// @param access [of a Redis client][Access#ofRedis]
     public boolean allowsCommand(Access access) {
         if (access.commandRules().isEmpty())
-            return kind == CommandKind.ADMIN ? access.isAdmin() : kind == null || access.allows(kind);
+            return kind == CommandKind.ADMIN
+                    ? access.isAdmin()
+                    : kind == null || access.allows(kind);
         if (!isAllowedBy(access.commandRules())) return false;
         // These commands show or change what belongs to other users.
         return kind != CommandKind.ADMIN || access.hasPattern(Right.READ, Bytes.EMPTY)
-                && (!Collections.disjoint(words, OBSERVING) || access.hasPattern(Right.WRITE, Bytes.EMPTY));
+                && (!Collections.disjoint(words, OBSERVING)
+                        || access.hasPattern(Right.WRITE, Bytes.EMPTY));
     }
 
     /// The last rule that names the command decides. `-@all` leaves the commands without a kind, which

@@ -180,6 +180,10 @@ abstract class CollectionDifferential {
 
     @Test
     void everyCommandAndOptionRepliesAsInRedis() throws IOException {
+        compareAll();
+    }
+
+    void compareAll() throws IOException {
         assertFalse(commands.isEmpty());
         for (var command : commands) {
             neverSucceeded.add(command.name());
@@ -240,13 +244,16 @@ abstract class CollectionDifferential {
         var theirReply = ask(theirs, request);
         said.add(String.join(" ", request) + "  =>  " + theirReply);
         if (!theirReply.equals(ourReply) && !areAlike(request, theirReply, ourReply)
- && !(isRecent && ReleasedReplies.explain(request, theirReply, ourReply)))
+                && !(isRecent && ReleasedReplies.explain(request, theirReply, ourReply)))
             return difference(theirReply, ourReply);
         if (!(theirReply instanceof String error && error.matches("-[A-Z].*")))
             noteSuccess(request);
         var theirNews = events(theirs, theirEvents);
         var ourNews = events(ours, ourEvents);
-        return theirNews.equals(ourNews) || isRecent && sorted(theirNews, 1).equals(sorted(ourNews, 1)) ? null : difference(theirNews, ourNews);
+        return theirNews.equals(ourNews)
+                || isRecent && sorted(theirNews, 1).equals(sorted(ourNews, 1))
+                        ? null
+                        : difference(theirNews, ourNews);
     }
 
     /// Sends a request that could block inside a transaction, where it does not.

@@ -264,7 +264,8 @@ class DumpDifferentialTest extends CollectionDifferential {
             case "+hash" -> sorted(client.say("HGETALL k"), 2);
             case "+zset" -> client.say("ZRANGE k 0 -1 WITHSCORES");
             case "+stream" -> client.say("XINFO STREAM k FULL COUNT 0").toString()
-                    .replaceFirst(TREE_SHAPE, "").replaceAll("active-time, -?[0-9]+, |lag, \\w+, ", "");
+                    .replaceFirst(TREE_SHAPE, "")
+                    .replaceAll("active-time, -?[0-9]+, |lag, \\w+, ", "");
             default -> throw new AssertionError("the key is absent");
         };
     }

@@ -32,7 +32,7 @@ class RecentRedisTest {
         family.isRecent = true;
         try {
             family.start(dir);
-            family.everyCommandAndOptionRepliesAsInRedis();
+            family.compareAll();
         } finally {
             family.stop();
         }
@@ -49,14 +49,16 @@ class RecentRedisTest {
     private static final class Hashes extends HashAndSetDifferentialTest {
         @Override
         boolean includes(DocumentedCommand command) {
-            return command.group().equals("hash") && !command.name().matches("h.*(expire|ttl|etex).*");
+            return command.group().equals("hash")
+                    && !command.name().matches("h.*(expire|ttl|etex).*");
         }
     }
 
     private static final class Strings extends StringDifferentialTest {
         @Override
         boolean includes(DocumentedCommand command) {
-            return List.of("increx", "digest", "msetex", "delex", "substr").contains(command.name());
+            return List.of("increx", "digest", "msetex", "delex", "substr")
+                    .contains(command.name());
         }
 
         @Override
