@@ -24,7 +24,7 @@ public enum Setting {
     MAXMEMORY_POLICY("noeviction", Setting::policy),
     /// The prefixes of the keys that may be evicted; empty for all.
     MAXMEMORY_PREFIXES("", Setting::prefixes),
-    /// Keys that are compared for each one that is evicted.
+    /// How carefully keys are chosen for eviction.
     MAXMEMORY_SAMPLES("5", text -> number(text, 1, 64)),
     /// The letters of the keyspace notifications that are sent.
     NOTIFY_KEYSPACE_EVENTS("", Setting::eventClasses),

@@ -123,7 +123,8 @@ public final class KeysCommand implements Runnable {
         if (failures.size() == counts.size() && !failures.isEmpty()) throw failures.getFirst();
         for (var failure : failures)
             System.err
-                    .println("bell: one node is left out: " + Printable.line(String.valueOf(failure.getMessage())));
+                    .println("bell: one node is left out: "
+                            + Printable.line(String.valueOf(failure.getMessage())));
         var keys = new ArrayList<Map<?, ?>>();
         sums.forEach((name, uses) -> {
             var key = new LinkedHashMap<Object, Object>(name);

@@ -120,7 +120,8 @@ final class VictimSearch {
         passes++;
         var ranks = sample.stream().mapToLong(this::rank).sorted().toArray();
         int samples = (int) rule.settings().number(Setting.MAXMEMORY_SAMPLES);
-        foundRankMax = ranks.length == 0 ? Long.MIN_VALUE : ranks[(ranks.length - 1) / samples];
+        // These keys have the same mean rank as the lowest of that many samples, which Redis takes.
+        foundRankMax = ranks.length == 0 ? Long.MIN_VALUE : ranks[2 * (ranks.length - 1) / (samples + 1)];
         return new Pass(new KeyWalk(rule.prefixes()), storedNow);
     }
 
@@ -131,10 +132,10 @@ final class VictimSearch {
         for (var key : keys) {
             if (!rule.allows(key)) continue;
             current.bytes += key.size().bytes();
-            if (rank(key) <= foundRankMax)
-                chosen.add(key);
-            else
-                keep(current, key);
+            boolean isChosen = rank(key) <= foundRankMax;
+            if (isChosen) chosen.add(key);
+            // New keys have few uses, so the chosen ones stand for those that will replace them.
+            if (!isChosen || rule.order() == EvictionRule.Order.LFU) keep(current, key);
         }
         chosen.sort(Comparator.comparingLong(this::rank));
         found.addAll(chosen);

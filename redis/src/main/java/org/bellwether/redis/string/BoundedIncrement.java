@@ -65,7 +65,8 @@ final class BoundedIncrement {
             throw new CommandError("ERR LBOUND can't be greater than UBOUND");
         var stored = call.keys().string(call.key(1));
         var before = stored == null ? BigDecimal.ZERO : number(stored.array(), "value");
-        if (before.abs().compareTo(HUGE) == 0) throw new CommandError("ERR value cannot be Infinity");
+        if (before.abs().compareTo(HUGE) == 0)
+            throw new CommandError("ERR value cannot be Infinity");
         var sum = before.add(step);
         var after = sum.max(lowest).min(highest);
         if (after.compareTo(sum) != 0 && !options.containsKey("saturate")) {
@@ -73,7 +74,9 @@ final class BoundedIncrement {
             return;
         }
         var applied = after.subtract(before);
-        if (isDecimal ? after.abs().compareTo(HUGE) == 0 : applied.toBigInteger().bitLength() >= Long.SIZE)
+        if (isDecimal
+                ? after.abs().compareTo(HUGE) == 0
+                : applied.toBigInteger().bitLength() >= Long.SIZE)
             throw new CommandError("ERR applied increment would overflow");
         store(text(after));
         reply(after, applied);
