@@ -216,7 +216,10 @@ final class StreamReading {
     }
 
     private void deliver(ConsumerGroup group, Source source, List<Delivery> idle, Span indexes) {
-        var consumer = group.touch(call.raw(groupAt + 1), call.key(source.keyAt));
+        // As in Redis, only an entry that becomes pending makes its consumer active.
+        var consumer = !needsAcknowledgement && idle.isEmpty() && call.hasNewRules()
+                ? group.see(call.raw(groupAt + 1), call.key(source.keyAt))
+                : group.touch(call.raw(groupAt + 1), call.key(source.keyAt));
         int mark = call.reply().pendingBytes();
         int count = 0;
         for (; count < idle.size() && (count == 0 || !hasDeliveredEnough(call)); count++) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Named;
 class RecentRedisTest {
     static List<Named<CollectionDifferential>> families() {
         return List.of(Named.of("strings", new Strings()), Named.of("streams", new Streams()),
-                Named.of("hashes", new Hashes()), Named.of("lists", new ListDifferentialTest()),
+                Named.of("hashes", new Hashes()), Named.of("lists", new Lists()),
                 Named.of("bitmaps", new BitmapDifferentialTest()),
                 Named.of("sorted sets", new SortedSetDifferentialTest()));
     }
@@ -42,6 +42,15 @@ class RecentRedisTest {
         @Override
         boolean includes(DocumentedCommand command) {
             return super.includes(command) && !command.name().equals("xidmprecord");
+        }
+    }
+
+    /// Redis 8.8 takes the extreme indexes of `LSET` for small ones, and refuses the least count.
+    private static final class Lists extends ListDifferentialTest {
+        @Override
+        String value(String command, Parameter parameter) {
+            var value = super.value(command, parameter);
+            return command.matches("lset|lpos|lrem") && value.matches("-?[0-9]{19}") ? "0" : value;
         }
     }
 

@@ -19,7 +19,7 @@ final class ReleasedReplies {
     }
 
     /// Scores have 17 digits here.
-    private static Object withNumbers(Object reply) {
+    static Object withNumbers(Object reply) {
         if (reply instanceof List<?> list)
             return list.stream().map(ReleasedReplies::withNumbers).toList();
         return reply instanceof String text && text.matches(",?-?[0-9][0-9.]*(e[-+]?[0-9]+)?")
