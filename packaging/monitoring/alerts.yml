@@ -76,6 +76,14 @@ groups:
           summary: "the disk of the {{ $labels.folder }} at {{ $labels.instance }} is full"
           runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherdiskfull
 
+      - alert: BellwetherOverMaxmemory
+        expr: bellwether_stored_bytes > bellwether_stored_limit_bytes and bellwether_stored_limit_bytes > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "the data at {{ $labels.instance }} exceeds maxmemory"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherovermaxmemory
+
       - alert: BellwetherSlowSyncs
         expr: >
           histogram_quantile(0.99, sum by (job, instance, le) (rate(bellwether_log_sync_duration_seconds_bucket[5m]))) > 0.25

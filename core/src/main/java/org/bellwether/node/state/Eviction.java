@@ -24,7 +24,9 @@ public final class Eviction implements KeyStatistics.Observer {
     private static final int FREE_SHARE = 100;
     /// … and the search for keys begins when less than this fraction is.
     private static final int SEARCH_SHARE = 20;
-    /// Rows of deleted keys count as free for this long after the tables last became smaller.
+    /// Rows of deleted keys count as free for this long after the first has appeared, …
+    private static final long GARBAGE_PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
+    /// … and for this long after the tables last became smaller.
     private static final long SHRINK_PATIENCE_NANOS = Duration.ofMillis(100).toNanos();
     /// A replica reports at most this many reads for each tick.
     private static final int REPORTED_MAX = 4_096;
@@ -44,7 +46,8 @@ public final class Eviction implements KeyStatistics.Observer {
     private @Nullable ByteBuffer reads;
     private long lastEntryIndex;
     private long bytesAtLastTick;
-    private boolean hadGarbage;
+    /// When the tables last had no rows of deleted keys.
+    private long cleanNanos;
     private long shrunkNanos;
 
     Eviction(LocalState state, long heapBytes, NodeContext context, RowCensus census,
@@ -73,10 +76,12 @@ public final class Eviction implements KeyStatistics.Observer {
         return totals == null ? 0 : totals.bytes();
     }
 
-    /// Whether rows of deleted keys are being removed faster than others are added. They would count
-    /// otherwise, and too many keys would go.
+    /// Whether rows of deleted keys are about to be removed. They would count otherwise, and too many
+    /// keys would go.
     private boolean isShrinking() {
-        return hasGarbage() && loop.nanoTime() - shrunkNanos < SHRINK_PATIENCE_NANOS;
+        long now = loop.nanoTime();
+        return hasGarbage() && (now - cleanNanos < GARBAGE_PATIENCE_NANOS
+                || now - shrunkNanos < SHRINK_PATIENCE_NANOS);
     }
 
     private boolean hasGarbage() {
@@ -103,8 +108,8 @@ public final class Eviction implements KeyStatistics.Observer {
         if (rule.bytesMax() == 0) return;
         // A replica counts too, so that it knows the size when it leads.
         long bytes = storedBytes();
-        if (bytes < bytesAtLastTick || !hadGarbage) shrunkNanos = loop.nanoTime();
-        hadGarbage = hasGarbage();
+        if (bytes < bytesAtLastTick) shrunkNanos = loop.nanoTime();
+        if (!hasGarbage()) cleanNanos = loop.nanoTime();
         bytesAtLastTick = bytes;
         if (!rule.evicts()) return;
         if (core.leads()) {
@@ -129,7 +134,8 @@ public final class Eviction implements KeyStatistics.Observer {
         current.closeOldView();
         if (state.storage().appliedIndex() < lastEntryIndex) return;
         long free = rule.bytesMax() - bytes;
-        if (free < rule.bytesMax() / SEARCH_SHARE) current.proceed(bytes);
+        // Rows of deleted keys must not be taken for keys that stay.
+        if (free < rule.bytesMax() / SEARCH_SHARE) current.proceed(hasGarbage() ? 0 : bytes);
         long wanted = rule.bytesMax() / FREE_SHARE - free;
         if (wanted <= 0 || isShrinking()) return;
         current.dropUsed(wanted);

@@ -72,9 +72,10 @@ final class VictimSearch {
     }
 
     /// Returns the size of the keys that must stay, as far as it is known. Keys that were written
-    /// after the last whole pass may be of either kind, and do not count.
+    /// after the last whole pass may be of either kind, and do not count. The size of a collection is
+    /// an estimate, so those that may go count twice.
     long protectedBytes(long storedNow) {
-        return Math.min(storedBytes, storedNow) - evictableBytes;
+        return Math.min(storedBytes, storedNow) - 2 * evictableBytes;
     }
 
     /// Returns the chosen keys. The caller removes those that it evicts.
@@ -121,7 +122,9 @@ final class VictimSearch {
         var ranks = sample.stream().mapToLong(this::rank).sorted().toArray();
         int samples = (int) rule.settings().number(Setting.MAXMEMORY_SAMPLES);
         // These keys have the same mean rank as the lowest of that many samples, which Redis takes.
-        foundRankMax = ranks.length == 0 ? Long.MIN_VALUE : ranks[2 * (ranks.length - 1) / (samples + 1)];
+        foundRankMax = ranks.length == 0
+                ? Long.MIN_VALUE
+                : ranks[2 * (ranks.length - 1) / (samples + 1)];
         return new Pass(new KeyWalk(rule.prefixes()), storedNow);
     }
 

@@ -1,27 +1,29 @@
 package org.bellwether.tests.redis;
 
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Timeout;
-import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.TestCluster;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
@@ -208,6 +210,28 @@ class OneServerTest {
         assertEquals(List.of("message", "__keyevent@0__:new", "created"), read(restarted));
         say(at(1), "CONFIG SET notify-keyspace-events ");
         assertEquals("", bell("config", "notify-keyspace-events").strip());
+    }
+
+    @Test
+    void noWriteIsRefusedWhileLargeHashesAreEvicted_butStatusWarnsOfKeysThatStay() {
+        var client = at(0);
+        var fields = IntStream.range(0, 5_000).mapToObj(i -> i + " " + "v".repeat(50))
+                .collect(Collectors.joining(" "));
+        var value = "v".repeat(200_000);
+        bell("config", "maxmemory", "3mb", "maxmemory-policy", "allkeys-lru",
+                "maxmemory-prefixes", "cache:");
+        try {
+            for (int i = 0; i < 30; i++) {
+                assertEquals(5_000L, say(client, "HSET cache:h" + i + " " + fields));
+                assertEquals("OK", say(client, "SET cache:v" + i + " " + value));
+            }
+            assertEquals("OK", say(client, "SET staying " + value));
+            say(client, "CONFIG SET maxmemory 100kb");
+            Await.until("the warning", () -> bell("status").contains("maxmemory is 102400"));
+        } finally {
+            say(client, "CONFIG SET maxmemory 0");
+            say(client, "DEL staying");
+        }
     }
 
     @Test

@@ -20,6 +20,7 @@ import org.bellwether.api.ClusterView;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.Setting;
 import org.bellwether.server.connections.ProcessUsage;
 import org.bellwether.server.http.exchange.BadRequest;
 import org.bellwether.server.http.exchange.Exchange;
@@ -120,6 +121,13 @@ public final class ClusterRoutes {
     private List<String> warnings(ClusterView view) {
         var warnings = new ArrayList<>(view.warnings());
         warnings.addAll(nodeWarnings.get());
+        long limit = store.settings().number(Setting.MAXMEMORY);
+        var statistics = store.statistics();
+        var usage = limit == 0 || statistics == null ? null : statistics.usage();
+        if (usage != null && usage.bytes() > limit) {
+            warnings.add("the data has " + usage.bytes() + " bytes, and maxmemory is " + limit
+                    + "; unless keys can be evicted, writes that store more are refused");
+        }
         var ofCertificate = security.tls().warning();
         if (ofCertificate != null) warnings.add(ofCertificate);
         var settings = security.cluster().settings();

@@ -3,7 +3,6 @@ package org.bellwether.server.http.routes;
 import io.netty.handler.codec.http.HttpMethod;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.Objects;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
@@ -22,6 +21,7 @@ import org.bellwether.server.http.exchange.Routes;
 /// `/v1/settings`: shows and changes the cluster's [Settings].
 public final class SettingsRoutes {
     private static final String PATH = "/v1/settings";
+    private static final int QUOTED_CHARS_MAX = 64;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final KeyValueStore store;
@@ -55,10 +55,12 @@ public final class SettingsRoutes {
         TextFields.parse(exchange.body()).forEach((name, text) -> {
             var setting = Setting.named(name);
             if (setting == null)
-                throw BadRequest.of("GET " + PATH + " has the names of all settings");
+                throw BadRequest
+                        .of("'" + name.substring(0, Math.min(name.length(), QUOTED_CHARS_MAX))
+                                + "' is no setting; GET " + PATH + " names them");
             try {
                 values.put(setting,
-                        setting.parse(Objects.requireNonNullElse(text, setting.defaultValue())));
+                        setting.parse(text));
             } catch (IllegalArgumentException invalid) {
                 throw BadRequest.of(setting.word() + ": " + invalid.getMessage());
             }

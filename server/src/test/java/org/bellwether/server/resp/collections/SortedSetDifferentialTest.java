@@ -109,7 +109,8 @@ class SortedSetDifferentialTest extends CollectionDifferential {
         var all = new ArrayList<>(request);
         all.set(2, "1000");
         return their.size() == our.size()
-                && ((List<?>) ReleasedReplies.withNumbers(theirs.call(all.toArray(String[]::new)))).containsAll((List<?>) ReleasedReplies.withNumbers(our));
+                && ((List<?>) ReleasedReplies.withNumbers(theirs.call(all.toArray(String[]::new))))
+                        .containsAll((List<?>) ReleasedReplies.withNumbers(our));
     }
 
     private void same(String... lines) throws IOException {

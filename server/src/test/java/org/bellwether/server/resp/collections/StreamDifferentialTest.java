@@ -118,9 +118,11 @@ class StreamDifferentialTest extends CollectionDifferential {
             var name = i == 0 ? "" : one.get(i - 1).toString();
             if (name.startsWith("radix-tree-")) continue;
             boolean isSame = one.get(i) instanceof Long their && other.get(i) instanceof Long our
-                    && (their > LONG_MILLIS || name.equals("idle") || name.equals("inactive") && their >= 0 && our >= 0 || isIdleTimeThird && i == 2)
-                            ? Math.abs(their - our) < LONG_MILLIS / 10
-                            : isAlike(one.get(i), other.get(i), isIdleTimeThird);
+                    && (their > LONG_MILLIS || name.equals("idle")
+                            || name.equals("inactive") && their >= 0 && our >= 0
+                            || isIdleTimeThird && i == 2)
+                                    ? Math.abs(their - our) < LONG_MILLIS / 10
+                                    : isAlike(one.get(i), other.get(i), isIdleTimeThird);
             if (!isSame) return false;
         }
         return true;
