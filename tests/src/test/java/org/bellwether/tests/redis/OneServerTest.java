@@ -20,6 +20,7 @@ import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -173,6 +174,7 @@ class OneServerTest {
     }
 
     @Test
+    @Tag("long")
     void aNodeThatHangsDelaysNoClientForLong() {
         int leader = cluster.awaitLeader(nodes);
         int hanging = cluster.others(leader).getFirst();
@@ -213,6 +215,7 @@ class OneServerTest {
     }
 
     @Test
+    @Tag("long")
     void noWriteIsRefusedWhileLargeHashesAreEvicted_butStatusWarnsOfKeysThatStay() {
         var client = at(0);
         var fields = IntStream.range(0, 5_000).mapToObj(i -> i + " " + "v".repeat(50))
