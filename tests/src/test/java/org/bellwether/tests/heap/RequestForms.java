@@ -126,6 +126,10 @@ final class RequestForms {
             xreadgroup: GROUP group <value> [ COUNT <count> ] STREAMS { <stream> } { >/0 }
             xack: <stream> group { <id> }
             xdel: <stream> { <id> }
+            xdelex: <stream> [ KEEPREF/DELREF/ACKED ] IDS # { <id> }
+            xackdel: <stream> group [ KEEPREF/DELREF/ACKED ] IDS # { <id> }
+            xnack: <stream> group SILENT/FAIL/FATAL IDS # { <id> }
+            xcfgset: <stream> IDMP-DURATION 10
             xclaim: <stream> group <value> 0 { <id> } [ FORCE ]
             xautoclaim: <stream> group <value> 0 0 COUNT <count>
             xpending: <stream> group [ - + <count> ]
@@ -137,8 +141,8 @@ final class RequestForms {
             xinfo|consumers: <stream> group
             xinfo|stream: <stream> [ FULL COUNT 0/<count> ]
 
-            get getdel getex strlen incr decr: <string>
-            getrange: <string> 0/<index> -1/<index>
+            get getdel getex strlen incr decr digest: <string>
+            getrange substr: <string> 0/<index> -1/<index>
             lcs: <string> <string> [ IDX WITHMATCHLEN ]
             incrby decrby incrbyfloat: <string>/<target> <index>/<score>
             append getset setnx delifeq: <string>/<target> <value>
@@ -147,6 +151,8 @@ final class RequestForms {
             setrange: <string>/<target> <offset> <value>
             delex: <string> IFEQ <value>
             mset msetnx: { <target> <value> }
+            msetex: # { <target> <value> } [ EX 1000 ]
+            increx: <string>/<target> [ BYINT <index> ]
             """;
 
     private static final Map<String, List<List<String>>> BY_COMMAND = parse();

@@ -24,7 +24,8 @@ class ManualTest {
     private static final Path ROOT = Path.of("..");
     /// With the cluster that the README starts.
     private static final String[] FIRST_HOUR = {"README.md", "docs/command-line.md", "docs/http.md",
-            "docs/redis-compatibility.md", "docs/scripts.md", "docs/monitoring.md"};
+            "docs/redis-compatibility.md", "docs/scripts.md", "docs/monitoring.md",
+            "docs/cache.md"};
     /// With nodes of their own.
     private static final String[] OPERATION = {"docs/running-nodes.md", "docs/membership.md",
             "docs/backup-and-repair.md"};
