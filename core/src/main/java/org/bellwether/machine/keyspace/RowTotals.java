@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// The size of some rows, and how many of them are keys with an expiry time. Each node counts for
 /// itself, so these figures are no part of the rules.
 public final class RowTotals {
-    /// What a row takes beside its key and its value.
+    /// The bytes of a row beside its key and its value.
     public static final int ROW_BYTES = 48;
 
     private final Map<Integer, Long> expiringBySpace = new HashMap<>();

@@ -5,7 +5,7 @@ import java.util.Locale;
 import org.bellwether.redis.command.Invocation;
 import org.jspecify.annotations.Nullable;
 
-/// What the removal of an entry does to the groups in which it is pending, or not delivered yet.
+/// The effect of removing an entry on the groups in which it is pending, or not delivered yet.
 enum GroupReferences {
     /// The entry stays pending.
     KEEPREF,

@@ -15,7 +15,7 @@ import org.bellwether.redis.RedisCommands;
 import org.bellwether.redis.stream.StreamWaits;
 import org.bellwether.redis.toolkit.Arguments;
 
-/// What a waiting `XREADGROUP` needs beside its wait, which writes nothing and ends only by a new entry.
+/// The writes of a waiting `XREADGROUP`. Its wait itself writes nothing, and ends only by a new entry.
 final class GroupReads {
     private static final long SEEN_NANOS = Duration.ofSeconds(1).toNanos();
 
