@@ -22,6 +22,7 @@
     <module>core</module>
     <module>redis</module>
     <module>storage-rocksdb</module>
+    <module>archive</module>
     <module>server</module>
     <module>embedded</module>
     <module>simulation</module>
@@ -201,6 +202,11 @@
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-archive</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bellwether</groupId>

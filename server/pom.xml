@@ -32,6 +32,10 @@
     </dependency>
     <dependency>
       <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-archive</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
       <artifactId>bellwether-redis</artifactId>
     </dependency>
     <dependency>

@@ -1,17 +1,17 @@
 package org.bellwether.api;
 
-import org.bellwether.api.Refusal.OverLimit.Subject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.jspecify.annotations.Nullable;
 
 /// A change to the stored data or to the cluster. Every node applies all commands in the same order.
 public sealed interface Command extends StoreRequest
         permits Command.Plain, Command.Transaction, Command.Program, Command.Change, Upload,
-        ScriptEdit, SettingsEdit {
+        ScriptEdit, SettingsEdit, NoteEdit {
     /// Whether this command is applied no matter what is stored, and returns no stored value.
     default boolean isUnconditional() {
         return false;

@@ -36,6 +36,11 @@ public interface Draft {
         return Limits.ANSWER_BYTES_MAX;
     }
 
+    /// Returns the store's revision with the changes so far; [Revision#NONE] if this draft does not say.
+    default Revision revision() {
+        return Revision.NONE;
+    }
+
     /// Estimates the memory of the changes so far.
     default long heldBytes() {
         return 0;

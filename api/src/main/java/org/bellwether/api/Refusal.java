@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Refusal {
     /// The key holds another type than the request needs: for example a hash instead of a plain value.
     Malformed WRONG_TYPE = new Malformed("the key holds another type of value");
+    /// The refusal of a write while the cluster [imports data][Settings#isImporting].
+    Refusal IMPORTING = new Conflict(
+            "the cluster is importing data, and takes no other writes; see `bell import status`");
 
     /// The condition did not hold when the command was applied.
     ///

@@ -7,10 +7,17 @@ import java.util.TreeMap;
 
 /// The settings of a cluster. They are in its tables, so all nodes and all backups have them.
 ///
-/// @param values by the [word][Setting#word] of each setting that differs from its default
+/// @param values by the [word][Setting#word] of each setting that differs from its default, and the
+///               [notes][#note]
 public record Settings(SortedMap<String, String> values) {
     /// The settings of a new cluster.
     public static final Settings DEFAULT = new Settings(new TreeMap<>());
+    /// The name of the note of an unfinished import. While it exists, no key expires or is evicted, and
+    /// only a [NoteEdit] changes keys.
+    public static final String IMPORT = "import";
+
+    private static final String NOTE = "@";
+    private static final String IMPORT_NOTE = NOTE + IMPORT;
 
     public Settings {
         values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
@@ -29,6 +36,26 @@ public record Settings(SortedMap<String, String> values) {
     /// Returns the value of a setting that is a list.
     public List<String> list(Setting setting) {
         return Setting.words(get(setting));
+    }
+
+    /// Returns a text that the cluster keeps for one of its own tasks; empty if there is none. A
+    /// [NoteEdit] changes it.
+    public String note(String name) {
+        return values.getOrDefault(NOTE + name, "");
+    }
+
+    /// Returns these settings with another note.
+    ///
+    /// @param value empty to remove it
+    public Settings withNote(String name, String value) {
+        var next = new TreeMap<>(values);
+        next.compute(NOTE + name, (_, _) -> value.isEmpty() ? null : value);
+        return new Settings(next);
+    }
+
+    /// Whether there is a note [#IMPORT].
+    public boolean isImporting() {
+        return !values.isEmpty() && values.containsKey(IMPORT_NOTE);
     }
 
     /// Returns these settings after a change.

@@ -10,6 +10,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
+import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Read;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.ScriptEdit;
@@ -58,6 +59,7 @@ public final class CommandCodec {
     private static final int STOP_PROGRAM = 26;
     private static final int EDIT_SCRIPTS = 27;
     private static final int EDIT_SETTINGS = 28;
+    private static final int EDIT_NOTE = 29;
     private static final int UPLOAD_PIECE = 30;
     private static final int UPLOAD_FINISH = 31;
 
@@ -156,6 +158,11 @@ public final class CommandCodec {
             case SettingsEdit(var values) -> {
                 into.u8(EDIT_SETTINGS).i32(values.size());
                 values.forEach((setting, value) -> into.text(setting.word()).text(value));
+            }
+            case NoteEdit(var name, var expected, var value, var steps) -> {
+                into.u8(EDIT_NOTE).text(name).text(expected).text(value).i32(steps.size());
+                for (var step : steps)
+                    writePlain(step, into);
             }
             case Command.Upgrade _ -> into.u8(UPGRADE);
             case Command.StopProgram _ -> into.u8(STOP_PROGRAM);
@@ -293,6 +300,8 @@ public final class CommandCodec {
             case PROGRAM -> new Command.Program(from.bytes());
             case EDIT_SCRIPTS -> new ScriptEdit(from.i64(), readScriptEditKind(from), from.bytes());
             case EDIT_SETTINGS -> readSettingsEdit(from);
+            case EDIT_NOTE -> new NoteEdit(from.text(), from.text(), from.text(),
+                    from.list(1, "steps", () -> readPlain(from.u8(), from, calls)));
             case UPLOAD_PIECE -> new Upload.Piece(from.uuid(), from.i32(), from.bytes());
             case UPLOAD_FINISH ->
                 new Upload.Finish(from.uuid(), from.i32(), from.u8(), readPut(from));

@@ -10,6 +10,7 @@ import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.Limits;
+import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
@@ -136,6 +137,7 @@ final class EntryExecution {
                 if (!after.equals(before)) keys.apply(new Mutation.Configure(after));
                 yield reader.applied(Result.Done.DONE);
             }
+            case NoteEdit edit -> edit(edit);
             case Command.Change _, Command.Program _ ->
                 throw new IllegalArgumentException("not a command for the tables: " + command);
         };
@@ -193,6 +195,18 @@ final class EntryExecution {
         boolean isEqual = length == value.length()
                 && LongStrings.read(keyspace, collection).equals(value);
         return isEqual == wantsEqual ? null : reader.failed(collection);
+    }
+
+    /// Changes only the note. [WholeWrite] performs the steps.
+    private Outcome edit(NoteEdit edit) {
+        var settings = keyspace.catalog().settings();
+        if (!settings.note(edit.name()).equals(edit.expected())) {
+            return new Outcome.Refused(new Refusal.Conflict(
+                    "the cluster's note '" + edit.name() + "' was changed in the meantime"));
+        }
+        if (!edit.value().equals(edit.expected()))
+            keys.apply(new Mutation.Configure(settings.withNote(edit.name(), edit.value())));
+        return reader.applied(Result.Done.DONE);
     }
 
     private Outcome edit(ScriptEdit edit) {

@@ -242,7 +242,7 @@ public final class Machine implements ChangeFeed {
     }
 
     private DryRun dryRunAt(Stamp now) {
-        var keyspace = ChangedKeyspace.forDryRun(storage, applied.catalog(), now);
+        var keyspace = ChangedKeyspace.forDryRun(applied.rows(), applied.catalog(), now);
         return new DryRun(keyspace, calls, limits, keyLimits(), heldBytesLeft(), usedKeys);
     }
 

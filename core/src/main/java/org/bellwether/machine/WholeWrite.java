@@ -5,13 +5,16 @@ import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Draft;
+import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
+import org.bellwether.api.Upload;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
@@ -26,6 +29,7 @@ final class WholeWrite implements Draft {
     private static final int STEP_STEPS = 20;
     /// Sending a message to the subscribers, and the memory that it takes until then.
     private static final int MESSAGE_STEPS = 100;
+    private static final Outcome IMPORTING = new Outcome.Refused(Refusal.IMPORTING);
 
     private final OpenEntry entry;
     private final EntryExecution execution;
@@ -39,6 +43,7 @@ final class WholeWrite implements Draft {
     private boolean hasOnlyRemoved = true;
     private boolean hasGrown;
     private boolean isDiscarded;
+    private boolean isNoted;
     /// What has ended a program. Its runner may have caught or wrapped it.
     private @Nullable RuntimeException interruption;
 
@@ -81,7 +86,7 @@ final class WholeWrite implements Draft {
     /// @throws TurnOverException  if it has used up its budget
     Outcome perform(Command command, ProgramRunner runner) {
         boolean hasSteps = command instanceof Command.Transaction
-                || command instanceof Command.Program;
+                || command instanceof Command.Program || command instanceof NoteEdit;
         execution.setReturnsLongStrings(hasSteps);
         keyspace.limitChanges(rowsBefore + limits.rowsMax(),
                 rowBytesBefore + limits.rowBytesMax());
@@ -89,6 +94,7 @@ final class WholeWrite implements Draft {
             return switch (command) {
                 case Command.Transaction transaction -> performAll(transaction);
                 case Command.Program(var code) -> run(runner, code);
+                case NoteEdit edit -> performNoted(edit);
                 default -> change(command);
             };
         } finally {
@@ -96,7 +102,23 @@ final class WholeWrite implements Draft {
         }
     }
 
+    private Outcome performNoted(NoteEdit edit) {
+        var noted = execution.perform(edit);
+        if (!(noted instanceof Outcome.Applied)) return noted;
+        isNoted = true;
+        for (var step : edit.steps()) {
+            var outcome = performStep(step);
+            isDiscarded = outcome instanceof Outcome.Refused(var why)
+                    && !(why instanceof Refusal.ConditionFailed);
+            if (isDiscarded) return outcome;
+        }
+        return applied(Result.Done.DONE);
+    }
+
     private Outcome change(Command command) {
+        if (keyspace.catalog().settings().isImporting() && !isNoted
+                && (command instanceof Command.Plain || command instanceof Upload))
+            return IMPORTING;
         long writes = keyspace.rowWrites();
         long touched = keyspace.touchedBytes();
         var outcome = execution.perform(command);
@@ -130,6 +152,8 @@ final class WholeWrite implements Draft {
             var outcome = EntryExecution.isWatch(step)
                     ? applied(Result.Done.DONE)
                     : performStep(step);
+            isDiscarded = outcome.equals(IMPORTING);
+            if (isDiscarded) return outcome;
             if (outcome instanceof Outcome.Refused(Refusal.OverLimit over))
                 throw new WorkLimitException(over);
             bytes += outcome.valueBytes();
@@ -214,6 +238,11 @@ final class WholeWrite implements Draft {
     @Override
     public int bytesMax() {
         return limits.bytesMax();
+    }
+
+    @Override
+    public Revision revision() {
+        return keyspace.revision();
     }
 
     @Override

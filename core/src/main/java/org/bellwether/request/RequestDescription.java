@@ -3,6 +3,7 @@ package org.bellwether.request;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Command;
+import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Read;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.SettingsEdit;
@@ -38,6 +39,11 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
                 for (var step : steps)
                     add(database, step, parts);
             }
+            case NoteEdit edit -> {
+                parts.add(new RequestPart(database, edit));
+                for (var step : edit.steps())
+                    add(database, step, parts);
+            }
             case Upload.Finish finish -> parts.add(new RequestPart(finish.database(), finish));
             case Read.ScanDatabase(int other, var scan) -> add(other, scan, parts);
             case Command.Rename _, Command.Copy _, Command.Clear _, Command.Change _, Command.Program _, Upload.Piece _, ScriptEdit _, SettingsEdit _, Read _ ->
@@ -57,6 +63,8 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
         if (request instanceof Command.Transaction transaction) {
             for (var step : transaction.steps())
                 weight += step.parts();
+        } else if (request instanceof NoteEdit edit) {
+            weight += edit.steps().size();
         }
         return weight;
     }

@@ -5,6 +5,7 @@ import org.bellwether.api.Amendment;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.KeyUse;
+import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Read;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.SettingsEdit;
@@ -48,7 +49,7 @@ public record RequestPart(int database, StoreRequest request) {
             // The number of all keys tells something about each.
             case Read.Size _, Read.Scan _, Read.ScanDatabase _ ->
                 KeyUse.NONE.with(KeyUse.Reach.READS_ANY);
-            case Command.Change _, Command.Program _, Read.Program _, Upload.Piece _, ScriptEdit _, SettingsEdit _ ->
+            case Command.Change _, Command.Program _, Read.Program _, Upload.Piece _, ScriptEdit _, SettingsEdit _, NoteEdit _ ->
                 KeyUse.NONE;
             case Command.Batch _, Command.Transaction _, Command.InDatabase _, Read.InDatabase _ ->
                 throw new IllegalStateException("a part contains other requests");

@@ -4,6 +4,7 @@ import java.util.List;
 import org.bellwether.api.Command;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
+import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Read;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.SettingsEdit;
@@ -48,7 +49,7 @@ public final class RulesVersion {
             case Command.SetSecurity _, Command.SetScripts _, Command.Program _ -> V4;
             case Upload.Piece _, Upload.Finish _, Read.Describe _, Read.Unchanged _ -> V4;
             case Read.Program _, Read.ScanDatabase _ -> V4;
-            case Command.StopProgram _, ScriptEdit _, SettingsEdit _ -> V5;
+            case Command.StopProgram _, ScriptEdit _, SettingsEdit _, NoteEdit _ -> V5;
         };
     }
 

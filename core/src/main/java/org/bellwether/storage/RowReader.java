@@ -26,6 +26,7 @@ public interface RowReader extends AppliedState {
 
     /// Returns keys that have expired at this time, as many as requested or all.
     default List<Bytes> expiredKeys(Stamp now, int keysMax) {
+        if (now.holdsExpiry()) return List.of();
         var keys = expiredKeys(now.elapsedMillis(), keysMax);
         if (!now.hasDate() || keys.size() == keysMax) return keys;
         var dated = expiredKeys(now.dateDeadline(), keysMax - keys.size());

@@ -12,7 +12,9 @@ import org.bellwether.api.Versioned;
 ///                      follow a wall clock that is set
 /// @param dateMillis    milliseconds since 1970 by the leader's wall clock; 0 before version 4 of the state machine's rules,
 ///                      when `elapsedMillis` serves both purposes
-public record Stamp(long elapsedMillis, long dateMillis) {
+/// @param holdsExpiry   whether no deadline passes, as during an import. That follows from the cluster's settings, and is
+///                      never stored
+public record Stamp(long elapsedMillis, long dateMillis, boolean holdsExpiry) {
     /// Before the first entry with a time.
     public static final Stamp NONE = new Stamp(0, 0);
     private static final long DATE = Long.MIN_VALUE;
@@ -20,6 +22,14 @@ public record Stamp(long elapsedMillis, long dateMillis) {
     public Stamp {
         if (elapsedMillis < 0 || dateMillis < 0)
             throw new IllegalArgumentException("times of " + elapsedMillis + " and " + dateMillis);
+    }
+
+    public Stamp(long elapsedMillis, long dateMillis) {
+        this(elapsedMillis, dateMillis, false);
+    }
+
+    public Stamp holdingExpiry(boolean holds) {
+        return holds == holdsExpiry ? this : new Stamp(elapsedMillis, dateMillis, holds);
     }
 
     /// Whether dates have a clock of their own.
@@ -51,7 +61,7 @@ public record Stamp(long elapsedMillis, long dateMillis) {
     }
 
     public boolean isPast(long deadline) {
-        if (deadline == Versioned.NEVER) return false;
+        if (deadline == Versioned.NEVER || holdsExpiry) return false;
         return deadline < 0 ? (deadline ^ DATE) <= dateMillis : deadline <= elapsedMillis;
     }
 

@@ -1,10 +1,12 @@
 package org.bellwether.machine.keyspace;
 
+import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.RowReader;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +33,31 @@ public final class AppliedKeyspace implements Keyspace {
         return row;
     }
 
+    /// Returns the tables for a reader whose lookups count like those of [#row].
+    public RowReader rows() {
+        return new RowReader() {
+            @Override
+            public @Nullable Versioned get(Bytes key) {
+                return row(key);
+            }
+
+            @Override
+            public List<Bytes> expiredKeys(long deadline, int keysMax) {
+                return storage.expiredKeys(deadline, keysMax);
+            }
+
+            @Override
+            public CommitMetadata metadata() {
+                return storage.metadata();
+            }
+        };
+    }
+
     private void noteEnd(long deadline) {
         var now = now();
         long leftMillis = now.expiryOf(deadline) - now.clockMillis();
-        if (leftMillis > 0 && leftMillis < earliestEndMillis - now.elapsedMillis())
+        if (leftMillis > 0 && !now.holdsExpiry()
+                && leftMillis < earliestEndMillis - now.elapsedMillis())
             earliestEndMillis = now.elapsedMillis() + leftMillis;
     }
 
@@ -72,7 +95,7 @@ public final class AppliedKeyspace implements Keyspace {
 
     @Override
     public Stamp now() {
-        return storage.metadata().stamp();
+        return catalog().expiryClocks(storage.metadata().stamp());
     }
 
     @Override

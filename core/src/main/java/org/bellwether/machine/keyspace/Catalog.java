@@ -9,6 +9,7 @@ import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
 /// The row that says which *space* of rows each database uses, and counts the rows. `SWAPDB` exchanges two spaces, and
@@ -104,6 +105,11 @@ public final class Catalog {
 
     public Settings settings() {
         return settings;
+    }
+
+    /// Returns the clocks by which keys expire at this time.
+    public Stamp expiryClocks(Stamp now) {
+        return now.holdingExpiry(settings.isImporting());
     }
 
     /// Returns the catalog of tables without rows, under the same rules.

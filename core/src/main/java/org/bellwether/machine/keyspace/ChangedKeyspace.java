@@ -79,7 +79,7 @@ public final class ChangedKeyspace implements Keyspace {
         this.rows = new ChangedRows(storage, catalog, expectedRows);
         this.rulesVersion = rulesVersion;
         this.before = storage.metadata().stamp();
-        this.now = now;
+        this.now = catalog.expiryClocks(now);
         this.notifier = notifier;
         this.revision = storage.revision();
     }
@@ -94,7 +94,8 @@ public final class ChangedKeyspace implements Keyspace {
             Garbage.remove(this, rows, added + (isTick ? GARBAGE_PER_TICK : GARBAGE_PER_ENTRY));
         }
         return rows.finish(
-                new CommitMetadata(applied, revision, nextVersion, now, TableChecksum.NONE));
+                new CommitMetadata(applied, revision, nextVersion, now.holdingExpiry(false),
+                        TableChecksum.NONE));
     }
 
     // Reading.

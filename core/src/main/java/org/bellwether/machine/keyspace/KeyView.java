@@ -7,6 +7,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
+import org.bellwether.storage.Stamp;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,11 @@ public record KeyView(View rows, Catalog catalog) implements AutoCloseable {
     /// Returns the number of keys in all databases, including expired ones.
     public long keys() {
         return catalog.allKeys(rows.metadata().keys());
+    }
+
+    /// Returns the clocks by which these keys expire.
+    public Stamp now() {
+        return catalog.expiryClocks(rows.metadata().stamp());
     }
 
     /// Like [View#scanPrefix], for the keys of one database, without the empty key. The visitor gets the rows as they are stored, expired ones too.
@@ -90,7 +96,7 @@ public record KeyView(View rows, Catalog catalog) implements AutoCloseable {
         var prefix = scan.prefix();
         var after = scan.after();
         var from = after == null || after.compareTo(prefix) < 0 ? prefix : View.after(after);
-        var now = rows.metadata().stamp();
+        var now = now();
         var keys = new ArrayList<Bytes>();
         var types = new ArrayList<String>();
         if (from.startsWith(prefix)) {

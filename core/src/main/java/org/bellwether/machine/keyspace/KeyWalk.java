@@ -1,11 +1,11 @@
 package org.bellwether.machine.keyspace;
 
-import java.util.Deque;
 import java.util.ArrayDeque;
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.jspecify.annotations.Nullable;
 
 /// Goes through the keys with some prefixes, in slices. Each slice may come from another view.
@@ -39,7 +39,7 @@ public final class KeyWalk {
     /// Returns the next keys that have not expired. It may block.
     public List<StoredKey> next(KeyView view) {
         var found = new ArrayList<StoredKey>();
-        var now = view.rows().metadata().stamp();
+        var now = view.now();
         long[] left = {SLICE_KEYS, SLICE_BYTES};
         while (!isAtEnd() && left[0] > 0 && left[1] > 0) {
             var prefix = prefixes.getFirst();

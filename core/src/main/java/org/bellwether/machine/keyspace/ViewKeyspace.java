@@ -35,7 +35,7 @@ public final class ViewKeyspace implements Keyspace {
 
     @Override
     public Stamp now() {
-        return view.metadata().stamp();
+        return catalog.expiryClocks(view.metadata().stamp());
     }
 
     @Override

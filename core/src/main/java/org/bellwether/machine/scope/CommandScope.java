@@ -106,7 +106,7 @@ public class CommandScope {
     /// Whether a date has passed by the [#clocks]. If so, the log gets that time even if the command
     /// changes nothing, so that no later read sees an earlier one.
     public final boolean hasPassed(long dateMillis) {
-        if (dateMillis > clocks().clockMillis()) return false;
+        if (dateMillis > clocks().clockMillis() || clocks().holdsExpiry()) return false;
         staged.keyspace.timeSeen();
         return true;
     }

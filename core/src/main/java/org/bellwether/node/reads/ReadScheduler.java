@@ -250,6 +250,7 @@ final class ReadScheduler {
             read.answer(refusal);
             return;
         }
+        machine.takeEarliestEnd();
         DryRun.Run run;
         try {
             run = machine.dryRun().run(context.programRunner(), code, false);
@@ -259,7 +260,10 @@ final class ReadScheduler {
         }
         usedBytes += run.steps() * Limits.TURN_READ_BYTES / Limits.TURN_PROGRAM_STEPS;
         if (usedBytes >= Limits.TURN_READ_BYTES / 2) scheduleTurn();
-        read.answer(run.outcome());
+        if (hasFoundExpiredKey())
+            held.delay(read, EXPIRY_RETRY);
+        else
+            read.answer(run.outcome());
     }
 
     private void answer(PendingRead read, Read.Plain plain) {

@@ -124,7 +124,8 @@ public final class ClusterTime {
         }
         var now = stamp();
         var applied = storage.metadata().stamp();
-        var expired = storage.expiredKeys(latest(now, applied), Limits.DUE_KEYS_MAX);
+        var expired = storage.expiredKeys(machine.catalog().expiryClocks(latest(now, applied)),
+                Limits.DUE_KEYS_MAX);
         if (machine.catalog().flushedKeys(keys) > 0) {
             expired = new ArrayList<>(expired);
             expired.addAll(flushedKeys.take(Limits.DUE_KEYS_MAX - expired.size()));

@@ -111,7 +111,7 @@ public final class Eviction implements KeyStatistics.Observer {
         if (bytes < bytesAtLastTick) shrunkNanos = loop.nanoTime();
         if (!hasGarbage()) cleanNanos = loop.nanoTime();
         bytesAtLastTick = bytes;
-        if (!rule.evicts()) return;
+        if (!rule.evicts() || rule.settings().isImporting()) return;
         if (core.leads()) {
             evict(core, bytes);
         } else {

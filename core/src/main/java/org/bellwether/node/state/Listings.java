@@ -152,7 +152,7 @@ final class Listings {
         }
 
         private @Nullable Bytes scan(Bytes from, Reader reader) {
-            var now = view.rows().metadata().stamp();
+            var now = view.now();
             long[] bytes = {0};
             return view.scan(0, prefix, from, (key, value) -> {
                 bytes[0] += ROW_BYTES + key.length() + value.value().length();

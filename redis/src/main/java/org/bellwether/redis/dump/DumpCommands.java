@@ -99,7 +99,9 @@ public final class DumpCommands {
         } catch (RdbFormatException damaged) {
             throw new CommandError("ERR Bad data format");
         }
-        if (options.isDate && millis > 0 && millis <= call.nowMillis()) keys.delete(key);
+        if (options.isDate && millis > 0 && millis <= call.nowMillis()
+                && !call.clocks().holdsExpiry())
+            keys.delete(key);
         if (keys.type(key) != null) {
             if (millis > 0) keys.setExpiry(key, expiry(millis, options.isDate));
             keys.announce(key, StagedDatabase.GENERIC_EVENT, "restore");

@@ -174,7 +174,7 @@ public final class StoredHash {
     }
 
     private long expiredCount(StoredCollection of) {
-        if (of.number(DATE_COUNT) == 0) return 0;
+        if (of.number(DATE_COUNT) == 0 || scope.clocks().holdsExpiry()) return 0;
         var firstLater = FieldFormat.dateKey(scope.clocks().clockMillis() + 1, Element.NONE);
         return of.tree().rank(firstLater) - storedCount(of);
     }

@@ -1,23 +1,17 @@
 package org.bellwether.redis.stream;
 
-import com.dynatrace.hash4j.hashing.Hashing;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import org.bellwether.machine.tree.Element;
 import org.bellwether.redis.command.Invocation;
+import org.bellwether.redis.stream.StoredStream.MessageNumber;
 import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
 /// The options `IDMP` and `IDMPAUTO` of `XADD`, with which a producer can repeat an entry without adding
-/// it twice. The stream keeps a digest of producer and message for a while. Unlike Redis, it does not
-/// forget a message earlier because the producer has sent many.
+/// it twice. [KnownMessages] keeps the messages.
 final class IdempotentAdd {
-    private static final long DEFAULT_SECONDS = 100;
     private static final long SECONDS_MAX = 86_400;
     private static final long SIZE_MAX = 10_000;
-    /// Each new message removes this many that are too old.
-    private static final int FORGOTTEN_MAX = 4;
 
     private final Invocation call;
     /// The position of the option; 0 without one.
@@ -55,48 +49,36 @@ final class IdempotentAdd {
     @Nullable
     StreamId findEarlier(StoredStream stream, List<byte[]> fields) {
         if (optionAt == 0) return null;
-        digest = digestOf(call.is(optionAt, "idmp") ? List.of(call.raw(optionAt + 2)) : fields);
-        var stored = stream.tree.get(StreamKeys.join(StreamKeys.MESSAGES, digest));
-        if (stored == null) return null;
-        var from = ByteBuffer.wrap(stored);
-        long addedMillis = from.getLong();
-        if (!isOld(stream, addedMillis)) return StreamId.read(from);
-        stream.tree.remove(ageKey(addedMillis, digest));
-        return null;
-    }
-
-    private byte[] digestOf(List<byte[]> message) {
-        var hash = Hashing.xxh3_128().hashStream().putByteArray(call.raw(optionAt + 1));
-        for (var part : message) {
-            call.work().addBytes(part.length);
-            hash.putByteArray(part);
-        }
-        return hash.get().toByteArray();
-    }
-
-    private boolean isOld(StoredStream stream, long addedMillis) {
-        long seconds = stream.messageSeconds() == 0 ? DEFAULT_SECONDS : stream.messageSeconds();
-        return call.nowMillis() - addedMillis > 1_000 * seconds;
-    }
-
-    private static byte[] ageKey(long addedMillis, byte[] digest) {
-        return StreamKeys.join(StreamKeys.join(StreamKeys.MESSAGES_BY_AGE, addedMillis), digest);
+        digest = KnownMessages.digest(call, call.raw(optionAt + 1),
+                call.is(optionAt, "idmp") ? List.of(call.raw(optionAt + 2)) : fields);
+        var earlier = new KnownMessages(stream).find(digest);
+        if (earlier != null)
+            stream.setNumber(MessageNumber.REPEATED, stream.number(MessageNumber.REPEATED) + 1);
+        return earlier;
     }
 
     void remember(StoredStream stream, StreamId id) {
-        if (optionAt == 0) return;
-        var tree = stream.tree;
-        tree.put(StreamKeys.join(StreamKeys.MESSAGES, digest), id.write(ByteBuffer
-                .allocate(Long.BYTES + StreamId.BYTES).putLong(call.nowMillis())).array());
-        tree.put(ageKey(call.nowMillis(), digest), Element.NONE);
-        int millisAt = StreamKeys.MESSAGES_BY_AGE.length;
-        for (int i = 0; i < FORGOTTEN_MAX; i++) {
-            var oldest = tree.at(tree.rank(StreamKeys.MESSAGES_BY_AGE)).key();
-            if (!isOld(stream, ByteBuffer.wrap(oldest).getLong(millisAt))) return;
-            tree.remove(oldest);
-            tree.remove(StreamKeys.join(StreamKeys.MESSAGES,
-                    Arrays.copyOfRange(oldest, millisAt + Long.BYTES, oldest.length)));
+        if (optionAt != 0) new KnownMessages(stream).add(digest, id);
+    }
+
+    /// `XIDMPRECORD`.
+    static void addRecord(Invocation call) {
+        var id = StreamArguments.id(call, 4);
+        if (call.raw(2).length == 0) throw new CommandError("ERR producer ID must be non-empty");
+        if (call.raw(3).length == 0) throw new CommandError("ERR idempotent ID must be non-empty");
+        var stream = StoredStream.find(call, call.key(1));
+        if (stream == null) throw StreamArguments.noSuchKey();
+        if (stream.fields(id) == null) throw new CommandError("ERR No such message in stream");
+        var messages = new KnownMessages(stream);
+        var digest = KnownMessages.digest(call, call.raw(2), List.of(call.raw(3)));
+        var earlier = messages.find(digest);
+        if (earlier == null) {
+            messages.add(digest, id);
+        } else if (!earlier.equals(id)) {
+            throw new CommandError(
+                    "ERR IID already exists for this producer with a different stream ID");
         }
+        call.reply().ok();
     }
 
     /// `XCFGSET`.
@@ -115,7 +97,8 @@ final class IdempotentAdd {
                         ? "ERR IDMP-DURATION must be between 1 and " + SECONDS_MAX + " seconds"
                         : "ERR IDMP-MAXSIZE must be between 1 and " + SIZE_MAX + " entries");
             }
-            if (isDuration) stream.setMessageSeconds(number);
+            new KnownMessages(stream).configure(
+                    isDuration ? MessageNumber.SECONDS : MessageNumber.SIZE_MAX, number);
         }
         call.reply().ok();
     }

@@ -22,7 +22,14 @@ final class StoredStream {
     private static final int LAST_ID = 2;
     private static final int LAST_NUMBER = 4;
     private static final int MAX_DELETED_ID = 5;
-    private static final int MESSAGE_SECONDS = 7;
+
+    /// The numbers of [IdempotentAdd], which follow the others. Each is 0 at first.
+    enum MessageNumber {
+        SECONDS, SIZE_MAX, ADDED, REPEATED
+    }
+
+    private static final List<MessageNumber> MESSAGE_NUMBERS = List.of(MessageNumber.values());
+    private static final int FIRST_MESSAGE_NUMBER = 7;
 
     final CommandScope scope;
     final Tree tree;
@@ -88,13 +95,12 @@ final class StoredStream {
         setId(MAX_DELETED_ID, id);
     }
 
-    /// Returns for how long an [IdempotentAdd] is remembered; 0 for the default.
-    long messageSeconds() {
-        return collection.number(MESSAGE_SECONDS);
+    long number(MessageNumber which) {
+        return collection.number(FIRST_MESSAGE_NUMBER + MESSAGE_NUMBERS.indexOf(which));
     }
 
-    void setMessageSeconds(long seconds) {
-        collection.setNumber(MESSAGE_SECONDS, seconds);
+    void setNumber(MessageNumber which, long value) {
+        collection.setNumber(FIRST_MESSAGE_NUMBER + MESSAGE_NUMBERS.indexOf(which), value);
     }
 
     /// Returns an unused number for a group or a consumer.

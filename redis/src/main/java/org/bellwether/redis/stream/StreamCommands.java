@@ -42,6 +42,9 @@ public final class StreamCommands {
                         .linearIn("IDs given").bounded()
                         .handledBy(RulesVersion.V4, StreamCommands::xdel)
                         .since("5.0.0", "Deletes entries."),
+                STREAM.command("xidmprecord", 5, WRITE, DENYOOM, FAST).key(RW, UPDATE).bounded()
+                        .handledBy(RulesVersion.V5, IdempotentAdd::addRecord)
+                        .since("8.6.2", "Notes the producer and the name of an existing entry."),
                 STREAM.command("xlen", 2, READONLY, FAST).key(RO).bounded()
                         .handledBy(RulesVersion.V4, StreamCommands::xlen)
                         .since("5.0.0", "Counts the entries."),

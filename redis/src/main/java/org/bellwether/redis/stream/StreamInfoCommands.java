@@ -10,6 +10,7 @@ import org.bellwether.redis.command.CallReply;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.stream.ConsumerGroup.Consumer;
+import org.bellwether.redis.stream.StoredStream.MessageNumber;
 import org.bellwether.redis.stream.StreamKeys.Span;
 import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +93,7 @@ public final class StreamInfoCommands {
     }
 
     private void summary() {
-        reply.map(10);
+        reply.map(call.hasNewRules() ? 16 : 10);
         counters();
         field("groups", stream.groupCount());
         entry("first-entry", 0);
@@ -100,7 +101,7 @@ public final class StreamInfoCommands {
     }
 
     private void full(long countMax) {
-        reply.map(9);
+        reply.map(call.hasNewRules() ? 15 : 9);
         counters();
         reply.bulkString("entries");
         EntryReplies.entries(call, stream, new Span(0, stream.length()).first(countMax));
@@ -108,7 +109,7 @@ public final class StreamInfoCommands {
         reply.bulkString("groups");
         reply.array(groups.size());
         for (var group : groups) {
-            beginMap(7, group.name());
+            beginMap(call.hasNewRules() ? 8 : 7, group.name());
             position(group);
             pending(group, null, countMax);
             var consumers = group.consumers();
@@ -132,6 +133,14 @@ public final class StreamInfoCommands {
         field("max-deleted-entry-id", stream.maxDeletedId());
         field("entries-added", stream.entriesAdded());
         field("recorded-first-entry-id", stream.firstEntryId());
+        if (!call.hasNewRules()) return;
+        var messages = new KnownMessages(stream);
+        field("idmp-duration", messages.setting(MessageNumber.SECONDS));
+        field("idmp-maxsize", messages.setting(MessageNumber.SIZE_MAX));
+        field("pids-tracked", messages.producers());
+        field("iids-tracked", messages.size());
+        field("iids-added", stream.number(MessageNumber.ADDED));
+        field("iids-duplicates", stream.number(MessageNumber.REPEATED));
     }
 
     private void entry(String name, long index) {
@@ -154,6 +163,8 @@ public final class StreamInfoCommands {
         var all = group.pendingOf(consumer);
         var shown = all.first(countMax);
         field("pel-count", all.size());
+        if (consumer == null && call.hasNewRules())
+            field("nacked-count", group.pendingOf(ConsumerGroup.RELEASED).size());
         reply.bulkString("pending");
         reply.array(shown.size());
         for (var cursor = stream.tree.at(all.from()); cursor.position() < shown.to(); cursor

@@ -91,7 +91,8 @@ final class BoundedIncrement {
         boolean persists = Expiry.NEVER.equals(expiry);
         if (expiry == null || (hadExpiry ? options.containsKey("enx") : persists)) return;
         keys.setExpiry(key, expiry);
-        boolean isPast = expiry instanceof Expiry.At(long millis) && millis <= call.nowMillis();
+        boolean isPast = expiry instanceof Expiry.At(long millis) && millis <= call.nowMillis()
+                && !call.clocks().holdsExpiry();
         keys.announce(key, StagedDatabase.GENERIC_EVENT,
                 isPast ? "del" : persists ? "persist" : "expire");
     }

@@ -35,7 +35,8 @@ public final class OutcomeErrors {
                     ? "WRONGTYPE Operation against a key holding the wrong kind of value"
                     : "ERR " + malformed.what();
             case Refusal.Rejected(var error) -> error;
-            case Refusal.Conflict(var what) -> "ERR " + what;
+            case Refusal.Conflict conflict ->
+                (conflict.equals(Refusal.IMPORTING) ? "READONLY " : "ERR ") + conflict.what();
             case Refusal.Lost(var write) -> "ERR the write " + write + " was lost in a failover";
             case Refusal.Forgotten(var write, var _) -> "ERR whether the write " + write
                     + " was kept cannot be told any more";

@@ -1,19 +1,19 @@
 package org.bellwether.server.connections;
 
 import io.netty.bootstrap.ServerBootstrap;
-import java.util.concurrent.TimeUnit;
-import io.netty.channel.EventLoop;
 import io.netty.channel.Channel;
-import java.util.Queue;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import io.netty.channel.ChannelInboundHandler;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /// The loops that serve the sockets of clients. On a machine with cores to spare, these are further
-/// threads: they make the system calls and do the work of TLS, which is more than half of the work for
-/// a request without a pipeline. The connections themselves stay on the node's loop (ADR 22).
+/// threads: they make the system calls, do the work of TLS, parse requests and write the replies to plain
+/// reads. The connections themselves stay on the node's loop (ADR 22).
 public final class SocketLoops {
     /// System property for the number of further loops.
     public static final String COUNT_PROPERTY = "bellwether.socketLoops";
@@ -59,10 +59,17 @@ public final class SocketLoops {
 
     /// Adds the last handler of a new socket. It is created and called on the node's loop, where it
     /// must use [ClientSocket] for listeners, timers and back-pressure. Called on the socket's loop.
-    public void addConnection(Channel channel, Supplier<ChannelInboundHandler> connection) {
-        channel.pipeline().addLast(node.inEventLoop()
-                ? connection.get()
-                : new SocketRelay(ClientSocket.relayed(channel, node, this::run), connection));
+    ///
+    /// @param parser runs before the connection on a further loop, and passes on one message for each
+    ///               buffer
+    public void addConnection(Channel channel, Supplier<ChannelInboundHandler> parser,
+            Supplier<ChannelInboundHandler> connection) {
+        if (node.inEventLoop()) {
+            channel.pipeline().addLast(connection.get());
+        } else {
+            channel.pipeline().addLast(parser.get(),
+                    new SocketRelay(ClientSocket.relayed(channel, node, this::run), connection));
+        }
     }
 
     /// Runs an event on the node's loop, after all earlier ones.

@@ -23,6 +23,7 @@ import org.bellwether.server.resp.connection.RespBounds;
 import org.bellwether.server.resp.connection.RespConfig;
 import org.bellwether.server.resp.connection.RespConnection;
 import org.bellwether.server.resp.connection.ServerState;
+import org.bellwether.server.resp.protocol.AheadParser;
 import org.bellwether.server.security.ClusterSecurity;
 import org.bellwether.server.tls.NodeTls;
 import org.bellwether.server.tls.TlsDetector;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// Serves Redis clients on one port of a node. Requests, log, state and replies run on the node's own event loop. The
-/// sockets may be on others.
+/// sockets, parsing and the replies to `GET` may be on others.
 public final class RespServer implements AutoCloseable {
     private static final long SECOND_MILLIS = 1_000;
     private static final long LEADER_CHECK_MILLIS = 10;
@@ -81,7 +82,9 @@ public final class RespServer implements AutoCloseable {
                         // Idle connections stay open, as in Redis; this finds those whose client is gone.
                         KeepAlive.start(channel);
                         if (tls != null) TlsDetector.addTo(channel, tls, PLAIN_REFUSED);
-                        sockets.addConnection(channel, RespServer.this::newConnection);
+                        sockets.addConnection(channel,
+                                () -> new AheadParser(state.requestLimits(true)),
+                                RespServer.this::newConnection);
                     }
                 });
         var bound = state.clientPort().bind(address, bootstrap);

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.SettingsEdit;
@@ -147,7 +148,8 @@ public final class Access {
         if (request instanceof Command.Change && !(request instanceof Command.SetScripts)
                 && !(request instanceof Command.StopProgram))
             return forbidden("change the cluster");
-        if (request instanceof SettingsEdit) return forbidden("change the settings");
+        if (request instanceof SettingsEdit || request instanceof NoteEdit)
+            return forbidden("change the settings");
         if (request instanceof Upload) return forbidden("store pieces of values");
         if (request instanceof Read.Scan scan) return checkListing(scan.prefix());
         // Only Redis clients send calls, and the row of the command has checked its `CommandKind`. So

@@ -50,7 +50,45 @@ class NewestRulesTest {
             client.say("SET brief v PX 5");
             Thread.sleep(7);
             assertEquals("null", client.say("GET brief"));
+            client.say("SET brief v PX 5");
+            Thread.sleep(7);
+            assertEquals(0L, client.say("EVAL_RO return(redis.call('exists','brief')) 0"));
         }
+    }
+
+    @Test
+    void noloopLeavesOutAllOwnChanges_andNoOthers() throws IOException {
+        try (var caching = node.connect()) {
+            caching.say("HELLO 3");
+            caching.say("CLIENT TRACKING ON BCAST PREFIX c: NOLOOP");
+            assertEquals("+OK", caching.say("SET c:text v"));
+            assertEquals("null", caching.say("SET c:text v NX"));
+            assertEquals(1L, caching.say("HSET c:own f v"));
+            assertEquals(1L, caching.say("EVAL return(redis.call('incr','c:n')) 0"));
+            for (var request : List.of("MULTI", "INCR c:n", "LPUSH c:list a"))
+                caching.say(request);
+            assertEquals(List.of(2L, 1L), caching.say("EXEC"));
+
+            // The write without a change has the revision of the other client's write.
+            client.send("HSET", "c:own", "g", "v");
+            caching.send("HDEL", "c:own", "absent");
+            assertEquals(1L, client.read());
+            var both = List.of(caching.read().toString(), caching.read().toString());
+            assertTrue(both.contains("0") && both.toString().contains("[c:own]"), both::toString);
+            assertEquals("+PONG", caching.say("PING"));
+        }
+    }
+
+    @Test
+    void aRecordedMessageIsNotAddedAgain() throws IOException {
+        client.say("XADD once 1-1 f v");
+        assertEquals("+OK", client.say("XIDMPRECORD once producer first 1-1"));
+        assertEquals("1-1", client.say("XADD once IDMP producer first * f v"));
+        client.say("XADD once IDMP other first * f v");
+        client.say("XADD once IDMP other second * f v");
+        var info = client.say("XINFO STREAM once").toString();
+        assertTrue(info.contains(
+                "pids-tracked, 2, iids-tracked, 3, iids-added, 3, iids-duplicates, 1,"), info);
     }
 
     @Test

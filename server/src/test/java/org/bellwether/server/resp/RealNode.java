@@ -59,6 +59,10 @@ public final class RealNode implements AutoCloseable {
     }
 
     RealNode(Path dir, Storage tables) throws Exception {
+        this(dir, tables, SocketLoops.count());
+    }
+
+    RealNode(Path dir, Storage tables, int socketLoops) throws Exception {
         folder = new FolderDisk(dir);
         var self = new Member(SELF, "n1", true, new Address("memory", 1),
                 new Address("127.0.0.1", 1));
@@ -93,7 +97,7 @@ public final class RealNode implements AutoCloseable {
         loop.execute(() -> node.start(() -> started.complete(null)));
         started.get(FakeNode.HANG.toSeconds(), TimeUnit.SECONDS);
         address = server.bind(new Address("127.0.0.1", 0), loops.serverChannels(),
-                loops.openSocketLoops(SocketLoops.count()));
+                loops.openSocketLoops(socketLoops));
         var store = new StoreFutures(node.store(), loop, Runnable::run);
         FakeNode.await("a leader that is ready", () -> {
             var view = store.node().join();
@@ -105,6 +109,11 @@ public final class RealNode implements AutoCloseable {
         return CompletableFuture
                 .supplyAsync(() -> server.port().refusedWrites().count(), loops.next())
                 .join();
+    }
+
+    /// Returns the size of the replies that the loops of the sockets have written.
+    long batchedBytes() {
+        return server.state().counters().batchedBytes.sum();
     }
 
     public RespClient connect() throws IOException {

@@ -1,13 +1,12 @@
 package org.bellwether.server.resp;
 
-import java.util.TreeSet;
-import java.nio.file.Files;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import org.bellwether.machine.number.LongDouble;
 import org.bellwether.redis.glob.Glob;
 import org.bellwether.server.resp.commands.CommandCommandTest;
@@ -42,7 +42,7 @@ class RealRedisTest {
             "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hpersist", "hpexpire", "hpexpireat",
             "hpexpiretime", "hpttl", "hsetex", "httl", "cluster|myshardid", "digest", "increx",
             "msetex",
-            "xackdel", "xcfgset", "xdelex", "xnack");
+            "xackdel", "xcfgset", "xdelex", "xidmprecord", "xnack");
     /// Scripts can call them since Redis 7.2.
     private static final String NOT_IN_SCRIPTS_OF_7_0 = "bl(pop|move)|brpop(lpush)?|bzpopm(in|ax)|wait";
     /// Redis explains the flags of their keys in prose, which clients do not use.

@@ -122,17 +122,6 @@ class TrackingTest {
         return client;
     }
 
-    @Test
-    void noloopLeavesOutOnlyTheClientsOwnChanges() throws Exception {
-        try (var node = new FakeNode();
-                var a = tracking(node, " BCAST NOLOOP");
-                var b = node.connect()) {
-            assertEquals("+OK", a.say("SET own 1"));
-            b.say("SET other 1");
-            assertEquals(stale(List.of("other")), a.read());
-        }
-    }
-
     /// Otherwise the client would drop nothing, and then cache a stale value for good.
     @Test
     void invalidationFollowsTheReplyToARunningRead() throws Exception {

@@ -130,6 +130,7 @@ final class RequestForms {
             xackdel: <stream> group [ KEEPREF/DELREF/ACKED ] IDS # { <id> }
             xnack: <stream> group SILENT/FAIL/FATAL IDS # { <id> }
             xcfgset: <stream> IDMP-DURATION 10
+            xidmprecord: <stream> producer message 1-1
             xclaim: <stream> group <value> 0 { <id> } [ FORCE ]
             xautoclaim: <stream> group <value> 0 0 COUNT <count>
             xpending: <stream> group [ - + <count> ]

@@ -5,6 +5,7 @@ import java.util.List;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.NoteEdit;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Upload;
@@ -55,7 +56,7 @@ record ValueUse(Location key, @Nullable Location source, long added, long reache
             }
             case Command.Batch _, Command.Transaction _, Command.InDatabase _ ->
                 throw new IllegalStateException("a part contains other requests");
-            case Command.AnyCall _, Command.Clear _, Command.Change _, Command.Program _, Upload _, ScriptEdit _, SettingsEdit _ ->
+            case Command.AnyCall _, Command.Clear _, Command.Change _, Command.Program _, Upload _, ScriptEdit _, SettingsEdit _, NoteEdit _ ->
                 {
                 }
         }

@@ -1,7 +1,7 @@
 package org.bellwether.server.resp.commands;
 
-import java.time.Instant;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -263,7 +263,7 @@ final class InfoCommand {
         line("total_commands_processed", server.counters().commands);
         line("instantaneous_ops_per_sec", server.rates().commandsPerSecond());
         line("total_net_input_bytes", server.counters().receivedBytes);
-        line("total_net_output_bytes", server.counters().sentBytes);
+        line("total_net_output_bytes", server.counters().allSentBytes());
         line("instantaneous_input_kbps",
                 decimal(server.rates().receivedBytesPerSecond() / 1024));
         line("instantaneous_output_kbps", decimal(server.rates().sentBytesPerSecond() / 1024));

@@ -37,16 +37,22 @@ final class AnsweredRequests {
         }
         if (request.isQueued()) return;
         var session = request.session();
-        long micros = Math.max(1, (nowNanos - request.startedNanos()) / NANOS_PER_MICRO);
-        statistics.commands().onAnswered(command.name(), micros, hasFailed);
+        add(session, command, request.arguments(), nowNanos - request.startedNanos(), hasFailed);
         if (hasFailed) logIfDenied(request, command);
         if (!hasFailed && session.server().keyspaceEvents().reportsMisses()) reportMisses(request);
+    }
+
+    /// Enters a command that has run for so long.
+    void add(Session session, ServedCommand command, Arguments arguments, long nanos,
+            boolean hasFailed) {
+        long micros = Math.max(1, nanos / NANOS_PER_MICRO);
+        statistics.commands().onAnswered(command.name(), micros, hasFailed);
         boolean isSlow = statistics.slowLog().takes(micros);
         // These wait because their clients have asked for it.
         if (command.name().startsWith("wait")) return;
         statistics.spikes().onAnswered(micros);
         if (isSlow) {
-            statistics.slowLog().add(micros, request.arguments(), ClientLine.remote(session),
+            statistics.slowLog().add(micros, arguments, ClientLine.remote(session),
                     session.name());
         }
     }

@@ -1,9 +1,9 @@
 package org.bellwether.server.resp.connection;
 
-import java.util.concurrent.TimeUnit;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import org.bellwether.redis.command.CommandFlag;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +37,10 @@ public final class ClientPause {
         end = null;
         holdsReads = false;
         resume.run();
+    }
+
+    boolean isActive() {
+        return end != null;
     }
 
     /// An operator can always log in and end the pause.

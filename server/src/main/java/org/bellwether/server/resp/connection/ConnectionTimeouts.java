@@ -52,7 +52,8 @@ final class ConnectionTimeouts {
         boolean partialRequest = reader.isUnderway() && connection.socket().isReading()
                 && silence > silenceMax;
         boolean idle = !idleTimeout.isZero() && !session.isListening() && pending.isEmpty()
-                && !connection.writes().stopsReading() && silence > idleTimeout.toNanos();
+                && !reader.hasUnparsed() && !connection.writes().stopsReading()
+                && silence > idleTimeout.toNanos();
         boolean ignoresReplies = stalled && nowNanos - stalledSinceNanos > silenceMax
                 && (connection.isEnding() || silence > silenceMax);
         boolean unauthenticated = session.unauthenticatedNanos(nowNanos) > session.server()

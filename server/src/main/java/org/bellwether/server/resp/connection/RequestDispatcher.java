@@ -137,7 +137,6 @@ final class RequestDispatcher {
         if (session.isMute()) request.mute();
         if (request.isExec()) session.multi().passReservationTo(request);
         pending.onStarted(request);
-        request.onStarting();
         if (session.tracking().isTrackingReads())
             request.track(request.isExec() ? session.multi().queued() : List.of(request));
         try {

@@ -1,6 +1,5 @@
 package org.bellwether.server.resp.connection;
 
-import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.server.connections.LongValueQuota.Reservation;
 import org.bellwether.server.resp.protocol.Parsed;
+import org.bellwether.server.resp.protocol.ReceivedBytes;
 import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.protocol.RequestParser;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +30,10 @@ final class RequestReader {
     private final ServerState server;
     private final RespConnection connection;
     private final RequestParser parser;
-    /// Received bytes that are not parsed yet. They stay here only behind a password that is being checked.
-    private final Deque<ByteBuf> unparsed = new ArrayDeque<>(1);
+    /// Received bytes that are not parsed yet. They stay here only behind a password that is being checked, or
+    /// while [GetBatches] has the first of them.
+    private final Deque<ReceivedBytes> unparsed = new ArrayDeque<>(1);
+    private boolean isBatched;
 
     /// For the request that has arrived in part, if it is large or has a long value.
     private @Nullable Reservation reservation;
@@ -55,7 +57,7 @@ final class RequestReader {
     int heldBytes() {
         int bytes = parser.heldBytes();
         for (var each : unparsed)
-            bytes += each.capacity();
+            bytes += each.bytes().capacity();
         return bytes;
     }
 
@@ -77,7 +79,7 @@ final class RequestReader {
                 || !reservation.reserve(parser.bytesToReserve(), connection::activate);
     }
 
-    /// Whether received bytes wait until a password is checked.
+    /// Whether received bytes wait until a password is checked, or for [GetBatches].
     boolean hasUnparsed() {
         return !unparsed.isEmpty();
     }
@@ -85,7 +87,7 @@ final class RequestReader {
     /// Passes each request to the connection, until that is ending or checks a password.
     ///
     /// @param received released by this object
-    void read(ByteBuf received) {
+    void read(ReceivedBytes received) {
         var large = server.largeRequests();
         if (large != null) parser.setLargeRequests(large);
         unparsed.addLast(received);
@@ -94,35 +96,69 @@ final class RequestReader {
 
     /// Continues with the received bytes, if the password is checked.
     void readOn() {
-        while (!unparsed.isEmpty() && parse(unparsed.getFirst()))
-            unparsed.removeFirst().release();
+        while (!isBatched && !unparsed.isEmpty() && parse(unparsed.getFirst()))
+            unparsed.removeFirst().bytes().release();
+    }
+
+    /// Keeps bytes whose requests [GetBatches] has, and all later ones, until [#endBatch].
+    void beginBatch(ReceivedBytes received) {
+        unparsed.addLast(received);
+        isBatched = true;
+    }
+
+    boolean isBatched() {
+        return isBatched;
+    }
+
+    boolean isBatched(ReceivedBytes received) {
+        return isBatched && received.equals(unparsed.peekFirst());
+    }
+
+    /// @param isAnswered false if the requests must be read as usual
+    void endBatch(boolean isAnswered) {
+        isBatched = false;
+        if (isAnswered) unparsed.removeFirst().bytes().release();
     }
 
     /// Drops the bytes that wait, because the connection has closed.
     void close() {
-        unparsed.forEach(ByteBuf::release);
+        unparsed.forEach(each -> each.bytes().release());
+        isBatched = false;
         unparsed.clear();
     }
 
     /// @return whether nothing is left to parse
-    private boolean parse(ByteBuf bytes) {
+    private boolean parse(ReceivedBytes received) {
+        var bytes = received.bytes();
         while (!connection.isEnding() && bytes.isReadable()) {
             if (connection.checksPassword()) return false;
             var incoming = server.incoming(bytes);
             while (!connection.isEnding() && incoming.hasRemaining()
                     && !connection.checksPassword())
-                read(incoming);
+                read(received, incoming);
             bytes.readerIndex(bytes.readerIndex() - incoming.remaining());
         }
         return true;
     }
 
-    private void read(ByteBuffer bytes) {
+    /// Takes the next request from those that the socket's loop has parsed, or else parses it.
+    ///
+    /// @param incoming ends at the reader index of the received bytes
+    private Parsed next(ReceivedBytes received, ByteBuffer incoming) {
+        var whole = received.requestAt(received.bytes().readerIndex() - incoming.remaining());
+        if (whole == null || whole.end() - whole.start() > incoming.remaining()
+                || parser.isUnderway() || !connection.session().isAuthenticated())
+            return parser.next(incoming);
+        incoming.position(incoming.position() + whole.end() - whole.start());
+        return new Parsed.Request(whole.arguments());
+    }
+
+    private void read(ReceivedBytes received, ByteBuffer bytes) {
         var together = new ArrayList<RespRequest>();
         Parsed parsed;
         boolean continues;
         do {
-            parsed = parser.next(bytes);
+            parsed = next(received, bytes);
             continues = parsed instanceof Parsed.Request(var arguments)
                     ? add(arguments, together)
                     : parsed instanceof Parsed.TooLarge request && refuse(request, together);

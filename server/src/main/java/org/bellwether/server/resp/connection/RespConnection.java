@@ -17,6 +17,7 @@ import org.bellwether.server.connections.GracefulClose;
 import org.bellwether.server.connections.LongValueQuota;
 import org.bellwether.server.connections.UnreadReplies;
 import org.bellwether.server.resp.protocol.Parsed;
+import org.bellwether.server.resp.protocol.ReceivedBytes;
 import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.protocol.RespWriter;
 import org.bellwether.server.resp.pubsub.PushConnection;
@@ -38,6 +39,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         implements
             PushConnection,
             ClientConnection {
+    private static final int BATCHED_UNSENT_BYTES_MAX = 16 * 1024;
+    /// A client whose reads did not suit [GetBatches] probably sends more of that kind.
+    private static final int BATCHES_SKIPPED = 64;
+
     private final ServerState server;
     private final RequestReader reader;
     private final PendingRequests pending;
@@ -65,6 +70,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     /// Whether the written replies wait until other nodes know this client's subscriptions.
     private boolean holdsReplies;
     private boolean isStopping;
+    private int batchesToSkip;
     private final GracefulClose gracefulClose = new GracefulClose();
     private final UnreadReplies unreadReplies;
     private final ConnectionTimeouts timeouts;
@@ -125,9 +131,12 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        var bytes = (ByteBuf) message;
-        server.counters().receivedBytes += bytes.readableBytes();
+        var bytes = message instanceof ReceivedBytes parsed
+                ? parsed
+                : new ReceivedBytes((ByteBuf) message);
+        server.counters().receivedBytes += bytes.bytes().readableBytes();
         timeouts.restartSilence();
+        if (bytes.hasOnlyGets() && joinsBatch(bytes)) return;
         server.turnLimit().begin(timeouts.lastReadNanos());
         if (pending.isEmpty()) foundNoLeader = false;
         reader.read(bytes);
@@ -135,6 +144,44 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         activate();
         if (!ending && isFull()) socket().setReading(false);
         server.onRead();
+    }
+
+    private boolean joinsBatch(ReceivedBytes gets) {
+        if (batchesToSkip > 0) {
+            batchesToSkip--;
+            return false;
+        }
+        boolean isIdle = !ending && !holdsReplies && pending.isEmpty() && !reader.hasUnparsed()
+                && !reader.isUnderway() && out().pendingBytes() == 0
+                && sender().unsentBytes() < BATCHED_UNSENT_BYTES_MAX && channel().isWritable();
+        if (!isIdle || !server.getBatches().add(this, gets, timeouts.lastReadNanos())) return false;
+        reader.beginBatch(gets);
+        return true;
+    }
+
+    boolean awaitsBatch(ReceivedBytes gets) {
+        return !closed && reader.isBatched(gets);
+    }
+
+    void onBatchAnswered() {
+        reader.endBatch(true);
+        if (gracefulClose.hasInputEnded() && !reader.hasUnparsed()) ending = true;
+        if (ending || reader.hasUnparsed() || !socket().isReading()) activate();
+    }
+
+    /// The requests are read as usual, at the end of the turn.
+    void onBatchRefused(boolean lacksLeader) {
+        reader.endBatch(false);
+        foundNoLeader = lacksLeader;
+        batchesToSkip = BATCHES_SKIPPED;
+        activate();
+    }
+
+    /// Starts the requests that wait for a batch, because the connection ends.
+    private void leaveBatch() {
+        if (!reader.isBatched()) return;
+        reader.endBatch(false);
+        reader.readOn();
     }
 
     /// Handles the result of parsing that follows the last request.
@@ -279,7 +326,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         else if (mayStart(pending.firstWaiting())) activate();
     }
 
-    /// Continues with the requests behind a password.
+    /// Continues with the requests behind a password or a batch.
     private void readOn() {
         reader.readOn();
         if (gracefulClose.hasInputEnded() && !reader.hasUnparsed()) ending = true;
@@ -404,6 +451,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     /// Closes the connection after the replies to all requests received so far.
     void dismiss() {
+        leaveBatch();
         ending = true;
         gracefulClose.expectInput();
         activate();

@@ -14,6 +14,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
@@ -79,8 +80,8 @@ public final class RespRequest implements ReadCaller {
     private boolean mute;
     private long arrivedNanos;
     private long startedNanos;
-    /// Whether the client's tracking waits for the end of this write.
-    private boolean isOwnWrite;
+    /// Null unless the client's tracking waits for the end of this write.
+    private @Nullable OwnWrite ownWrite;
     /// Memory of the result, from its arrival until the reply is written.
     private long replyBytes;
     /// For a long value in the request or in its reply.
@@ -233,8 +234,20 @@ public final class RespRequest implements ReadCaller {
         } else if (connection.isLeaderless()) {
             accept(NO_LEADER);
         } else {
-            connection.writes().write(command, Ack.QUORUM, timeout, this);
+            connection.writes().write(asOwnWrite(command), Ack.QUORUM, timeout, this);
         }
+    }
+
+    private Command asOwnWrite(Command command) {
+        var tracking = session().tracking();
+        if (!tracking.sparesOwnWrites() || !session().server().store().executesOnLeader()
+                || session().limits().hasLongValue(command))
+            return command;
+        if (ownWrite == null) {
+            ownWrite = new OwnWrite(tracking);
+            tracking.onWriteStarting();
+        }
+        return ownWrite.withProbe(command);
     }
 
     /// Sends a request again that has run as a read, and has turned out to be a write; see [Action.ScriptStarter#mayBecomeWrite].
@@ -352,7 +365,6 @@ public final class RespRequest implements ReadCaller {
         if (isAnswered()) throw new IllegalStateException("a request was answered twice");
         session().tracking().onRead(trackedKeys);
         this.reply = reply;
-        if (isOwnWrite) session().tracking().onWriteEnded(null);
         if (blocks) connection.onWaitEnded(this);
         connection.activate();
     }
@@ -448,8 +460,9 @@ public final class RespRequest implements ReadCaller {
     }
 
     @Override
-    public void accept(Outcome result) {
+    public void accept(Outcome ofStore) {
         if (isAnswered()) throw new IllegalStateException("a request was answered twice");
+        var result = ownWrite == null ? ofStore : ownWrite.withoutProbe(ofStore);
         var kept = writes && format != ReplyFormats.VALUE ? withoutValue(result) : result;
         long more = bytes(kept) - replyBytes;
         if (writes) {
@@ -461,7 +474,6 @@ public final class RespRequest implements ReadCaller {
             kept = outOfMemory();
         }
         outcome = kept;
-        if (isOwnWrite) session().tracking().onWriteEnded(kept);
         if (blocks) connection.onWaitEnded(this);
         if (kept instanceof Outcome.Applied(var found, var _)) counters().countLookups(found);
         session().tracking().onRead(trackedKeys);
@@ -585,11 +597,6 @@ public final class RespRequest implements ReadCaller {
         return startedNanos;
     }
 
-    void onStarting() {
-        isOwnWrite = action instanceof Action.Writes && !blocks
-                && session().tracking().onWriteStarting();
-    }
-
     /// Returns the command that an invalid request names, or null.
     @Nullable
     ServedCommand namedCommand() {
@@ -638,6 +645,10 @@ public final class RespRequest implements ReadCaller {
     }
 
     boolean foundNoLeader() {
+        return isNoLeader(outcome);
+    }
+
+    static boolean isNoLeader(@Nullable Outcome outcome) {
         return outcome instanceof Outcome.Overloaded(var cause, var _)
                 && cause == Outcome.Busy.NO_LEADER;
     }
@@ -651,6 +662,10 @@ public final class RespRequest implements ReadCaller {
             reply.write(out);
         } else {
             writeOutcome(out);
+        }
+        if (ownWrite != null) {
+            session().tracking().onWriteEnded(
+                    outcome instanceof Outcome.Applied applied ? applied.at() : Revision.NONE);
         }
     }
 

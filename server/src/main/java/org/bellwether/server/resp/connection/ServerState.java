@@ -63,6 +63,7 @@ public final class ServerState {
     private final RespNode node;
     private final Counters counters;
     private final AnsweredRequests answered;
+    private final GetBatches getBatches;
     private final long startedNanos = System.nanoTime();
     private final Set<String> masterNames = new LinkedHashSet<>();
 
@@ -108,6 +109,7 @@ public final class ServerState {
         this.clientPort = new ClientPort<>("Redis clients", setup.bounds().connectionsMax(),
                 setup.bounds().heldBytesMax());
         this.writes = new WriteQueue(store, loop, clientPort.memory(), true);
+        this.getBatches = new GetBatches(this, answered);
     }
 
     /// Sets the users that can log in. Without this call, only the password of the port protects it.
@@ -261,7 +263,7 @@ public final class ServerState {
     }
 
     /// @param authenticated whether the client has passed `AUTH`, or needs no password
-    RequestLimits requestLimits(boolean authenticated) {
+    public RequestLimits requestLimits(boolean authenticated) {
         return authenticated ? limits : RequestLimits.beforeAuth();
     }
 
@@ -279,6 +281,10 @@ public final class ServerState {
     /// Accepts connections and limits their number and memory.
     public ClientPort<RespConnection> clientPort() {
         return clientPort;
+    }
+
+    GetBatches getBatches() {
+        return getBatches;
     }
 
     WriteQueue writes() {

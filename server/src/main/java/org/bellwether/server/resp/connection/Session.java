@@ -436,6 +436,13 @@ public final class Session implements CommandContext {
         skipsNext = false;
     }
 
+    /// Whether a read needs nothing but its reply: the client is logged in, is in no transaction, listens
+    /// to nothing, caches nothing, and gets all its replies.
+    boolean isPlain() {
+        return isAuthenticated() && !multi.isOpen() && subscriptions.isEmpty()
+                && tracking.options() == null && replies && !skipsNext;
+    }
+
     /// Whether the reply to the current command is dropped.
     boolean isMute() {
         return !replies || skips;

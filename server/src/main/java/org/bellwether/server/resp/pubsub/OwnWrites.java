@@ -1,17 +1,14 @@
 package org.bellwether.server.resp.pubsub;
 
-import java.util.Deque;
 import java.util.ArrayDeque;
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
+import java.util.Deque;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Outcome;
-import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
-import org.jspecify.annotations.Nullable;
 
 /// For `CLIENT TRACKING … NOLOOP`: tells the changes that a client has made itself from all others, by
 /// their revisions. A node may learn of a change before or after the outcome of its write, so changes
@@ -21,7 +18,8 @@ final class OwnWrites {
 
     private final Consumer<Bytes> invalidate;
     private final Deque<KeyEvent> undecided = new ArrayDeque<>(0);
-    private final SequencedSet<Revision> revisions = new LinkedHashSet<>();
+    /// For the last revision of each write, the revision before that write.
+    private final NavigableMap<Revision, Revision> revisions = new TreeMap<>();
     private int running;
 
     OwnWrites(Consumer<Bytes> invalidate) {
@@ -32,27 +30,19 @@ final class OwnWrites {
         running++;
     }
 
-    /// @param outcome null if the write has not reached the store
-    void onEnded(@Nullable Outcome outcome) {
+    /// Notes that a write has taken the revisions after `before`, through `last`.
+    void add(Revision before, Revision last) {
+        if (before.compareTo(last) >= 0) return;
+        revisions.put(last, before);
+        if (revisions.size() > KEPT_MAX) revisions.pollFirstEntry();
+    }
+
+    /// @param decided no later write of the client has this revision or an earlier one
+    void onEnded(Revision decided) {
         running--;
-        var decided = Revision.NONE;
-        if (outcome instanceof Outcome.Applied(var result, var at)) {
-            decided = at;
-            if (hasTakenRevision(result)) revisions.add(at);
-            if (revisions.size() > KEPT_MAX) revisions.removeFirst();
-        }
         while (!undecided.isEmpty()
                 && (running == 0 || undecided.getFirst().at().compareTo(decided) <= 0))
             decide(undecided.removeFirst());
-    }
-
-    /// A write that has changed nothing has the revision of another client's write. If the result does
-    /// not tell, the client gets an invalidation too many, which does no harm.
-    private static boolean hasTakenRevision(Result result) {
-        if (result instanceof Result.Batch(var results))
-            return results.stream().anyMatch(OwnWrites::hasTakenRevision);
-        return result instanceof Result.Written
-                || result instanceof Result.Deleted(boolean existed) && existed;
     }
 
     void onChanged(KeyEvent event) {
@@ -62,6 +52,8 @@ final class OwnWrites {
 
     /// A write shares its revision with the removal of an expired key that it replaces.
     private void decide(KeyEvent event) {
-        if (event.group() == 'x' || !revisions.contains(event.at())) invalidate.accept(event.key());
+        var write = revisions.ceilingEntry(event.at());
+        boolean isOwn = write != null && write.getValue().compareTo(event.at()) < 0;
+        if (event.group() == 'x' || !isOwn) invalidate.accept(event.key());
     }
 }

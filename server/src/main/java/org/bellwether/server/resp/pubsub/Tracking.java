@@ -10,7 +10,7 @@ import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Outcome;
+import org.bellwether.api.Revision;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.security.Right;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +34,7 @@ public final class Tracking {
         BCAST
     }
 
-    /// @param noLoop   whether the client wants no invalidations for its own writes. It gets them anyway: a change does
-    ///                 not name its client, and an unnecessary invalidation is harmless
+    /// @param noLoop   whether the client wants no invalidations for its own writes
     /// @param prefixes of keys, for [Mode#BCAST]
     public record Options(Mode mode, boolean noLoop, List<Bytes> prefixes) {}
 
@@ -221,24 +220,30 @@ public final class Tracking {
 
     /// Called when a key that the client has read was changed.
     void onCopyChanged(KeyEvent event) {
-        if (options != null && options.noLoop())
+        if (sparesOwnWrites())
             ownWrites().onChanged(event);
         else
             invalidate(event.key());
     }
 
-    /// Called before a write of this client starts.
-    ///
-    /// @return whether [#onWriteEnded] must follow
-    public boolean onWriteStarting() {
-        if (options == null || !options.noLoop()) return false;
+    /// Whether the client wants no invalidations for its own writes.
+    public boolean sparesOwnWrites() {
+        return options != null && options.noLoop();
+    }
+
+    /// Holds invalidations back until [#onWriteEnded].
+    public void onWriteStarting() {
         ownWrites().onStarted();
-        return true;
+    }
+
+    /// See [OwnWrites#add].
+    public void onOwnRevisions(Revision before, Revision last) {
+        if (sparesOwnWrites()) ownWrites().add(before, last);
     }
 
     /// See [OwnWrites#onEnded].
-    public void onWriteEnded(@Nullable Outcome outcome) {
-        ownWrites().onEnded(outcome);
+    public void onWriteEnded(Revision decided) {
+        ownWrites().onEnded(decided);
     }
 
     private OwnWrites ownWrites() {

@@ -116,7 +116,9 @@ public final class ClientProgram {
 
     private boolean accept(ProgramOutput output, ReplyWriter out) {
         switch (output) {
-            case ProgramOutput.Timed(var time, var inner) -> {
+            case ProgramOutput.Timed(var time, var before, var after, var inner) -> {
+                if (inner instanceof ProgramOutput.Finished)
+                    session.tracking().onOwnRevisions(before, after);
                 if (hasScript && calls.size() == 1)
                     session.connection().scriptWindow().onRan(calls.getFirst().arguments(), time);
                 return accept(inner, out);

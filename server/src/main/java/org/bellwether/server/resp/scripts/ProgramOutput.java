@@ -29,8 +29,9 @@ sealed interface ProgramOutput {
     /// The program has changed nothing.
     record Stopped(String error) implements ProgramOutput {}
 
-    /// Another output, with the time that its program has run.
-    record Timed(Duration time, ProgramOutput output) implements ProgramOutput {}
+    /// Another output, with the time that its program has run, and the store's revisions before and after it.
+    record Timed(Duration time, Revision before, Revision after,
+            ProgramOutput output) implements ProgramOutput {}
 
     /// @param reply       in the client's protocol
     /// @param hasCompiled whether the command has a script without syntax errors
@@ -62,7 +63,8 @@ sealed interface ProgramOutput {
             }
             case WatchFailed() -> out.u8(WATCH_FAILED);
             case Stopped(var error) -> out.u8(STOPPED).text(error);
-            case Timed(var time, var output) -> output.write(out.u8(TIMED).i64(time.toNanos()));
+            case Timed(var time, var before, var after, var output) -> output.write(
+                    out.u8(TIMED).i64(time.toNanos()).i64(before.number()).i64(after.number()));
         }
     }
 
@@ -73,7 +75,8 @@ sealed interface ProgramOutput {
         if (format != FORMAT) throw new IllegalArgumentException("an output of version " + format);
         int kind = in.u8();
         var output = kind == TIMED
-                ? new Timed(Duration.ofNanos(in.natural()), read(in.u8(), in))
+                ? new Timed(Duration.ofNanos(in.natural()), in.revision(), in.revision(),
+                        read(in.u8(), in))
                 : read(kind, in);
         in.end("the output");
         return output;
@@ -86,6 +89,8 @@ sealed interface ProgramOutput {
         int kind = in.u8();
         if (kind == TIMED) {
             in.i64();
+            in.revision();
+            in.revision();
             kind = in.u8();
         }
         return kind == STOPPED;

@@ -33,8 +33,10 @@ public final class ScriptRunner implements ProgramRunner {
     public Bytes run(Bytes code, Draft draft) {
         var program = ProgramCode.decode(code);
         long startNanos = program.options().isTimed() ? System.nanoTime() : 0;
+        var before = draft.revision();
         UnaryOperator<ProgramOutput> withTime = output -> program.options().isTimed()
-                ? new ProgramOutput.Timed(Duration.ofNanos(System.nanoTime() - startNanos), output)
+                ? new ProgramOutput.Timed(Duration.ofNanos(System.nanoTime() - startNanos), before,
+                        draft.revision(), output)
                 : output;
         var run = new ProgramRun(host, program, code.length(), draft);
         try {

@@ -1,5 +1,6 @@
 package org.bellwether.server.resp.statistics;
 
+import java.util.concurrent.atomic.LongAdder;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 
@@ -13,6 +14,8 @@ public final class Counters {
     public long errors;
     public long receivedBytes;
     public long sentBytes;
+    /// Sent by the loops of the sockets, in addition to [#sentBytes].
+    public final LongAdder batchedBytes = new LongAdder();
     /// Keys that reads have looked up, and found or not.
     public long hits;
     public long misses;
@@ -25,8 +28,13 @@ public final class Counters {
         errors = 0;
         receivedBytes = 0;
         sentBytes = 0;
+        batchedBytes.reset();
         hits = 0;
         misses = 0;
+    }
+
+    public long allSentBytes() {
+        return sentBytes + batchedBytes.sum();
     }
 
     public void countLookups(Result result) {

@@ -23,10 +23,10 @@ public final class Rates {
         measuredNanos = now;
         commandsPerSecond = Math.round(since(commandsBefore, totals.commands) / seconds);
         receivedBytesPerSecond = since(receivedBefore, totals.receivedBytes) / seconds;
-        sentBytesPerSecond = since(sentBefore, totals.sentBytes) / seconds;
+        sentBytesPerSecond = since(sentBefore, totals.allSentBytes()) / seconds;
         commandsBefore = totals.commands;
         receivedBefore = totals.receivedBytes;
-        sentBefore = totals.sentBytes;
+        sentBefore = totals.allSentBytes();
         heapBytes();
     }
 

@@ -1,15 +1,15 @@
 package org.bellwether.server.resp.collections;
 
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.condition.EnabledIf;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Tag;
 import java.util.List;
 import org.bellwether.server.resp.collections.DocumentedCommand.Parameter;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs the random conversations of the differential tests with Redis 8.8, which adds its newer commands
 /// and options to them.
@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Named;
         disabledReason = "BELLWETHER_REDIS_8 does not name a redis-server 8.8")
 class RecentRedisTest {
     static List<Named<CollectionDifferential>> families() {
-        return List.of(Named.of("strings", new Strings()), Named.of("streams", new Streams()),
+        return List.of(Named.of("strings", new Strings()),
+                Named.of("streams", new StreamDifferentialTest()),
                 Named.of("hashes", new Hashes()), Named.of("lists", new Lists()),
                 Named.of("bitmaps", new BitmapDifferentialTest()),
                 Named.of("sorted sets", new SortedSetDifferentialTest()));
@@ -35,13 +36,6 @@ class RecentRedisTest {
             family.compareAll();
         } finally {
             family.stop();
-        }
-    }
-
-    private static final class Streams extends StreamDifferentialTest {
-        @Override
-        boolean includes(DocumentedCommand command) {
-            return super.includes(command) && !command.name().equals("xidmprecord");
         }
     }
 

@@ -131,10 +131,10 @@ class StreamDifferentialTest extends CollectionDifferential {
     /// Returns the fields of `XINFO` that one side lacks, or that it has corrected.
     private Set<String> newerFields() {
         return isRecent
-                ? Set.of("idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked",
-                        "iids-added",
-                        "iids-duplicates", "nacked-count")
-                : Set.of("inactive", "active-time", "lag");
+                ? Set.of()
+                : Set.of("inactive", "active-time", "lag", "idmp-duration", "idmp-maxsize",
+                        "pids-tracked", "iids-tracked", "iids-added", "iids-duplicates",
+                        "nacked-count");
     }
 
     private List<?> withoutNewerFields(List<?> reply) {
