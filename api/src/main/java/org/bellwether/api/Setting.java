@@ -28,6 +28,8 @@ public enum Setting {
     MAXMEMORY_SAMPLES("5", text -> number(text, 1, 64)),
     /// The letters of the keyspace notifications that are sent.
     NOTIFY_KEYSPACE_EVENTS("", Setting::eventClasses),
+    /// The oldest server that must load what `SYNC` and `PSYNC` send; see [#RDB_FORMATS].
+    RDB_FORMAT("redis-7.0", Setting::rdbFormat),
     /// Microseconds from which a command enters the slow log; -1 for none.
     SLOWLOG_LOG_SLOWER_THAN("10000", text -> number(text, -1, Long.MAX_VALUE)),
     /// Entries in each node's slow log.
@@ -39,6 +41,9 @@ public enum Setting {
     public static final List<String> POLICIES = List.of("volatile-lru", "volatile-lfu",
             "volatile-random", "volatile-ttl", "volatile-lrm", "allkeys-lru", "allkeys-lfu",
             "allkeys-random", "allkeys-lrm", "noeviction");
+    /// The values of [#RDB_FORMAT].
+    public static final List<String> RDB_FORMATS = List.of("redis-6.2", "redis-7.0", "redis-7.4",
+            "valkey-9");
     /// The classes of events for which the letter `A` stands.
     public static final String EVENT_CLASSES = "g$lshzxetd";
 
@@ -104,10 +109,18 @@ public enum Setting {
     }
 
     private static String policy(String text) {
-        var policy = text.toLowerCase(Locale.ROOT);
-        if (POLICIES.contains(policy)) return policy;
+        return oneOf(POLICIES, text);
+    }
+
+    private static String rdbFormat(String text) {
+        return oneOf(RDB_FORMATS, text);
+    }
+
+    private static String oneOf(List<String> words, String text) {
+        var word = text.toLowerCase(Locale.ROOT);
+        if (words.contains(word)) return word;
         throw new IllegalArgumentException(
-                "argument(s) must be one of the following: " + String.join(", ", POLICIES));
+                "argument(s) must be one of the following: " + String.join(", ", words));
     }
 
     private static String databases(String text) {

@@ -25,6 +25,8 @@ import org.bellwether.cli.monitoring.EventsCommand;
 import org.bellwether.cli.monitoring.KeysCommand;
 import org.bellwether.cli.monitoring.StatusCommand;
 import org.bellwether.cli.monitoring.TopCommand;
+import org.bellwether.cli.moving.ExportCommand;
+import org.bellwether.cli.moving.ImportCommand;
 import org.bellwether.cli.options.Flags;
 import org.bellwether.cli.options.WholeNumbers;
 import org.bellwether.cli.security.AuditCommand;
@@ -70,6 +72,7 @@ final class Bell {
             LeaveCommand.class, RemoveCommand.class, TransferCommand.class, UpgradeCommand.class,
             VotersCommand.class, LeaseCommand.class, SecureCommand.class, ConnectCommand.class,
             UserCommand.class, InviteCommand.class, CaCommand.class, AuditCommand.class,
+            ImportCommand.class, ExportCommand.class,
             BackupCommand.class, RestoreCommand.class,
             CheckCommand.class,
             RecoverCommand.class, VerifyCommand.class, SimulateCommand.class,

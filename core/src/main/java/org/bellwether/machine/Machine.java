@@ -25,6 +25,7 @@ import org.bellwether.machine.keyspace.AppliedKeyspace;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ViewKeyspace;
+import org.bellwether.machine.keyspace.WrittenRows;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
@@ -60,6 +61,7 @@ public final class Machine implements ChangeFeed {
     private final RunningTotals totals = new RunningTotals();
     private final UsedKeys usedKeys = new UsedKeys();
     private final List<Consumer<? super Settings>> settingsListeners = new ArrayList<>();
+    private final List<WrittenRows> writtenRows = new ArrayList<>();
     private Settings reportedSettings = Settings.DEFAULT;
     private long evictedKeys;
     private long expiredKeys;
@@ -195,6 +197,8 @@ public final class Machine implements ChangeFeed {
         expiredKeys += entry.expiredKeys();
         evictedKeys += entry.notifier().evictedKeys();
         totals.committed(entry.rows());
+        for (int i = 0; i < writtenRows.size(); i++)
+            writtenRows.get(i).add(entry.rows());
         entry.notifier().sendTo(List.copyOf(followers));
         reportSettings(entry.catalog().settings());
         // A repair can install older tables, and apply entries a second time.
@@ -280,6 +284,15 @@ public final class Machine implements ChangeFeed {
         return evictedKeys;
     }
 
+    /// Adds the rows of all further entries to this set.
+    public void noteRowsIn(WrittenRows rows) {
+        writtenRows.add(rows);
+    }
+
+    public void stopNotingRowsIn(WrittenRows rows) {
+        writtenRows.remove(rows);
+    }
+
     public RunningTotals totals() {
         return totals;
     }
@@ -301,6 +314,7 @@ public final class Machine implements ChangeFeed {
     /// Tells the followers that the tables were replaced.
     public void tablesReplaced() {
         totals.tablesReplaced();
+        writtenRows.forEach(WrittenRows::forget);
         if (!settingsListeners.isEmpty()) reportSettings(catalog().settings());
         for (var follower : List.copyOf(followers))
             follower.jumped(revision());

@@ -235,6 +235,11 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
         return maintenance.backupRefusal(core());
     }
 
+    /// Begins to watch the tables as a whole. The caller closes the watch.
+    public TableWatch watchTables() {
+        return new TableWatch(machine, storage, context);
+    }
+
     @Override
     public void compare(long index, Duration timeout, Consumer<? super Comparison> opened,
             Consumer<String> refused) {

@@ -25,6 +25,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.StoreFutures;
+import org.bellwether.archive.exporting.Exports;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.Node;
 import org.bellwether.node.NodeParts;
@@ -131,6 +132,7 @@ public final class Server implements AutoCloseable {
         var scripts = new RespScripts(store, security, config.maintenance().programTime());
         node.runPrograms(scripts);
         this.respBackend = new RespBackend(new RespNode(store, store, store, loop), scripts);
+        respBackend.node().setExports(new Exports(loop, store::watchTables));
         this.resp = config.endpoints().resp().stream()
                 .map(endpoint -> new RespServer(respBackend, BuildVersion.number(),
                         endpoint.config()))

@@ -98,7 +98,8 @@ public final class LoginOptions {
         return value.isEmpty() ? null : Path.of(value);
     }
 
-    private static ClientTls trusting(Path file) {
+    /// @throws Failure if the file has no certificates
+    public static ClientTls trusting(Path file) {
         try {
             return ClientTls.trusting(Pem.readFile(file));
         } catch (IOException broken) {

@@ -20,6 +20,7 @@ import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.hash.StoredHash;
 import org.bellwether.redis.rdb.RdbFormatException;
+import org.bellwether.redis.rdb.RdbReader;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.request.RulesVersion;
@@ -95,7 +96,7 @@ public final class DumpCommands {
         var payload = new PayloadInput(call, call.raw(3));
         boolean existed = keys.delete(key);
         try {
-            new ValueRestorer(call, key, payload).restore();
+            new ValueRestorer(call, key).restore(payload, RdbReader.versionOf(call.raw(3)));
         } catch (RdbFormatException damaged) {
             throw new CommandError("ERR Bad data format");
         }

@@ -1,6 +1,8 @@
 package org.bellwether.redis.dump;
 
+import java.util.List;
 import org.bellwether.redis.rdb.RdbFormatException;
+import org.bellwether.redis.rdb.RdbReader;
 
 /// The first byte of a payload: the type of the value, and how it is encoded.
 enum DumpType {
@@ -12,8 +14,14 @@ enum DumpType {
     // Since Redis 7.2.
     SET_LISTPACK(20), STREAM_3(21),
     // Since Redis 7.4.
-    HASH_WITH_DATES(24), HASH_LISTPACK_WITH_DATES(25);
+    HASH_WITH_DATES(24), HASH_LISTPACK_WITH_DATES(25),
+    // Since Redis 8.6 and 8.8.
+    STREAM_4(26), STREAM_5(27),
+    // Since Valkey 9.
+    VALKEY_HASH_WITH_DATES(22);
     // @formatter:on
+
+    private static final List<DumpType> ALL = List.of(values());
 
     final int code;
 
@@ -21,11 +29,17 @@ enum DumpType {
         this.code = code;
     }
 
+    /// @param version of the file or payload
     /// @throws RdbFormatException for an unknown type, such as that of a module
-    static DumpType of(int code) {
-        for (var type : values()) {
-            if (type.code == code) return type;
+    static DumpType of(int code, int version) {
+        boolean isOfValkey = version >= RdbReader.VALKEY_VERSION;
+        for (var type : ALL) {
+            if (type.code == code
+                    && (code <= STREAM_3.code || isOfValkey == (type == VALKEY_HASH_WITH_DATES)))
+                return type;
         }
-        throw new RdbFormatException();
+        throw new RdbFormatException(code == ModuleValues.TYPE || code == ModuleValues.TYPE - 1
+                ? "it has the type of a module"
+                : "it has type " + code + ", which does not exist in Bellwether");
     }
 }

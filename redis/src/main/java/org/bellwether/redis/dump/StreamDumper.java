@@ -1,21 +1,16 @@
 package org.bellwether.redis.dump;
 
-import static java.util.Objects.requireNonNull;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
-import org.bellwether.api.Bytes;
-import org.bellwether.machine.keyspace.ValueType;
-import org.bellwether.redis.command.Invocation;
+import java.util.function.Consumer;
 import org.bellwether.redis.rdb.Listpack;
-import org.bellwether.redis.stream.StreamContent;
+import org.bellwether.redis.rdb.RdbWriter;
 import org.bellwether.redis.stream.StreamContent.Entry;
-import org.bellwether.redis.stream.StreamContent.Group;
-import org.bellwether.redis.stream.StreamContent.Pending;
 import org.bellwether.redis.stream.StreamId;
+import org.bellwether.redis.stream.StreamSource;
+import org.bellwether.redis.toolkit.Words;
 
 /// Writes a stream as Redis 7.0 does: listpacks of entries, the counters, and the groups.
 ///
@@ -34,61 +29,75 @@ final class StreamDumper {
     /// Redis's defaults for `stream-node-max-entries` and `stream-node-max-bytes`.
     private static final int PACK_ENTRIES_MAX = 100;
     private static final int PACK_BYTES_MAX = 4096;
-    private static final int ENTRY_STEPS = 5;
-    /// To sort one pending entry, and to write it twice.
-    private static final int PENDING_STEPS = 20;
 
-    private final Invocation call;
-    private final PayloadOutput out;
+    private final RdbWriter fields;
+    private final Consumer<byte[]> strings;
+    private final Consumer<byte[]> raw;
+    private final boolean hasCounters;
 
-    StreamDumper(Invocation call, PayloadOutput out) {
-        this.call = call;
-        this.out = out;
+    /// @param strings     writes a string to `fields`
+    /// @param raw         writes bytes as they are
+    /// @param hasCounters false for the format of Redis 6.2
+    StreamDumper(RdbWriter fields, Consumer<byte[]> strings, Consumer<byte[]> raw, boolean hasCounters) {
+        this.fields = fields;
+        this.strings = strings;
+        this.raw = raw;
+        this.hasCounters = hasCounters;
     }
 
-    void write(Bytes key) {
-        var stream = StreamContent.of(call,
-                requireNonNull(call.keys().find(key, ValueType.STREAM)));
-        var entries = stream.entries();
-        var packs = partition(entries);
-        out.writeType(DumpType.STREAM_2);
-        out.fields.writeNumber(packs.size());
-        for (var pack : packs) {
-            out.writeString(bytesOf(pack.getFirst().id()));
-            out.writeString(packed(pack));
-        }
-        out.fields.writeNumber(entries.size());
+    /// The number of listpacks comes first, so the entries are read twice.
+    void write(StreamSource stream) {
+        var counted = new Packs(_ -> {
+        }).of(stream);
+        fields.writeNumber(counted.count);
+        new Packs(pack -> {
+            strings.accept(bytesOf(pack.getFirst().id()));
+            strings.accept(packed(pack));
+        }).of(stream);
+        fields.writeNumber(counted.entries);
         writeId(stream.lastId());
-        writeId(entries.isEmpty() ? StreamId.MIN : entries.getFirst().id());
-        writeId(stream.maxDeletedId());
-        out.fields.writeNumber(stream.entriesAdded());
-        out.fields.writeNumber(stream.groups().size());
-        stream.groups().forEach(this::writeGroup);
-    }
-
-    private List<List<Entry>> partition(List<Entry> entries) {
-        var packs = new ArrayList<List<Entry>>();
-        long bytes = 0;
-        for (var entry : entries) {
-            long entryBytes = bytesOf(entry.fields());
-            call.work().add(ENTRY_STEPS + entry.fields().size());
-            call.work().addBytes(entryBytes);
-            if (packs.isEmpty() || packs.getLast().size() == PACK_ENTRIES_MAX
-                    || bytes + entryBytes > PACK_BYTES_MAX) {
-                packs.add(new ArrayList<>());
-                bytes = 0;
-            }
-            packs.getLast().add(entry);
-            bytes += entryBytes;
+        if (hasCounters) {
+            writeId(counted.firstId);
+            writeId(stream.maxDeletedId());
+            fields.writeNumber(stream.entriesAdded());
         }
-        return packs;
+        var groups = stream.groups();
+        fields.writeNumber(groups.size());
+        groups.forEach(this::writeGroup);
     }
 
-    static long bytesOf(List<byte[]> fields) {
-        long bytes = 0;
-        for (var field : fields)
-            bytes += field.length;
-        return bytes;
+    /// Divides entries among listpacks.
+    private static final class Packs {
+        private final Consumer<List<Entry>> receiver;
+        private final List<Entry> pack = new ArrayList<>();
+        private long bytes;
+        long count;
+        long entries;
+        StreamId firstId = StreamId.MIN;
+
+        Packs(Consumer<List<Entry>> receiver) {
+            this.receiver = receiver;
+        }
+
+        Packs of(StreamSource stream) {
+            stream.forEachEntry(entry -> {
+                long entryBytes = Words.bytesOf(entry.fields());
+                if (pack.size() == PACK_ENTRIES_MAX || bytes + entryBytes > PACK_BYTES_MAX) end();
+                if (entries++ == 0) firstId = entry.id();
+                pack.add(entry);
+                bytes += entryBytes;
+            });
+            end();
+            return this;
+        }
+
+        private void end() {
+            if (pack.isEmpty()) return;
+            receiver.accept(pack);
+            pack.clear();
+            bytes = 0;
+            count++;
+        }
     }
 
     private static byte[] packed(List<Entry> entries) {
@@ -124,32 +133,29 @@ final class StreamDumper {
         return true;
     }
 
-    private void writeGroup(Group group) {
-        out.writeString(group.name());
+    private void writeGroup(StreamSource.GroupSource group) {
+        strings.accept(group.name());
         writeId(group.lastId());
-        out.fields.writeNumber(group.entriesRead());
-        var pending = new ArrayList<Pending>();
-        group.consumers().forEach(consumer -> pending.addAll(consumer.pending()));
-        call.work().add((long) PENDING_STEPS * pending.size());
-        pending.sort(Comparator.comparing(Pending::id));
-        out.fields.writeNumber(pending.size());
-        for (var each : pending) {
-            out.fields.writeBytes(bytesOf(each.id()));
-            out.fields.writeFixed(each.deliveredMillis());
-            out.fields.writeNumber(each.deliveries());
-        }
-        out.fields.writeNumber(group.consumers().size());
-        for (var consumer : group.consumers()) {
-            out.writeString(consumer.name());
-            out.fields.writeFixed(consumer.seenMillis());
-            out.fields.writeNumber(consumer.pending().size());
-            consumer.pending().forEach(each -> out.fields.writeBytes(bytesOf(each.id())));
+        if (hasCounters) fields.writeNumber(group.entriesRead());
+        fields.writeNumber(group.pendingCount());
+        group.forEachPending(each -> {
+            raw.accept(bytesOf(each.id()));
+            fields.writeFixed(each.deliveredMillis());
+            fields.writeNumber(each.deliveries());
+        });
+        var owners = group.owners();
+        fields.writeNumber(owners.size());
+        for (var owner : owners) {
+            strings.accept(owner.name());
+            fields.writeFixed(owner.seenMillis());
+            fields.writeNumber(owner.pendingCount());
+            owner.pending().accept(id -> raw.accept(bytesOf(id)));
         }
     }
 
     private void writeId(StreamId id) {
-        out.fields.writeNumber(id.millis());
-        out.fields.writeNumber(id.sequence());
+        fields.writeNumber(id.millis());
+        fields.writeNumber(id.sequence());
     }
 
     private static byte[] bytesOf(StreamId id) {

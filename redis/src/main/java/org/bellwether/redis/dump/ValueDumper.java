@@ -10,6 +10,8 @@ import org.bellwether.redis.hash.HashField;
 import org.bellwether.redis.hash.StoredHash;
 import org.bellwether.redis.rdb.RdbWriter;
 import org.bellwether.redis.set.StoredSet;
+import org.bellwether.redis.stream.StreamContent;
+import org.bellwether.redis.toolkit.Words;
 import org.bellwether.redis.zset.StoredSortedSet;
 
 /// Writes the value of one key in the simplest encoding of its type. Redis packs a small collection
@@ -17,6 +19,9 @@ import org.bellwether.redis.zset.StoredSortedSet;
 final class ValueDumper {
     /// The version of Redis 7.4, the first whose fields can expire.
     private static final int VERSION_WITH_DATES = 12;
+    private static final int ENTRY_STEPS = 5;
+    /// To sort one pending entry, and to write it twice.
+    private static final int PENDING_STEPS = 20;
 
     private final Invocation call;
     private final Bytes key;
@@ -38,7 +43,7 @@ final class ValueDumper {
             case SET -> dumper.writeSet();
             case ZSET -> dumper.writeSortedSet();
             case HASH -> dumper.writeHash();
-            case STREAM -> new StreamDumper(call, dumper.out).write(key);
+            case STREAM -> dumper.writeStream();
         }
         dumper.out.finish(dumper.version);
     }
@@ -72,6 +77,18 @@ final class ValueDumper {
             out.writeString(each.member());
             out.fields.writeFixed(Double.doubleToRawLongBits(each.score()));
         });
+    }
+
+    private void writeStream() {
+        var stream = StreamContent.of(call, requireNonNull(call.keys().find(key, ValueType.STREAM)));
+        for (var entry : stream.entries()) {
+            call.work().add(ENTRY_STEPS + entry.fields().size());
+            call.work().addBytes(Words.bytesOf(entry.fields()));
+        }
+        for (var group : stream.groups())
+            call.work().add(PENDING_STEPS * group.pendingCount());
+        out.writeType(DumpType.STREAM_2);
+        new StreamDumper(out.fields, out::writeString, out.fields::writeBytes, true).write(stream);
     }
 
     /// The header needs the number of fields and the earliest date, so the hash is read twice. The rules count one reading.

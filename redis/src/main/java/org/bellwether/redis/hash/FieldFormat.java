@@ -11,7 +11,7 @@ import org.bellwether.redis.collection.HashOrder;
 final class FieldFormat {
     static final byte FIELDS = 0;
 
-    private static final byte DATES = 1;
+    static final byte DATES = 1;
     private static final int DATE_KEY_NAME_AT = 1 + Long.BYTES;
     /// The flag for a date, and the bits for the length of the sequence number.
     private static final int HAS_DATE = 0x10;

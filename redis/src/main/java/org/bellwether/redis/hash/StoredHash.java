@@ -12,6 +12,7 @@ import org.bellwether.machine.scope.StagedDatabase;
 import org.bellwether.machine.scope.StoredCollection;
 import org.bellwether.machine.tree.Element;
 import org.bellwether.machine.tree.TreeCursor;
+import org.bellwether.machine.tree.TreeReader;
 import org.bellwether.redis.collection.HashOrder;
 import org.bellwether.redis.collection.RandomChoice;
 import org.bellwether.redis.command.Invocation;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// A field is absent from the moment at which it expires. It stays in the tree until the timer removes it or a command
 /// replaces it, and until then the timer stays due.
 public final class StoredHash {
+    /// The first byte of the elements that are fields.
+    public static final byte FIELDS = FieldFormat.FIELDS;
+
     /// Redis's defaults for `hash-max-listpack-entries` and `hash-max-listpack-value`.
     private static final int COMPACT_FIELDS_MAX = 512;
     private static final int COMPACT_BYTES_MAX = 64;
@@ -85,6 +89,19 @@ public final class StoredHash {
         collection.setNumber(DATE_COUNT, elements.size() - live.size());
         hash.setTimer(collection);
         return true;
+    }
+
+    /// Decodes an element that is a field, whether it has expired or not.
+    public static HashField fieldIn(Element element) {
+        return FieldFormat.decode(HashOrder.name(element.key()), element.value());
+    }
+
+    /// Returns when the first field of a stored hash expires, or [HashField#NEVER].
+    public static long earliestDate(TreeReader tree) {
+        long[] earliest = {HashField.NEVER};
+        long first = tree.rank(new byte[]{FieldFormat.DATES});
+        tree.forEach(first, first + 1, date -> earliest[0] = FieldFormat.millisIn(date.key()));
+        return earliest[0];
     }
 
     // Reading.

@@ -35,8 +35,9 @@ final class ByteOutput {
             add(number >>> (Byte.SIZE * i));
     }
 
-    long checksum() {
-        return Crc64.of(bytes, length);
+    /// @param before the checksum of the bytes that came before these
+    long checksum(long before) {
+        return Crc64.of(before, bytes, length);
     }
 
     byte[] toArray() {

@@ -26,8 +26,13 @@ final class Crc64 {
 
     /// Returns the checksum of the bytes before `end`.
     static long of(byte[] bytes, int end) {
+        return of(0, bytes, end);
+    }
+
+    /// @param before the checksum of the bytes that came before these
+    static long of(long before, byte[] bytes, int end) {
         var words = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-        long sum = 0;
+        long sum = before;
         int at = 0;
         for (; at + Long.BYTES <= end; at += Long.BYTES) {
             long word = sum ^ words.getLong(at);

@@ -11,6 +11,10 @@ public final class RdbFormatException extends RuntimeException {
         super(null, null, false, false);
     }
 
+    public RdbFormatException(String message) {
+        super(message, null, false, false);
+    }
+
     /// @throws RdbFormatException if the condition is false
     public static void require(boolean isValid) {
         if (!isValid) throw new RdbFormatException();

@@ -8,6 +8,11 @@ public final class RdbReader {
     /// The reply of Redis if [#hasValidFooter] is false.
     public static final String INVALID_FOOTER = "ERR DUMP payload version or checksum are wrong";
 
+    /// The versions from this one on are Valkey's. Its newer codes have other meanings than Redis's.
+    public static final int VALKEY_VERSION = 80;
+    /// A new encoding gets a new type, so a newer version is no reason to refuse a payload.
+    public static final int VERSION_MAX = 99;
+
     // The first byte of a length or a string. Smaller ones begin a length of 6 or 14 bits.
     static final int LENGTH_14 = 0x40;
     static final int LENGTH_32 = 0x80;
@@ -28,12 +33,32 @@ public final class RdbReader {
     public interface StringGuard {
         /// Is called before a string of this length is allocated.
         void check(int length, boolean isCompressed);
+
+        /// Whether a string of this length is left out, and read as an empty one.
+        default boolean skips(int length) {
+            return false;
+        }
     }
 
     /// @param payload has a valid footer
     public RdbReader(byte[] payload, StringGuard guard) {
         this.in = new ByteInput(payload, payload.length - RdbWriter.FOOTER_BYTES);
         this.guard = guard;
+    }
+
+    /// Reads a file, or a payload that is too large for memory.
+    ///
+    /// @param bytesMax no more are taken from the source
+    public RdbReader(RdbSource source, long bytesMax, StringGuard guard) {
+        this.in = new ByteInput(source, bytesMax);
+        this.guard = guard;
+    }
+
+    /// Returns the version in a valid footer.
+    public static int versionOf(byte[] payload) {
+        var footer = new ByteInput(payload, payload.length);
+        footer.skip(payload.length - RdbWriter.FOOTER_BYTES);
+        return (int) footer.littleEndian(Short.BYTES);
     }
 
     /// Whether the payload ends with a version up to this one, and with its checksum.
@@ -43,6 +68,25 @@ public final class RdbReader {
         footer.skip(payload.length - RdbWriter.FOOTER_BYTES);
         return footer.littleEndian(Short.BYTES) <= versionMax && footer
                 .littleEndian(Long.BYTES) == Crc64.of(payload, payload.length - Long.BYTES);
+    }
+
+    /// Returns the number of bytes that were read.
+    public long offset() {
+        return in.offset();
+    }
+
+    /// Returns the checksum of the bytes that were read.
+    public long checksum() {
+        return in.checksum();
+    }
+
+    /// Whether a read has failed because too few bytes were left.
+    public boolean hasEnded() {
+        return in.hasEnded();
+    }
+
+    public void skipRemaining() {
+        in.skip(in.remaining());
     }
 
     public boolean hasRemaining() {
@@ -81,8 +125,14 @@ public final class RdbReader {
             return digits;
         }
         int length = count(number(first));
+        if (guard.skips(length)) return skipped(length);
         guard.check(length, false);
         return in.bytes(length);
+    }
+
+    private byte[] skipped(int storedBytes) {
+        in.skip(storedBytes);
+        return new byte[0];
     }
 
     static byte[] digits(long number) {
@@ -98,7 +148,7 @@ public final class RdbReader {
     }
 
     private int count(long number) {
-        require(number >= 0 && number <= in.remaining());
+        in.requireRemaining(number);
         return (int) number;
     }
 
@@ -106,6 +156,7 @@ public final class RdbReader {
         int storedBytes = readCount();
         long length = readNumber();
         require(length >= 0 && length <= Integer.MAX_VALUE);
+        if (guard.skips(Math.max((int) length, storedBytes))) return skipped(storedBytes);
         guard.check((int) length, true);
         require(length <= (long) EXPANSION_MAX * storedBytes);
         var text = new byte[(int) length];

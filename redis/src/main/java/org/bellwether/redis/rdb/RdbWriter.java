@@ -8,6 +8,8 @@ public final class RdbWriter {
     public static final int FOOTER_BYTES = Short.BYTES + Long.BYTES;
 
     private final ByteOutput out = new ByteOutput();
+    /// Of the bytes that were [taken][#take].
+    private long takenChecksum;
 
     /// Returns the number of bytes so far.
     public int length() {
@@ -57,9 +59,22 @@ public final class RdbWriter {
     /// Adds the version and the checksum, and returns the payload. The writer is then empty.
     public byte[] finish(int version) {
         out.littleEndian(version, Short.BYTES);
-        out.littleEndian(out.checksum(), Long.BYTES);
+        writeChecksum();
         var payload = out.toArray();
         out.clear();
         return payload;
+    }
+
+    /// Writes the checksum of all bytes so far, which ends a file.
+    public void writeChecksum() {
+        out.littleEndian(out.checksum(takenChecksum), Long.BYTES);
+    }
+
+    /// Returns the bytes since the last call, for a file that is written in parts.
+    public byte[] take() {
+        takenChecksum = out.checksum(takenChecksum);
+        var part = out.toArray();
+        out.clear();
+        return part;
     }
 }

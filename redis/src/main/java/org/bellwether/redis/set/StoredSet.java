@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The members are the keys of the tree, in [HashOrder]. All sets have the same order, so [SetAlgebraCommands] works on these keys.
 public final class StoredSet {
-    static final byte MEMBERS = 0;
+    public static final byte MEMBERS = 0;
 
     /// Redis's default for `set-max-intset-entries`.
     private static final int COMPACT_MEMBERS_MAX = 512;

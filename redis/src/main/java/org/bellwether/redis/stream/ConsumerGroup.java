@@ -17,6 +17,8 @@ final class ConsumerGroup {
     private static final int SEEN_MILLIS = 50;
     /// Owns the entries that `XNACK` has given back. It is not among the consumers.
     static final Consumer RELEASED = new Consumer(Element.NONE, 0, 0, -1);
+    /// How the name of its stand-in ends in Redis's older formats.
+    static final Bytes RELEASED_NAME = Bytes.utf8(StreamSource.RELEASED);
 
     private final StoredStream stream;
     private final Tree tree;
@@ -201,6 +203,16 @@ final class ConsumerGroup {
         return consumer;
     }
 
+    /// Creates or changes a consumer with these times.
+    Consumer restore(byte[] consumerName, long seenMillis, long activeMillis) {
+        var known = consumer(consumerName);
+        var consumer = new Consumer(consumerName, known == null ? stream.newNumber() : known.number,
+                seenMillis, activeMillis);
+        put(element(consumer));
+        put(nameElement(consumer));
+        return consumer;
+    }
+
     /// Removes a consumer, and returns the number of its pending entries, which go with it.
     long delete(Consumer consumer) {
         var own = pendingOf(consumer);
@@ -330,7 +342,7 @@ final class ConsumerGroup {
                 Element.NONE);
     }
 
-    private static Delivery decodeDelivery(StreamId id, byte[] value) {
+    static Delivery decodeDelivery(StreamId id, byte[] value) {
         var from = ByteBuffer.wrap(value);
         return new Delivery(id, from.getLong(), from.getLong(), from.getLong());
     }

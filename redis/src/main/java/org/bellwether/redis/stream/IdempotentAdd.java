@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// The options `IDMP` and `IDMPAUTO` of `XADD`, with which a producer can repeat an entry without adding
 /// it twice. [KnownMessages] keeps the messages.
 final class IdempotentAdd {
-    private static final long SECONDS_MAX = 86_400;
-    private static final long SIZE_MAX = 10_000;
+    static final long SECONDS_MAX = 86_400;
+    static final long SIZE_MAX = 10_000;
 
     private final Invocation call;
     /// The position of the option; 0 without one.
@@ -69,12 +69,7 @@ final class IdempotentAdd {
         var stream = StoredStream.find(call, call.key(1));
         if (stream == null) throw StreamArguments.noSuchKey();
         if (stream.fields(id) == null) throw new CommandError("ERR No such message in stream");
-        var messages = new KnownMessages(stream);
-        var digest = KnownMessages.digest(call, call.raw(2), List.of(call.raw(3)));
-        var earlier = messages.find(digest);
-        if (earlier == null) {
-            messages.add(digest, id);
-        } else if (!earlier.equals(id)) {
+        if (!new KnownMessages(stream).addIfNew(call.raw(2), call.raw(3), id).equals(id)) {
             throw new CommandError(
                     "ERR IID already exists for this producer with a different stream ID");
         }

@@ -75,6 +75,15 @@ final class KnownMessages {
         return StreamKeys.join(StreamKeys.join(StreamKeys.MESSAGES_BY_AGE, addedMillis), digest);
     }
 
+    /// Returns the ID that the message has afterwards.
+    StreamId addIfNew(byte[] producer, byte[] name, StreamId id) {
+        var digest = digest(stream.scope, producer, List.of(name));
+        var earlier = find(digest);
+        if (earlier != null) return earlier;
+        add(digest, id);
+        return id;
+    }
+
     /// @param digest of a message that [#find] has not found
     void add(byte[] digest, StreamId id) {
         long nowMillis = stream.scope.nowMillis();

@@ -18,10 +18,11 @@ final class StoredStream {
 
     // Indexes of the collection's numbers. An ID takes two.
     private static final int LENGTH = 0;
-    private static final int ENTRIES_ADDED = 1;
-    private static final int LAST_ID = 2;
+    static final int ENTRIES_ADDED = 1;
+    static final int LAST_ID = 2;
     private static final int LAST_NUMBER = 4;
-    private static final int MAX_DELETED_ID = 5;
+    static final int MAX_DELETED_ID = 5;
+    static final int COUNTERS = 7;
 
     /// The numbers of [IdempotentAdd], which follow the others. Each is 0 at first.
     enum MessageNumber {
@@ -29,7 +30,6 @@ final class StoredStream {
     }
 
     private static final List<MessageNumber> MESSAGE_NUMBERS = List.of(MessageNumber.values());
-    private static final int FIRST_MESSAGE_NUMBER = 7;
 
     final CommandScope scope;
     final Tree tree;
@@ -96,11 +96,11 @@ final class StoredStream {
     }
 
     long number(MessageNumber which) {
-        return collection.number(FIRST_MESSAGE_NUMBER + MESSAGE_NUMBERS.indexOf(which));
+        return collection.number(COUNTERS + MESSAGE_NUMBERS.indexOf(which));
     }
 
     void setNumber(MessageNumber which, long value) {
-        collection.setNumber(FIRST_MESSAGE_NUMBER + MESSAGE_NUMBERS.indexOf(which), value);
+        collection.setNumber(COUNTERS + MESSAGE_NUMBERS.indexOf(which), value);
     }
 
     /// Returns an unused number for a group or a consumer.

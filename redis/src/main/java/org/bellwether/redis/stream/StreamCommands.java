@@ -17,6 +17,7 @@ import java.util.List;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.WaitForm;
 import org.bellwether.machine.keyspace.ValueType;
+import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.Invocation;
 import org.bellwether.redis.stream.StreamKeys.Span;
@@ -51,6 +52,10 @@ public final class StreamCommands {
                 STREAM.command("xrange", -4, READONLY).key(RO, ACCESS).cost(RANGE)
                         .handledBy(RulesVersion.V4, call -> range(call, false))
                         .since("5.0.0", "Returns the entries between two IDs."),
+                STREAM.command("xrestore", -6, WRITE, DENYOOM).in(AclCategory.DANGEROUS)
+                        .key(RW, UPDATE).linearIn("IDs given").bounded()
+                        .handledBy(RulesVersion.V5, StreamRestoring::perform)
+                        .since("8.6.2", "Adds pending entries or consumers, for `bell import`."),
                 STREAM.command("xrevrange", -4, READONLY).key(RO, ACCESS).cost(RANGE)
                         .handledBy(RulesVersion.V4, call -> range(call, true))
                         .since("5.0.0", "Returns the entries between two IDs, the newest first."),

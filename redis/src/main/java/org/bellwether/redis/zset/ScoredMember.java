@@ -3,7 +3,9 @@ package org.bellwether.redis.zset;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import org.bellwether.api.Bytes;
 import org.bellwether.machine.tree.Work;
+import org.bellwether.redis.collection.Doubles;
 
 /// An element of a sorted set. The array must not be changed, and the score is not NaN.
 @SuppressWarnings("ArrayRecordComponent")
@@ -38,5 +40,10 @@ public record ScoredMember(byte[] member, double score) {
     public ScoredMember heldBy(Work work) {
         work.hold(2, member.length);
         return this;
+    }
+
+    /// Returns the score as an argument of `ZADD`.
+    public byte[] scoreText() {
+        return Bytes.utf8(Doubles.format(score, new Work(Long.MAX_VALUE))).array();
     }
 }

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// exist: an entry of the first half is stale if the second half lacks its score and member.
 public final class StoredSortedSet {
     private static final byte BY_MEMBER = 0;
-    private static final byte BY_SCORE = 1;
+    /// The first byte of the elements in the second half.
+    public static final byte BY_SCORE = 1;
     private static final int MEMBER_AT = 1 + Long.BYTES;
     /// The value in the second half for a score of -0, whose key is that of 0.
     private static final byte[] NEGATIVE_ZERO = {1};
@@ -196,11 +197,22 @@ public final class StoredSortedSet {
     private ScoredMember elementAt(TreeCursor cursor) {
         byte[] key = cursor.key();
         work.addBytes(key.length);
+        var member = memberWithKey(key);
+        return member.score() == 0 && cursor.hasValue(NEGATIVE_ZERO)
+                ? new ScoredMember(member.member(), -0.0)
+                : member;
+    }
+
+    /// Decodes an element of the second half.
+    public static ScoredMember memberIn(Element element) {
+        var member = memberWithKey(element.key());
+        return element.value().length == 0 ? member : new ScoredMember(member.member(), -0.0);
+    }
+
+    private static ScoredMember memberWithKey(byte[] key) {
         long sortable = ByteBuffer.wrap(key).getLong(1);
-        double score = Double
-                .longBitsToDouble(sortable < 0 ? sortable ^ Long.MIN_VALUE : ~sortable);
         return new ScoredMember(Arrays.copyOfRange(key, MEMBER_AT, key.length),
-                score == 0 && cursor.hasValue(NEGATIVE_ZERO) ? -0.0 : score);
+                Double.longBitsToDouble(sortable < 0 ? sortable ^ Long.MIN_VALUE : ~sortable));
     }
 
     // Changing.

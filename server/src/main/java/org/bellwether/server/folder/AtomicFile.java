@@ -87,7 +87,7 @@ public final class AtomicFile implements AutoCloseable {
         return temporary;
     }
 
-    FileChannel channel() {
+    public FileChannel channel() {
         return channel;
     }
 

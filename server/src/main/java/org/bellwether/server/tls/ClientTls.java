@@ -22,7 +22,7 @@ import javax.net.ssl.TrustManagerFactory;
 /// has the key of that authority. With any other authority, the usual rules for names and dates hold.
 public final class ClientTls {
     /// The server name by which a client asks for the certificate that the cluster's authority has signed.
-    static final String SERVER_NAME = "cluster.bellwether.invalid";
+    public static final String SERVER_NAME = "cluster.bellwether.invalid";
 
     private final SSLContext context;
     private final boolean isOfCluster;

@@ -1,9 +1,9 @@
 package org.bellwether.server.resp.cluster;
 
-import static org.bellwether.redis.command.CommandFlag.NO_ASYNC_LOADING;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
 import static org.bellwether.redis.command.CommandFlag.FAST;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
+import static org.bellwether.redis.command.CommandFlag.NO_ASYNC_LOADING;
 import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.util.List;
@@ -12,6 +12,7 @@ import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
 import org.bellwether.api.Member;
 import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.key.KeySlot;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormats;

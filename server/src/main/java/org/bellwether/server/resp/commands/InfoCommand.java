@@ -16,6 +16,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Setting;
+import org.bellwether.archive.exporting.Export;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
@@ -333,6 +334,14 @@ final class InfoCommand {
             leading(nodes, offset);
         } else {
             following(nodes, offset);
+        }
+        var exports = server.node().exports();
+        int number = 0;
+        for (var export : exports == null ? List.<Export>of() : exports.running()) {
+            if (!export.request().follows()) continue;
+            line("redis_replica" + number++, "addr=%s,state=%s,caught_up=%d".formatted(
+                    export.request().client(), export.isOnline() ? "online" : "loading",
+                    export.isCaughtUp() ? 1 : 0));
         }
         line("master_failover_state", "no-failover");
         line("master_replid", Replicas.redisId(nodes.cluster().id().uuid()));

@@ -19,9 +19,9 @@ public final class MissingCommands {
         add(all, "every write is saved already; `bell backup` makes a backup",
                 "bgrewriteaof bgsave save cluster|saveconfig");
         add(all, "stop the node with SIGTERM, or remove it with `bell leave`", "shutdown");
-        add(all, "copy keys with DUMP and RESTORE", "migrate restore-asking");
+        add(all, "`bell import` and `bell export` move data; DUMP and RESTORE copy a key", "migrate restore-asking");
         add(all, "a replica is a node that joins with `bell serve --join`",
-                "psync replconf sync cluster|meet cluster|replicate");
+                "cluster|meet cluster|replicate");
         add(all, "remove a node with `bell remove`", "cluster|forget cluster|reset");
         add(all, "one shard has all slots; CLUSTER SHARDS shows it",
                 "cluster|addslots cluster|addslotsrange cluster|delslots cluster|delslotsrange"

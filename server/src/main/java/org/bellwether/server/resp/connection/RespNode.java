@@ -17,6 +17,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.api.SettingsEdit;
+import org.bellwether.archive.exporting.Exports;
 import org.bellwether.server.resp.nodes.Notices;
 import org.bellwether.server.resp.nodes.Questions;
 import org.bellwether.server.resp.pubsub.ClusterSubscriptions;
@@ -51,6 +52,7 @@ public final class RespNode {
     private List<ScheduledFuture<?>> timers = List.of();
     /// Whether the local values wait for the end of an upgrade.
     private boolean awaitsUpgrade;
+    private @Nullable Exports exports;
     private long lastId;
     private int number;
 
@@ -94,6 +96,15 @@ public final class RespNode {
     public void close() {
         timers.forEach(timer -> timer.cancel(false));
         pause.end();
+    }
+
+    public void setExports(Exports ofNode) {
+        exports = ofNode;
+    }
+
+    /// Returns null if this node has none.
+    public @Nullable Exports exports() {
+        return exports;
     }
 
     public void addPort(ServerState port) {

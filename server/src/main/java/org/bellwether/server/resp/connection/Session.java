@@ -38,6 +38,7 @@ public final class Session implements CommandContext {
     private final Subscriptions subscriptions;
     private final Tracking tracking;
 
+    private @Nullable ReplicaState replica;
     private String name = "";
     private int database;
     private boolean spared;
@@ -345,17 +346,27 @@ public final class Session implements CommandContext {
         stopListening();
     }
 
-    /// Whether the client waits for messages or for the lines of `MONITOR`.
+    /// Whether the client waits for messages, for the lines of `MONITOR`, or for an export.
     boolean isListening() {
-        return !subscriptions.isEmpty() || isMonitoring();
+        return !subscriptions.isEmpty() || isMonitoring() || isExporting();
     }
 
     boolean isMonitoring() {
         return server.node().monitors().has(connection);
     }
 
-    /// Ends subscriptions, tracking and `MONITOR`.
+    private boolean isExporting() {
+        return replica != null && replica.export != null;
+    }
+
+    public ReplicaState replica() {
+        if (replica == null) replica = new ReplicaState();
+        return replica;
+    }
+
+    /// Ends subscriptions, tracking, `MONITOR` and an export.
     void stopListening() {
+        if (replica != null && replica.export != null) replica.export.close();
         subscriptions.end();
         tracking.end();
         server.node().monitors().remove(connection);

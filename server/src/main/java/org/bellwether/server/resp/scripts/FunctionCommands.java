@@ -171,8 +171,7 @@ public final class FunctionCommands {
     }
 
     private void dump(Session session, Arguments arguments, ReplyWriter out) {
-        out.bulkString(FunctionDump.encode(
-                libraries(session).all().stream().map(Library::code).toList()));
+        out.bulkString(FunctionDump.encode(scripts.functionCodes(session.server().store())));
     }
 
     private void stats(Session session, Arguments arguments, ReplyWriter out) {

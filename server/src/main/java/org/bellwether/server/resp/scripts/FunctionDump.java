@@ -12,8 +12,6 @@ import org.bellwether.redis.toolkit.CommandError;
 /// library is a type byte and an RDB string.
 final class FunctionDump {
     private static final int LIBRARY = 0xf5;
-    /// The versions of Redis 7.2 to 8 store libraries in the same way.
-    private static final int VERSION_MAX = 12;
     /// Less than any library takes when it is stored, so that many empty strings count too.
     private static final int EMPTY_LIBRARY_BYTES = 52;
 
@@ -32,7 +30,7 @@ final class FunctionDump {
     ///
     /// @throws CommandError if the payload is invalid, or the libraries are too large
     static List<Bytes> decode(byte[] payload, int bytesMax) {
-        if (!RdbReader.hasValidFooter(payload, VERSION_MAX))
+        if (!RdbReader.hasValidFooter(payload, RdbReader.VERSION_MAX))
             throw new CommandError(RdbReader.INVALID_FOOTER);
         var in = new RdbReader(payload, new SizeLimit(bytesMax));
         var codes = new ArrayList<Bytes>();

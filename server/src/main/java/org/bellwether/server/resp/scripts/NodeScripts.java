@@ -1,6 +1,7 @@
 package org.bellwether.server.resp.scripts;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
@@ -53,6 +54,11 @@ public final class NodeScripts {
         loaded.update(store);
         if (loaded.flushes() != flushes) dropLocal();
         return loaded;
+    }
+
+    /// Returns the code of all libraries of functions.
+    public List<Bytes> functionCodes(KeyValueStore store) {
+        return loaded(store).libraries().all().stream().map(Library::code).toList();
     }
 
     /// Returns null if this node does not know the script.

@@ -1,11 +1,11 @@
-package org.bellwether.server.resp.cluster;
+package org.bellwether.redis.key;
 
 /// Computes the slot of a key as Redis Cluster does: the CRC16 of the key, modulo 16384. All slots are on the same nodes
 /// here, but clients expect the slot in `MOVED` and `CLUSTER KEYSLOT`.
 ///
 /// Redis Cluster specification, "Key distribution model" and "Hash tags".
-final class KeySlot {
-    static final int COUNT = 16_384;
+public final class KeySlot {
+    public static final int COUNT = 16_384;
 
     /// x^16 + x^12 + x^5 + 1: CRC-16/XMODEM, which starts at zero and reflects nothing.
     private static final int POLYNOMIAL = 0x1021;
@@ -24,7 +24,7 @@ final class KeySlot {
     private KeySlot() {}
 
     /// If the key has a non-empty part between the first `{` and the next `}`, only that part is hashed.
-    static int of(byte[] key) {
+    public static int of(byte[] key) {
         int open = indexOf(key, '{', 0);
         int close = open < 0 ? -1 : indexOf(key, '}', open + 1);
         boolean tagged = close > open + 1;

@@ -1,0 +1,200 @@
+package org.bellwether.archive.exporting;
+
+import java.io.OutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.EOFException;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.bellwether.api.Bytes;
+import org.bellwether.archive.resp.RespOutput;
+import org.bellwether.redis.dump.RdbFileWriter;
+import org.bellwether.redis.dump.RdbFormat;
+import org.bellwether.redis.toolkit.Words;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One client that has sent `SYNC` or `PSYNC`. A thread of its own sends it an RDB file, and a replica
+/// then gets the changes in rounds. A replica always begins with the whole data.
+public final class Export implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Export.class);
+    private static final long ROUND_MILLIS = 50;
+    private static final long PING_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final int ID_BYTES = 20;
+
+    private final Request request;
+    private final OutputStream client;
+    private final Moments moments;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile long acknowledged = -1;
+    /// The offset behind the last change that was sent.
+    private volatile long sent;
+    /// The offset behind the last command of any kind.
+    private long pinged;
+    private long sentNanos = System.nanoTime();
+
+    /// @param isPartial whether the client has sent `PSYNC`, and so expects an ID and an offset
+    /// @param knowsMark whether it takes a snapshot of unknown length, which ends with a mark
+    /// @param follows   whether it wants the changes
+    /// @param only      the one key that it wants; null for all
+    public record Request(String client, RdbFormat format, boolean isPartial, boolean knowsMark,
+            boolean follows, @Nullable OneKey only) {}
+
+    public record OneKey(int database, Bytes key) {}
+
+    Export(Request request, OutputStream client, Moments moments) {
+        this.request = request;
+        this.client = client;
+        this.moments = moments;
+    }
+
+    public Request request() {
+        return request;
+    }
+
+    /// Takes the offset of `REPLCONF ACK`.
+    public void acknowledge(long offset) {
+        acknowledged = offset;
+    }
+
+    /// Whether the replica has loaded the snapshot.
+    public boolean isOnline() {
+        return acknowledged >= 0;
+    }
+
+    /// Whether the replica has all that this node has applied. Called on the event loop.
+    public boolean isCaughtUp() {
+        return moments.isAllSent() && acknowledged >= sent;
+    }
+
+    boolean hasEnded() {
+        return closed.getCount() == 0;
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+
+    void run() {
+        Moment last = null;
+        try (client; moments) {
+            last = Objects.requireNonNull(moments.next());
+            boolean lacksDates = sendSnapshot(last);
+            if (!request.follows) return;
+            // A replica looks for the mark only at the end of what it has received.
+            while (request.knowsMark && !isOnline())
+                pause(ROUND_MILLIS);
+            log.info("the Redis replica {} follows this node", request.client);
+            var out = new RespOutput(client);
+            var changes = new ChangeSender(request.format, out);
+            if (lacksDates) changes.sendFieldDates(last);
+            while (true) {
+                long began = System.nanoTime();
+                var next = moments.next();
+                if (next != null) {
+                    try (var before = last) {
+                        last = next;
+                        changes.send(before, next);
+                    }
+                }
+                endRound(out);
+                // Large changes leave half of the time to the node's own work.
+                pause(Math.max(ROUND_MILLIS, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began)));
+            }
+        } catch (IOException | RuntimeException failed) {
+            if (!hasEnded()) log.warn("the export to {} has ended: {}", request.client, failed.toString());
+        } finally {
+            if (last != null) last.close();
+            close();
+        }
+    }
+
+    private void endRound(RespOutput out) throws IOException {
+        if (out.offset() > pinged) {
+            sent = out.offset();
+            out.write(Words.of("REPLCONF", "GETACK", "*"));
+        } else if (System.nanoTime() - sentNanos > PING_NANOS) {
+            out.write(Words.of("PING"));
+        } else {
+            return;
+        }
+        out.flush();
+        pinged = out.offset();
+        sentNanos = System.nanoTime();
+    }
+
+    private void pause(long millis) throws IOException {
+        try {
+            if (closed.await(millis, TimeUnit.MILLISECONDS)) throw new EOFException();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IOException(interrupted);
+        }
+    }
+
+    /// @return whether the format has left out dates of fields
+    private boolean sendSnapshot(Moment moment) throws IOException {
+        var mark = randomId();
+        if (request.isPartial) write("+FULLRESYNC " + randomId() + " 0\r\n");
+        write((request.knowsMark ? "$EOF:" + mark : "$" + lengthOf(moment)) + "\r\n");
+        long withoutDates = writeFile(moment, this::write);
+        if (request.knowsMark) write(mark);
+        if (withoutDates > 0 && !request.follows) {
+            log.warn("in the RDB file for {}, the fields of {} hashes do not expire; `bell export"
+                    + " --for` writes a file that keeps their dates", request.client, withoutDates);
+        }
+        return withoutDates > 0;
+    }
+
+    /// Empty lines tell the client to wait meanwhile.
+    private long lengthOf(Moment moment) {
+        long[] length = {0};
+        writeFile(moment, part -> {
+            length[0] += part.length;
+            if (System.nanoTime() - sentNanos > PING_NANOS) write("\n");
+        });
+        return length[0];
+    }
+
+    private long writeFile(Moment moment, Consumer<byte[]> parts) {
+        var file = new RdbFileWriter(request.format, parts);
+        var only = request.only;
+        if (only == null) {
+            moment.functions().forEach(file::writeFunctions);
+            moment.forEach(file::writeKey);
+        } else {
+            var value = moment.valueIn(moment.catalog().rowKey(only.database, only.key));
+            if (value != null) file.writeKey(only.database, only.key, value);
+        }
+        file.finish();
+        return file.hashesWithoutDates();
+    }
+
+    private void write(String text) {
+        write(text.getBytes(US_ASCII));
+    }
+
+    private void write(byte[] bytes) {
+        try {
+            client.write(bytes);
+            sentNanos = System.nanoTime();
+        } catch (IOException broken) {
+            throw new UncheckedIOException(broken);
+        }
+    }
+
+    private static String randomId() {
+        var bytes = new byte[ID_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+}

@@ -1,0 +1,141 @@
+package org.bellwether.archive.importing;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.bellwether.archive.resp.Endpoint;
+import org.bellwether.archive.resp.RespSocket;
+import org.bellwether.archive.resp.ServerError;
+import org.bellwether.machine.number.Integers;
+import org.jspecify.annotations.Nullable;
+
+/// A connection to any node of the cluster, which goes on with another node when that one fails. Used by
+/// one thread at a time.
+final class ClusterConnection implements AutoCloseable {
+    private static final Duration RETRY = Duration.ofMillis(100);
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    private final List<Endpoint> nodes;
+    private final @Nullable Consumer<String> waiting;
+    private int node;
+    private @Nullable RespSocket socket;
+
+    /// Requests that may be repeated.
+    @FunctionalInterface
+    interface Exchange<T extends @Nullable Object> {
+        T with(RespSocket socket) throws IOException;
+    }
+
+    /// @param waiting is told why the cluster has failed for a while, and may throw. Without it, that
+    ///                is an error
+    ClusterConnection(List<Endpoint> nodes, @Nullable Consumer<String> waiting) {
+        this.nodes = nodes;
+        this.waiting = waiting;
+    }
+
+    /// @throws UncheckedIOException with a [ServerError] that another attempt would get too
+    <T extends @Nullable Object> T ask(Exchange<T> exchange) {
+        long since = System.nanoTime();
+        for (int attempt = 1;; attempt++) {
+            try {
+                if (socket == null) socket = open();
+                return exchange.with(socket);
+            } catch (IOException failed) {
+                close();
+                if (failed instanceof ServerError error
+                        && !error.hasCode("CLUSTERDOWN", "TRYAGAIN", "LOADING", "UNKNOWN"))
+                    throw new UncheckedIOException(error);
+                var why = "cannot use the cluster at " + endpoint();
+                boolean isLate = System.nanoTime() - since > PATIENCE.toNanos();
+                boolean isDown = attempt >= nodes.size() && !(failed instanceof ServerError);
+                if (waiting == null && (isLate || isDown))
+                    throw ImportException.unavailable(why, failed);
+                if (waiting != null && isLate) {
+                    waiting.accept(why + ": " + ImportException.reasonOf(failed) + "; trying on");
+                    since = System.nanoTime();
+                }
+                node = (node + 1) % nodes.size();
+                LockSupport.parkNanos(RETRY.toNanos());
+            }
+        }
+    }
+
+    /// Like [#ask], for requests whose refusal ends the import.
+    <T extends @Nullable Object> T require(String what, Exchange<T> exchange) {
+        try {
+            return ask(exchange);
+        } catch (UncheckedIOException refused) {
+            throw ImportException
+                    .refused("the cluster refuses " + what + ": " + refused.getCause().getMessage());
+        }
+    }
+
+    Endpoint endpoint() {
+        return nodes.get(node);
+    }
+
+    private RespSocket open() throws IOException {
+        return RespSocket.open(endpoint());
+    }
+
+    /// Returns the note of the import; empty if there is none.
+    String note() {
+        return require("an import", it -> RespSocket.text(it.call("IMPORT", "STATE")));
+    }
+
+    /// Changes the note from one text to another, and performs the commands, exactly once.
+    ///
+    /// @return the reason if the cluster has refused the commands, and changed nothing; otherwise null
+    /// @throws ImportException if another process has changed the note
+    @Nullable
+    String apply(String expected, String next, List<ImportedCommand> commands) {
+        var words = new ArrayList<Object>(List.of("IMPORT", "APPLY", expected, next));
+        for (var command : commands) {
+            words.add(Integers.format(command.database()));
+            words.add(Integers.format(command.words().size()));
+            words.addAll(command.words());
+        }
+        try {
+            ask(it -> it.call(words.toArray()));
+            return null;
+        } catch (UncheckedIOException refused) {
+            // An earlier attempt may have been applied.
+            var note = note();
+            if (note.equals(next)) return null;
+            requireNote(expected, note);
+            return refused.getCause().getMessage();
+        }
+    }
+
+    static void requireNote(String expected, String found) {
+        if (found.equals(expected)) return;
+        throw new ImportException(ImportException.Kind.REPLACED, found.isEmpty()
+                ? "another process has ended the import"
+                : "another process has taken the import over");
+    }
+
+    /// Changes a note that another process may change at any time.
+    ///
+    /// @return false if that process was first
+    boolean replaceAnyNote(String expected, String next) {
+        String refusal;
+        try {
+            refusal = apply(expected, next, List.of());
+        } catch (ImportException failed) {
+            if (failed.kind() == ImportException.Kind.REPLACED) return false;
+            throw failed;
+        }
+        if (refusal != null) throw ImportException.refused("the cluster refuses: " + refusal);
+        return true;
+    }
+
+    @Override
+    public void close() {
+        if (socket != null) socket.close();
+        socket = null;
+    }
+}

@@ -1,0 +1,20 @@
+package org.bellwether.archive.importing;
+
+/// Describes how far a copy is, with its rate and the time that is left.
+final class CopyProgress {
+    private final long startedNanos = System.nanoTime();
+
+    /// @param share of the work that is done, from 0 to 1
+    String describe(String what, long keys, double share) {
+        double seconds = Math.max(0.001, (System.nanoTime() - startedNanos) / 1e9);
+        var text = "%s: %.0f %%, %,d keys, %,.0f keys/s".formatted(what, 100 * Math.min(1, share), keys,
+                keys / seconds);
+        return share <= 0 || share >= 1
+                ? text
+                : text + ", %.0f s left".formatted(Math.ceil(seconds / share - seconds));
+    }
+
+    double seconds() {
+        return (System.nanoTime() - startedNanos) / 1e9;
+    }
+}

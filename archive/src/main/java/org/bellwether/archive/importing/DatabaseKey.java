@@ -1,0 +1,12 @@
+package org.bellwether.archive.importing;
+
+import org.bellwether.api.Bytes;
+import org.bellwether.redis.toolkit.Words;
+
+/// A key of one database.
+record DatabaseKey(int database, Bytes key) {
+    @Override
+    public String toString() {
+        return Words.shown(key.array()) + (database == 0 ? "" : " of database " + database);
+    }
+}

@@ -1,0 +1,117 @@
+package org.bellwether.archive.importing;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.redis.dump.RdbFileReader.Key;
+import org.bellwether.redis.dump.RdbFileReader.Visitor;
+import org.bellwether.redis.dump.ValuePart;
+import org.bellwether.redis.glob.Glob;
+import org.bellwether.redis.toolkit.Words;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which keys an import leaves out, and which do not fit into a cluster.
+final class KeyRules {
+    final LongAdder excludedKeys = new LongAdder();
+    private final List<Glob> excluded = new ArrayList<>();
+
+    KeyRules(List<Bytes> patterns) {
+        for (var pattern : patterns) {
+            var glob = Glob.compile(pattern.array());
+            if (glob == null) throw ImportException.refused("a pattern of --exclude is too long");
+            excluded.add(glob);
+        }
+    }
+
+    boolean excludesAny() {
+        return !excluded.isEmpty();
+    }
+
+    boolean excludes(Bytes key) {
+        for (var glob : excluded) {
+            synchronized (glob) {
+                if (glob.matches(key.array())) return true;
+            }
+        }
+        return false;
+    }
+
+    /// Like [#checking(Visitor, Consumer)], and ends the import at the first key that does not fit.
+    Visitor checking(Visitor next) {
+        return checking(next, why -> {
+            throw ImportException.refused(why + ". `bell import --check` lists all such keys, and"
+                    + " --exclude PATTERN leaves keys out");
+        });
+    }
+
+    /// Returns a visitor that passes on the keys that are not excluded, as far as they fit.
+    ///
+    /// @param unfit gets a sentence on each key that does not fit
+    Visitor checking(Visitor next, Consumer<String> unfit) {
+        return new Visitor() {
+            private boolean isExcluded;
+            private @Nullable String why;
+
+            @Override
+            public Consumer<ValuePart> onKey(Key key) {
+                isExcluded = excludes(key.name());
+                why = whyUnfit(key);
+                var parts = isExcluded || why != null ? null : next.onKey(key);
+                return part -> {
+                    if (parts == null || why != null) return;
+                    why = whyUnfit(part);
+                    if (why == null) parts.accept(part);
+                };
+            }
+
+            @Override
+            public void onKeyEnd(Key key, @Nullable String whyUnfit) {
+                var reason = why == null ? whyUnfit : why;
+                if (isExcluded) {
+                    excludedKeys.increment();
+                } else if (reason == null) {
+                    next.onKeyEnd(key, null);
+                } else {
+                    unfit.accept("the key " + Words.shown(key.name().array()) + " of database "
+                            + key.database() + " does not fit: " + reason);
+                }
+            }
+
+            @Override
+            public void onFunctions(byte[] code) {
+                next.onFunctions(code);
+            }
+
+            @Override
+            public void onAttribute(String name, String value) {
+                next.onAttribute(name, value);
+            }
+        };
+    }
+
+    private static @Nullable String whyUnfit(Key key) {
+        if (key.database() < 0 || key.database() >= Limits.DATABASES)
+            return "the last database is " + (Limits.DATABASES - 1);
+        int bytesMax = Limits.DEFAULT.keyBytesMax();
+        return key.name().length() <= bytesMax
+                ? null
+                : "its name has " + key.name().length() + " bytes, and the limit is " + bytesMax;
+    }
+
+    private static @Nullable String whyUnfit(ValuePart part) {
+        long bytes = switch (part) {
+            case ValuePart.WholeString(var string) -> string.length;
+            case ValuePart.ListItem(var item) -> item.length;
+            case ValuePart.SetItem(var item) -> item.length;
+            case ValuePart.SortedItem(var item) -> item.member().length;
+            case ValuePart.HashItem(var field) -> (long) field.name().length + field.value().length;
+            case ValuePart.StreamItem(var entry) -> Words.bytesOf(entry.fields());
+            default -> 0;
+        };
+        var tooLong = Limits.checkString(bytes);
+        return tooLong == null ? null : tooLong.toString();
+    }
+}

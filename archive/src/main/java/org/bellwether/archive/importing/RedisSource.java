@@ -1,0 +1,226 @@
+package org.bellwether.archive.importing;
+
+import java.io.IOException;
+import java.util.BitSet;
+import java.net.ProtocolException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArraySet;
+import org.bellwether.api.Address;
+import org.bellwether.api.Bytes;
+import org.bellwether.archive.resp.Endpoint;
+import org.bellwether.archive.resp.RedisUrl;
+import org.bellwether.archive.resp.RespSocket;
+import org.bellwether.archive.resp.ServerError;
+import org.bellwether.redis.key.KeySlot;
+import org.jspecify.annotations.Nullable;
+
+/// The Redis that is imported: one server, the master that Sentinels name, or the shards of a Redis Cluster.
+public final class RedisSource {
+    private static final int FIRST_SLOT_FIELD = 8;
+
+    private final RedisUrl url;
+    private final Endpoint entry;
+    private final ServerVersion version;
+    /// The addresses that can tell where the primaries of a cluster are.
+    private final Set<Address> clusterNodes = new CopyOnWriteArraySet<>();
+    private final List<Shard> shards = new ArrayList<>();
+
+    /// One primary, with its replicas.
+    final class Shard {
+        /// Null unless the source is a cluster.
+        private final @Nullable BitSet slots;
+
+        private Shard(@Nullable BitSet slots) {
+            this.slots = slots;
+        }
+
+        /// Another set of slots has another name.
+        String name() {
+            return slots == null ? "all" : slots.nextSetBit(0) + "/" + slots.toString().hashCode();
+        }
+
+        boolean isOfCluster() {
+            return slots != null;
+        }
+
+        boolean has(Bytes key) {
+            return slots == null || slots.get(KeySlot.of(key.array()));
+        }
+
+        ServerVersion version() {
+            return version;
+        }
+
+        /// Connects to its current primary.
+        RespSocket connect() throws IOException {
+            return RespSocket.open(entry.at(slots == null ? primary() : primaryOf(slots)));
+        }
+
+        @Override
+        public String toString() {
+            return slots == null ? "the source" : "the shard from slot " + slots.nextSetBit(0);
+        }
+    }
+
+    /// Finds the servers.
+    ///
+    /// @param tls is used if the URL asks for it
+    /// @throws ImportException if they cannot be used
+    public RedisSource(RedisUrl url, Endpoint.Tls tls) {
+        this.url = url;
+        this.entry = new Endpoint(url.hosts().getFirst(), url.hasTls() ? tls : null, url.account());
+        try (var socket = RespSocket.open(entry.at(primary()))) {
+            var info = socket.info("server");
+            if (info.containsKey("bellwether_version"))
+                throw ImportException.refused(url + " is a node of Bellwether, and no Redis");
+            version = ServerVersion.of(info);
+            var mode = info.getOrDefault("server_mode", info.getOrDefault("redis_mode", ""));
+            if (mode.equals("sentinel")) {
+                throw ImportException.refused(url + " is a Sentinel; use redis+sentinel://"
+                        + entry.address() + "/NAME");
+            }
+            if (mode.equals("cluster"))
+                primariesBy(socket, entry.address()).keySet().forEach(it -> shards.add(new Shard(it)));
+            else
+                shards.add(new Shard(null));
+        } catch (IOException failed) {
+            throw ImportException.unavailable("cannot use " + url, failed);
+        }
+    }
+
+    String name() {
+        return url.toString();
+    }
+
+    /// Whether the first copy of each shard is complete.
+    public boolean isCopiedIn(ImportState state) {
+        return shards.stream().allMatch(shard -> state.positions().containsKey(shard.name()));
+    }
+
+    List<Shard> shards() {
+        return shards;
+    }
+
+    ServerVersion version() {
+        return version;
+    }
+
+    /// Whether the source has one server, and nothing that would replace it.
+    boolean isAlone() {
+        return url.masterName() == null && !shards.getFirst().isOfCluster();
+    }
+
+    private Address primary() throws IOException {
+        var name = url.masterName();
+        if (name == null) return entry.address();
+        IOException last = new ProtocolException("no Sentinel knows the master " + name);
+        for (var sentinel : url.hosts()) {
+            try (var socket = openSentinel(sentinel)) {
+                var reply = socket.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name);
+                if (reply == null) continue;
+                var parts = RespSocket.list(reply, 2);
+                return new Address(RespSocket.text(parts.get(0)),
+                        (int) RespSocket.number(parts.get(1)));
+            } catch (IOException failed) {
+                last = failed;
+            }
+        }
+        throw last;
+    }
+
+    /// A Sentinel has the login of its servers, or none.
+    private RespSocket openSentinel(Address address) throws IOException {
+        try {
+            return RespSocket.open(new Endpoint(address, entry.tls(), Endpoint.Account.NONE));
+        } catch (ServerError needsLogin) {
+            return RespSocket.open(entry.at(address));
+        }
+    }
+
+    private Address primaryOf(BitSet slots) throws IOException {
+        IOException last = new ProtocolException("no node of the cluster answers");
+        for (var node : clusterNodes) {
+            try (var socket = RespSocket.open(entry.at(node))) {
+                var primary = primariesBy(socket, node).get(slots);
+                if (primary == null) throw slotsMoved();
+                return primary;
+            } catch (IOException failed) {
+                last = failed;
+            }
+        }
+        throw last;
+    }
+
+    /// A key that moves is deleted in one stream and added in another, and these have no common order.
+    ///
+    /// @throws ImportException if a slot has moved, or is moving
+    void requireSameSlots() throws IOException {
+        for (var shard : shards) {
+            if (shard.slots == null) return;
+            var primary = primaryOf(shard.slots);
+            // Only a node itself shows that it gives or takes a slot.
+            try (var socket = RespSocket.open(entry.at(primary))) {
+                if (!primariesBy(socket, primary).containsKey(shard.slots)) throw slotsMoved();
+            }
+        }
+    }
+
+    static ImportException slotsMoved() {
+        return ImportException.refused("a slot of the source moves to another shard, and an import"
+                + " cannot follow that. When no slot moves any more, begin again with --flush");
+    }
+
+    private Map<BitSet, Address> primariesBy(RespSocket node, Address asked) throws IOException {
+        var primaries = new LinkedHashMap<BitSet, Address>();
+        for (var line : RespSocket.text(node.call("CLUSTER", "NODES")).lines().toList()) {
+            var fields = line.split(" ", -1);
+            if (fields.length < FIRST_SLOT_FIELD || fields[2].contains("noaddr")) continue;
+            var at = fields[1].split("[@,]", -1)[0];
+            int colon = at.lastIndexOf(':');
+            var address = colon <= 0
+                    ? asked
+                    : new Address(at.substring(0, colon), Integer.parseInt(at.substring(colon + 1)));
+            clusterNodes.add(address);
+            var slots = new BitSet(KeySlot.COUNT);
+            for (int i = FIRST_SLOT_FIELD; i < fields.length; i++) {
+                if (fields[i].startsWith("[")) throw slotsMoved();
+                var range = fields[i].split("-", -1);
+                slots.set(Integer.parseInt(range[0]), Integer.parseInt(range[range.length - 1]) + 1);
+            }
+            if (!slots.isEmpty()) primaries.put(slots, address);
+        }
+        if (primaries.isEmpty()) throw new ProtocolException("the cluster has no slots");
+        return primaries;
+    }
+
+    /// Returns the number of keys in each database of a server that has any.
+    static Map<Integer, Long> keyCounts(RespSocket server) throws IOException {
+        var counts = new TreeMap<Integer, Long>();
+        server.info("keyspace").forEach((name, figures) -> {
+            if (name.matches("db[0-9]{1,9}") && figures.matches("keys=[0-9]{1,18},.*")) {
+                counts.put(Integer.valueOf(name.substring(2)),
+                        Long.valueOf(figures.substring("keys=".length(), figures.indexOf(','))));
+            }
+        });
+        return counts;
+    }
+
+    /// Returns the number of keys in all shards.
+    long keyCount() {
+        long count = 0;
+        for (var shard : shards) {
+            try (var socket = shard.connect()) {
+                for (long each : keyCounts(socket).values())
+                    count += each;
+            } catch (IOException failed) {
+                throw ImportException.unavailable("cannot use " + shard, failed);
+            }
+        }
+        return count;
+    }
+}

@@ -1,0 +1,116 @@
+package org.bellwether.archive.importing;
+
+import java.io.EOFException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/// A queue of bytes in a temporary file, between a thread that receives and one that applies. The source
+/// drops a replica that reads slowly, so the first must never wait for the second.
+final class Spool implements AutoCloseable {
+    /// A file that is read to its end begins anew from this size on.
+    private static final long REUSED_BYTES = 8 << 20;
+
+    private final Path folder;
+    private final FileChannel file;
+    private long readAt;
+    private long writeAt;
+    private boolean isClosed;
+
+    Spool(Path folder) {
+        this.folder = folder;
+        try {
+            this.file = FileChannel.open(Files.createTempFile(folder, "bell-import", null),
+                    StandardOpenOption.READ, StandardOpenOption.WRITE,
+                    StandardOpenOption.DELETE_ON_CLOSE);
+        } catch (IOException failed) {
+            throw failure(folder, failed);
+        }
+    }
+
+    private static ImportException failure(Path folder, IOException why) {
+        return ImportException.unavailable(
+                "cannot keep the source's data in " + folder + " (--spool names another folder)", why);
+    }
+
+    /// Its writes fail with an [ImportException] if the disk does.
+    OutputStream output() {
+        return new OutputStream() {
+            @Override
+            public void write(int one) throws IOException {
+                write(new byte[]{(byte) one}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int at, int count) throws IOException {
+                append(ByteBuffer.wrap(bytes, at, count));
+            }
+        };
+    }
+
+    /// Its reads wait for bytes, and end when the spool is closed.
+    InputStream input() {
+        return new InputStream() {
+            @Override
+            public int read() throws IOException {
+                var one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+            }
+
+            @Override
+            public int read(byte[] into, int at, int countMax) throws IOException {
+                return take(ByteBuffer.wrap(into, at, countMax));
+            }
+        };
+    }
+
+    private synchronized void append(ByteBuffer bytes) throws IOException {
+        if (isClosed) throw new EOFException();
+        try {
+            if (readAt == writeAt && writeAt >= REUSED_BYTES) {
+                file.truncate(0);
+                readAt = 0;
+                writeAt = 0;
+            }
+            while (bytes.hasRemaining())
+                writeAt += file.write(bytes, writeAt);
+        } catch (IOException failed) {
+            throw failure(folder, failed);
+        }
+        notifyAll();
+    }
+
+    private synchronized int take(ByteBuffer into) throws IOException {
+        try {
+            while (readAt == writeAt && !isClosed)
+                wait();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IOException(interrupted);
+        }
+        if (isClosed) return -1;
+        int count = file.read(into, readAt);
+        readAt += count;
+        return count;
+    }
+
+    synchronized boolean isClosed() {
+        return isClosed;
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        notifyAll();
+        try {
+            file.close();
+        } catch (IOException ignored) {
+            // Its contents are not needed.
+        }
+    }
+}

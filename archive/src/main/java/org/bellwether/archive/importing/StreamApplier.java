@@ -1,0 +1,161 @@
+package org.bellwether.archive.importing;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.archive.importing.ImportState.StreamPosition;
+import org.bellwether.archive.importing.RedisSource.Shard;
+import org.bellwether.archive.resp.RespInput;
+import org.bellwether.redis.dump.RdbFileReader;
+import org.bellwether.redis.rdb.RdbFormatException;
+
+/// Applies what a shard has sent to its replica since one `PSYNC`: perhaps a snapshot, and then commands.
+final class StreamApplier {
+    /// A larger transaction of the source becomes visible in parts.
+    private static final long UNIT_BYTES_MAX = 8 << 20;
+
+    final Spool snapshot;
+    final Spool commands;
+    private final ImportRun run;
+    private final Shard shard;
+    private final Thread thread;
+    private volatile String id;
+    private volatile boolean isLoaded;
+    /// The position before the current transaction or command.
+    private StreamPosition start;
+    /// Its commands so far, with those that an earlier process has applied.
+    private long count;
+    private List<ImportedCommand> unit = new ArrayList<>();
+    private long unitBytes;
+
+    /// Starts a thread.
+    ///
+    /// @param start of the first command in [#commands]
+    StreamApplier(ImportRun run, Shard shard, StreamPosition start, boolean hasSnapshot) {
+        this.run = run;
+        this.shard = shard;
+        this.start = start;
+        this.id = start.id();
+        this.isLoaded = !hasSnapshot;
+        this.snapshot = new Spool(run.options.spool());
+        this.commands = new Spool(run.options.spool());
+        this.thread = run.tasks.start("import-applier", this::applyAll);
+    }
+
+    void setId(String ofStream) {
+        id = ofStream;
+    }
+
+    boolean isLoaded() {
+        return isLoaded;
+    }
+
+    void closeSpools() {
+        commands.close();
+        snapshot.close();
+    }
+
+    /// Returns when the thread adds no more commands.
+    void stop() {
+        closeSpools();
+        run.tasks.await(() -> !thread.isAlive());
+        isLoaded = false;
+    }
+
+    private void applyAll() {
+        try {
+            if (!isLoaded) loadSnapshot();
+            applyCommands();
+        } catch (IOException failed) {
+            if (!commands.isClosed()) throw ImportException.unavailable("cannot follow " + shard, failed);
+        } catch (UncheckedIOException failed) {
+            if (!commands.isClosed())
+                throw ImportException.unavailable("cannot copy " + shard, failed.getCause());
+        } catch (RdbFormatException damaged) {
+            throw ImportException.refused("the snapshot of " + shard + ", " + damaged.getMessage());
+        }
+    }
+
+    private void loadSnapshot() {
+        run.writer.setPosition(shard.name(), null);
+        deleteAll();
+        var copy = run.newCopy(false);
+        new RdbFileReader(new RespInput(snapshot.input()).asSource(), Long.MAX_VALUE,
+                run.rules.checking(copy)).read();
+        copy.flush();
+        start = new StreamPosition(id, start.offset(), copy.streamDatabase(), 0);
+        run.writer.setPosition(shard.name(), start);
+        run.writer.drain();
+        isLoaded = true;
+    }
+
+    /// Deletes the keys of this shard in the cluster.
+    private void deleteAll() {
+        var changed = run.changed();
+        if (changed != null) changed.addAll();
+        if (!shard.isOfCluster()) {
+            run.writer.add(ImportedCommand.of(0, "FLUSHALL"));
+            return;
+        }
+        run.writer.drain();
+        try (var cluster = run.connect()) {
+            KeyPages.ofCluster(cluster, (database, keys) -> keys.stream().filter(shard::has)
+                    .forEach(key -> run.writer.add(ImportedCommand.of(database, "DEL", key))));
+        }
+    }
+
+    private void applyCommands() throws IOException {
+        var in = new RespInput(commands.input());
+        long firstOffset = start.offset();
+        int database = start.database();
+        boolean isInTransaction = false;
+        while (true) {
+            var command = new ReplicatedCommand(in.readCommand());
+            switch (command.name()) {
+                case "multi" -> isInTransaction = true;
+                case "exec" -> isInTransaction = false;
+                case "select" -> database = command.selectedDatabase();
+                default -> apply(database, command);
+            }
+            if (isInTransaction) continue;
+            var end = new StreamPosition(id, firstOffset + in.offset(), database, 0);
+            submit(end);
+            start = end;
+            count = 0;
+        }
+    }
+
+    private void apply(int database, ReplicatedCommand command) {
+        var changed = run.changed();
+        if (changed != null) command.addKeysTo(changed, database);
+        if (command.name().equals("function")) {
+            performAlone(() -> run.loadFunctions(command.asRepeatable()));
+        } else if (command.name().startsWith("flush") && shard.isOfCluster()) {
+            performAlone(this::deleteAll);
+        } else {
+            for (var words : command.translate(run.rules)) {
+                if (++count <= start.done()) continue;
+                unit.add(new ImportedCommand(database, words));
+                unitBytes += unit.getLast().bytes();
+                if (unitBytes > UNIT_BYTES_MAX) submit(start.withDone(count));
+            }
+        }
+    }
+
+    /// Runs what is no part of a batch, and can be repeated as long as nothing has followed it.
+    private void performAlone(Runnable task) {
+        if (count >= start.done()) {
+            submit(start.withDone(count));
+            run.writer.drain();
+            task.run();
+        }
+        count++;
+    }
+
+    private void submit(StreamPosition end) {
+        run.writer.add(unit, shard.name(), start.withDone(count - unit.size()), end);
+        unit = new ArrayList<>();
+        unitBytes = 0;
+    }
+}

@@ -1,0 +1,87 @@
+package org.bellwether.cli.moving;
+
+import java.io.IOException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import org.bellwether.api.Address;
+import org.bellwether.api.Bytes;
+import org.bellwether.archive.resp.Endpoint;
+import org.bellwether.archive.resp.RespSocket;
+import org.bellwether.cli.client.ClusterStatus;
+import org.bellwether.cli.client.Credentials;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.tls.ClientTls;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// Finds the Redis ports of a cluster, and the login for them.
+final class ClusterPorts {
+    @Option(names = "--resp", paramLabel = "URL",
+            description = "A Redis port of the cluster, as in redis://:PASSWORD@HOST:6401; several hosts are separated by commas (default: the ports that --node names).")
+    private @Nullable String url;
+
+    @Mixin
+    private NodeOptions nodes = new NodeOptions();
+
+    /// @throws Failure if no node has such a port
+    List<Endpoint> find() {
+        var credentials = nodes.login().credentials();
+        var trust = credentials.tls();
+        var tls = tlsOf(trust == null ? ClientTls.ofPublicAuthorities() : trust);
+        if (url != null) {
+            var given = SourceOptions.parse(url);
+            var account = given.account().password().isEmpty() && given.hasTls()
+                    ? accountsOf(credentials).getFirst()
+                    : given.account();
+            return given.hosts().stream()
+                    .map(host -> new Endpoint(host, given.hasTls() ? tls : null, account)).toList();
+        }
+        var status = ClusterStatus.of(nodes.client().ask(NodeClient.Call.get("/v1/cluster")));
+        var ports = status.members().stream().filter(row -> !row.resp().isEmpty())
+                .sorted(Comparator.comparing(row -> !row.id().equals(status.leader())))
+                .map(row -> Address.parse(row.resp())).toList();
+        if (ports.isEmpty()) {
+            throw new Failure(Exit.USAGE,
+                    "no node has a port for Redis clients, which this needs; start one with --resp");
+        }
+        if (!status.hasAuthority() || trust == null)
+            return ports.stream().map(it -> new Endpoint(it, null, Endpoint.Account.NONE)).toList();
+        var account = acceptedAccount(ports.getFirst(), tls, accountsOf(credentials));
+        return ports.stream().map(it -> new Endpoint(it, tls, account)).toList();
+    }
+
+    static Endpoint.Tls tlsOf(ClientTls trust) {
+        return new Endpoint.Tls(trust.context(), trust.isOfCluster() ? ClientTls.SERVER_NAME : null);
+    }
+
+    /// A password file can be read in several ways, each of which is an account.
+    private static List<Endpoint.Account> accountsOf(Credentials credentials) {
+        var accounts = credentials.authorizations().stream().map(header -> {
+            var login = Base64.getDecoder().decode(header.substring(header.indexOf(' ') + 1));
+            int colon = new String(login, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf(':');
+            return new Endpoint.Account(new String(login, 0, colon, UTF_8),
+                    Bytes.wrap(Arrays.copyOfRange(login, colon + 1, login.length)));
+        }).toList();
+        return accounts.isEmpty() ? List.of(Endpoint.Account.NONE) : accounts;
+    }
+
+    private static Endpoint.Account acceptedAccount(Address port, Endpoint.Tls tls,
+            List<Endpoint.Account> accounts) {
+        for (var account : accounts.subList(0, accounts.size() - 1)) {
+            try (var _ = RespSocket.open(new Endpoint(port, tls, account))) {
+                return account;
+            } catch (IOException refused) {
+                // The next one is tried, and the last one's error is reported by its first use.
+            }
+        }
+        return accounts.getLast();
+    }
+}

@@ -1,0 +1,173 @@
+package org.bellwether.cli.moving;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.archive.importing.FileImport;
+import org.bellwether.archive.importing.ImportCheck;
+import org.bellwether.archive.importing.ImportException;
+import org.bellwether.archive.importing.ImportOptions;
+import org.bellwether.archive.importing.ImportState;
+import org.bellwether.archive.importing.LiveImport;
+import org.bellwether.archive.importing.RedisSource;
+import org.bellwether.archive.resp.RedisUrl;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.Printable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "import", description = {
+        "Copies a running Redis or Valkey into the cluster and follows it, or loads an RDB file.",
+        "Until the import ends, nothing expires in the cluster, and other writes are refused. Run it again to resume."},
+        subcommands = {ImportCommand.Finish.class, ImportCommand.Status.class,
+                ImportCommand.Cancel.class})
+public final class ImportCommand implements Runnable {
+    @Parameters(paramLabel = "SOURCE", arity = "0..1",
+            description = "An RDB file; redis://[USER:PASSWORD@]HOST[:PORT] of a server or of any node of a Redis Cluster; rediss:// with TLS; or redis+sentinel://HOST[:PORT],…/NAME.")
+    private @Nullable String source;
+
+    @Option(names = "--check",
+            description = "Only list the keys that would not fit. It changes nothing, and needs no cluster.")
+    private boolean checks;
+
+    @Option(names = "--exclude", paramLabel = "PATTERN",
+            description = "Leave out the keys that match, as in 'json:*'. It can be given several times.")
+    private List<String> excluded = List.of();
+
+    @Option(names = "--flush", description = "Delete all keys of the cluster first.")
+    private boolean flushes;
+
+    @Option(names = "--scan",
+            description = "Scan the keys and follow key events, as for a source that forbids PSYNC.")
+    private boolean scans;
+
+    @Mixin
+    private SourceOptions sourceOptions = new SourceOptions();
+
+    @Mixin
+    private ClusterPorts cluster = new ClusterPorts();
+
+    @Override
+    public void run() {
+        var from = source;
+        if (from == null) throw new Failure(Exit.USAGE, "name a source: an RDB file, or redis://HOST:PORT");
+        var patterns = excluded.stream().map(Bytes::utf8).toList();
+        if (RedisUrl.isOne(from)) {
+            var url = SourceOptions.parse(from);
+            ImportOutput.run(output -> importServer(sourceOptions.connect(url), patterns, output));
+            return;
+        }
+        var file = Path.of(from);
+        if (!Files.isRegularFile(file)) {
+            throw new Failure(Exit.USAGE, "there is no file " + Printable.line(from)
+                    + "; the URL of a server begins with redis://");
+        }
+        ImportOutput.run(output -> {
+            if (checks)
+                new ImportCheck(patterns, output).of(file);
+            else
+                FileImport.load(file, options(patterns), output);
+        });
+    }
+
+    private ImportOptions options(List<Bytes> patterns) {
+        return new ImportOptions(cluster.find(), patterns, flushes, scans, sourceOptions.spool());
+    }
+
+    private void importServer(RedisSource server, List<Bytes> patterns, ImportOutput output) {
+        if (checks) {
+            new ImportCheck(patterns, output).of(server, scans);
+            return;
+        }
+        try (var live = new LiveImport(server, options(patterns), output)) {
+            live.follow();
+        } catch (ImportException ended) {
+            if (ended.kind() != ImportException.Kind.REPLACED) throw ended;
+            output.say(String.valueOf(ended.getMessage()));
+        }
+    }
+
+    @Command(name = "finish", description = {
+            "Compares both sides, pauses and fences the source, and lets the cluster take writes.",
+            "It takes over from `bell import`, which then ends."})
+    static final class Finish implements Runnable {
+        @Parameters(paramLabel = "URL", arity = "0..1",
+                description = "The source again, if its password is in the URL.")
+        private @Nullable String url;
+
+        @Option(names = "--writers-stopped",
+                description = "Nothing writes to the source any more, so neither pause nor fence it.")
+        private boolean writersAreStopped;
+
+        @Mixin
+        private SourceOptions sourceOptions = new SourceOptions();
+
+        @Mixin
+        private ClusterPorts cluster = new ClusterPorts();
+
+        @Override
+        public void run() {
+            var ports = cluster.find();
+            ImportOutput.run(output -> {
+                var state = ImportState.of(ports);
+                if (state == null || !RedisUrl.isOne(state.source()))
+                    throw new Failure(Exit.NO, "the cluster follows no Redis; see `bell import status`");
+                var source = sourceOptions
+                        .connect(SourceOptions.parse(url == null ? state.source() : url));
+                if (!source.isCopiedIn(state)) {
+                    throw new Failure(Exit.NO, "the first copy is not complete; wait until `bell"
+                            + " import` says that the cluster follows the source");
+                }
+                try (var live = new LiveImport(source,
+                        new ImportOptions(ports, state.excluded(), false, false, sourceOptions.spool()),
+                        output)) {
+                    live.finish(!writersAreStopped);
+                }
+                output.say("move the clients to the cluster now: `bell connect` prints its addresses");
+            });
+        }
+    }
+
+    @Command(name = "status", description = "Says whether an import is unfinished, and how far it is.")
+    static final class Status implements Runnable {
+        @Mixin
+        private ClusterPorts cluster = new ClusterPorts();
+
+        @Override
+        public void run() {
+            ImportOutput.run(output -> {
+                var state = ImportState.of(cluster.find());
+                if (state == null) {
+                    output.say("the cluster imports nothing");
+                    return;
+                }
+                output.say(state.source().isEmpty()
+                        ? "the cluster was restored with its expiry held"
+                        : "the import of " + state.source() + " is unfinished");
+                state.positions().forEach((shard, at) -> output.say(
+                        "shard " + shard + " is copied, and followed up to " + at.id() + " " + at.offset()));
+                output.say("nothing expires, and clients cannot write, until `bell import finish` or"
+                        + " `bell import cancel`");
+            });
+        }
+    }
+
+    @Command(name = "cancel",
+            description = "Ends an import without a comparison. The keys so far stay, and clients can write again.")
+    static final class Cancel implements Runnable {
+        @Mixin
+        private ClusterPorts cluster = new ClusterPorts();
+
+        @Override
+        public void run() {
+            ImportOutput.run(output -> output.say(ImportState.cancel(cluster.find())
+                    ? "the import has ended; its keys stay, and may be incomplete"
+                    : "the cluster imports nothing"));
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package org.bellwether.redis.dump;
+
+import java.nio.ByteOrder;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.redis.rdb.RdbFormatException;
+import org.bellwether.redis.rdb.RdbReader;
+import org.bellwether.redis.rdb.RdbSource;
+import org.bellwether.redis.toolkit.Words;
+import org.jspecify.annotations.Nullable;
+
+/// Reads an RDB file of Redis or Valkey, record by record, at constant memory.
+public final class RdbFileReader {
+    static final int FUNCTION = 245;
+    static final int ATTRIBUTE = 250;
+    static final int DATE_MILLIS = 252;
+    static final int DATABASE = 254;
+    static final int END = 255;
+    private static final int SLOT_IMPORT = 243;
+    private static final int SLOT_SIZES = 244;
+    private static final int MODULE_DATA = 247;
+    private static final int IDLE_TIME = 248;
+    private static final int FREQUENCY = 249;
+    private static final int SIZES = 251;
+    private static final int DATE_SECONDS = 253;
+    /// Smaller codes are types of values.
+    private static final int FIRST_OPCODE = 240;
+    private static final int HEADER_BYTES = 9;
+    private static final int FIRST_VERSION_WITH_CHECKSUM = 5;
+    /// A stream's packed entries may be longer than its longest string.
+    private static final int STRING_BYTES_MAX = Limits.WRITE_BYTES_MIN;
+
+    private final RdbReader in;
+    private final Visitor visitor;
+    private int version;
+    private long database;
+    private long expiresMillis = Key.NEVER;
+    private @Nullable Key key;
+    private long skippedBytes;
+
+    /// @param expiresMillis a date, or [#NEVER]
+    public record Key(long database, Bytes name, long expiresMillis) {
+        public static final long NEVER = Long.MAX_VALUE;
+    }
+
+    /// Receives the contents of a file.
+    public interface Visitor {
+        /// Returns the receiver of the key's value. [#onKeyEnd] follows its last part.
+        Consumer<ValuePart> onKey(Key key);
+
+        /// @param whyUnfit why the parts were incomplete; null if they were whole
+        void onKeyEnd(Key key, @Nullable String whyUnfit);
+
+        void onFunctions(byte[] code);
+
+        default void onAttribute(String name, String value) {}
+    }
+
+    /// @param bytesMax the size of the file if it is known, otherwise [Long#MAX_VALUE]
+    public RdbFileReader(RdbSource source, long bytesMax, Visitor visitor) {
+        this.visitor = visitor;
+        this.in = new RdbReader(source, bytesMax, new RdbReader.StringGuard() {
+            @Override
+            public void check(int length, boolean isCompressed) {}
+
+            @Override
+            public boolean skips(int length) {
+                if (length <= STRING_BYTES_MAX) return false;
+                skippedBytes = length;
+                return true;
+            }
+        });
+    }
+
+    /// Reads the payload of `DUMP` for a key, as if a file had that key.
+    ///
+    /// @param version a version of the server's format
+    public static void readPayload(RdbSource source, long length, int version, Key key,
+            Visitor visitor) {
+        var reader = new RdbFileReader(source, length, visitor);
+        reader.version = version;
+        try {
+            reader.readValue(key, reader.in.readByte());
+        } catch (RdbFormatException unknown) {
+            visitor.onKeyEnd(key, Objects.requireNonNullElse(unknown.getMessage(), "it is damaged"));
+        }
+        reader.in.skipRemaining();
+    }
+
+    /// Returns how many bytes were read.
+    public long offset() {
+        return in.offset();
+    }
+
+    /// Reads the whole file.
+    ///
+    /// @throws RdbFormatException whose message names the offset and the key
+    public void read() {
+        try {
+            readHeader();
+            for (int code = in.readByte(); code != END; code = in.readByte())
+                readRecord(code);
+            if (version >= FIRST_VERSION_WITH_CHECKSUM) checkSum();
+        } catch (RdbFormatException damaged) {
+            var what = in.hasEnded()
+                    ? "the data ends too early"
+                    : Objects.requireNonNullElse(damaged.getMessage(), "the data is damaged");
+            throw new RdbFormatException("offset " + in.offset() + (key == null
+                    ? ""
+                    : ", in the key " + Words.shown(key.name().array()) + " of database " + database)
+                    + ": " + what);
+        }
+    }
+
+    private void readHeader() {
+        var header = new String(in.readBytes(HEADER_BYTES), ISO_8859_1);
+        if (!header.matches("REDIS[0-9]{4}|VALKEY[0-9]{3}"))
+            throw new RdbFormatException("this is no RDB file, which begins with REDIS or VALKEY");
+        version = Integer.parseInt(header.replaceAll("[A-Z]", ""));
+    }
+
+    private void checkSum() {
+        long found = in.checksum();
+        long stored = in.readFixed();
+        if (stored != 0 && stored != found)
+            throw new RdbFormatException("the checksum of the whole file is wrong");
+    }
+
+    private void readRecord(int code) {
+        switch (code) {
+            case DATABASE -> database = in.readNumber();
+            case DATE_MILLIS -> expiresMillis = in.readFixed();
+            case DATE_SECONDS -> expiresMillis = 1_000L
+                    * ByteBuffer.wrap(in.readBytes(Integer.BYTES)).order(ByteOrder.LITTLE_ENDIAN)
+                            .getInt();
+            case ATTRIBUTE -> visitor.onAttribute(new String(in.readString(), ISO_8859_1),
+                    new String(in.readString(), ISO_8859_1));
+            case FUNCTION -> visitor.onFunctions(in.readString());
+            case IDLE_TIME -> skipNumbers(1);
+            case SIZES -> skipNumbers(2);
+            case SLOT_SIZES -> skipNumbers(3);
+            case FREQUENCY -> in.readByte();
+            case MODULE_DATA -> ModuleValues.skip(in);
+            default -> {
+                if (code == SLOT_IMPORT && version >= RdbReader.VALKEY_VERSION)
+                    throw new RdbFormatException("the server was moving slots of its cluster");
+                if (code >= FIRST_OPCODE)
+                    throw new RdbFormatException("a record has the unknown code " + code);
+                readKey(code);
+            }
+        }
+    }
+
+    private void skipNumbers(int count) {
+        for (int i = 0; i < count; i++)
+            in.readNumber();
+    }
+
+    private void readKey(int type) {
+        readValue(new Key(database, Bytes.wrap(in.readString()), expiresMillis), type);
+    }
+
+    private void readValue(Key found, int type) {
+        key = found;
+        var parts = visitor.onKey(found);
+        String whyUnfit = null;
+        if (type == ModuleValues.TYPE)
+            whyUnfit = ModuleValues.describe(ModuleValues.skip(in));
+        else
+            ValueReader.read(in, DumpType.of(type, version), parts);
+        if (skippedBytes > 0 && whyUnfit == null)
+            whyUnfit = String.valueOf(Limits.checkString(skippedBytes));
+        visitor.onKeyEnd(found, whyUnfit);
+        key = null;
+        skippedBytes = 0;
+        expiresMillis = Key.NEVER;
+    }
+}

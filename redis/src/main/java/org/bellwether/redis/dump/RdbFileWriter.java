@@ -1,0 +1,147 @@
+package org.bellwether.redis.dump;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.bellwether.api.Bytes;
+import org.bellwether.machine.tree.Element;
+import org.bellwether.machine.tree.TreeReader;
+import org.bellwether.redis.collection.HashOrder;
+import org.bellwether.redis.hash.HashField;
+import org.bellwether.redis.hash.StoredHash;
+import org.bellwether.redis.rdb.RdbWriter;
+import org.bellwether.redis.toolkit.Words;
+import org.bellwether.redis.zset.StoredSortedSet;
+
+/// Writes an RDB file in parts, so neither the file nor a collection need fit into memory.
+public final class RdbFileWriter {
+    /// The attribute that counts the hashes whose fields have lost their dates.
+    public static final String LOST_DATES = "bellwether-hashes-without-dates";
+
+    private static final int PART_BYTES = 64 * 1024;
+
+    private final RdbFormat format;
+    private final Consumer<byte[]> receiver;
+    private final RdbWriter out = new RdbWriter();
+    private int database = -1;
+    private long hashesWithoutDates;
+
+    public RdbFileWriter(RdbFormat format, Consumer<byte[]> receiver) {
+        this.format = format;
+        this.receiver = receiver;
+        out.writeBytes(format.header.getBytes(ISO_8859_1));
+    }
+
+    public void writeFunctions(Bytes code) {
+        if (!format.isOfRedis7()) return;
+        out.writeByte(RdbFileReader.FUNCTION);
+        writeString(code.array());
+    }
+
+    public void writeKey(int inDatabase, Bytes key, RawValue value) {
+        if (inDatabase != database) {
+            out.writeByte(RdbFileReader.DATABASE);
+            out.writeNumber(inDatabase);
+            database = inDatabase;
+        }
+        if (value.expires()) {
+            out.writeByte(RdbFileReader.DATE_MILLIS);
+            out.writeFixed(value.expiresMillis());
+        }
+        switch (value.type()) {
+            case STRING -> {
+                begin(DumpType.STRING, key);
+                writeString(value.string());
+            }
+            case LIST -> writeAll(DumpType.LIST, key, value.tree(), Element::value);
+            case SET ->
+                writeAll(DumpType.SET, key, value.tree(), each -> HashOrder.name(each.key()));
+            case ZSET -> writeSortedSet(key, value.tree());
+            case HASH -> writeHash(key, value.tree());
+            case STREAM -> {
+                begin(format.isOfRedis7() ? DumpType.STREAM_2 : DumpType.STREAM_1, key);
+                new StreamDumper(out, this::writeString, this::writeBytes, format.isOfRedis7()).write(value.stream());
+            }
+        }
+    }
+
+    /// Returns the number of hashes so far whose dates the format could not take.
+    public long hashesWithoutDates() {
+        return hashesWithoutDates;
+    }
+
+    public void finish() {
+        if (hashesWithoutDates > 0) {
+            out.writeByte(RdbFileReader.ATTRIBUTE);
+            Words.of(LOST_DATES, hashesWithoutDates).forEach(out::writeString);
+        }
+        out.writeByte(RdbFileReader.END);
+        out.writeChecksum();
+        receiver.accept(out.take());
+    }
+
+    private void begin(DumpType type, Bytes key) {
+        out.writeByte(type.code);
+        writeString(key.array());
+    }
+
+    /// A long string is not copied whole.
+    private void writeString(byte[] string) {
+        out.writeNumber(string.length);
+        int at = 0;
+        do {
+            writeBytes(string.length <= PART_BYTES
+                    ? string
+                    : Arrays.copyOfRange(string, at, Math.min(string.length, at + PART_BYTES)));
+            at += PART_BYTES;
+        } while (at < string.length);
+    }
+
+    private void writeBytes(byte[] bytes) {
+        out.writeBytes(bytes);
+        if (out.length() >= PART_BYTES) receiver.accept(out.take());
+    }
+
+    private void writeAll(DumpType type, Bytes key, TreeReader tree,
+            Function<Element, byte[]> item) {
+        begin(type, key);
+        out.writeNumber(tree.size());
+        tree.forEach(0, tree.size(), each -> writeString(item.apply(each)));
+    }
+
+    private void writeSortedSet(Bytes key, TreeReader tree) {
+        byte[] byScore = {StoredSortedSet.BY_SCORE};
+        begin(DumpType.ZSET, key);
+        out.writeNumber(tree.count(byScore));
+        tree.forEach(byScore, element -> {
+            var member = StoredSortedSet.memberIn(element);
+            writeString(member.member());
+            out.writeFixed(Double.doubleToRawLongBits(member.score()));
+        });
+    }
+
+    private void writeHash(Bytes key, TreeReader tree) {
+        byte[] fields = {StoredHash.FIELDS};
+        long earliest = StoredHash.earliestDate(tree);
+        var type = earliest == HashField.NEVER || !format.hasFieldDates()
+                ? DumpType.HASH
+                : format == RdbFormat.VALKEY_9
+                        ? DumpType.VALKEY_HASH_WITH_DATES
+                        : DumpType.HASH_WITH_DATES;
+        if (earliest != HashField.NEVER && type == DumpType.HASH) hashesWithoutDates++;
+        begin(type, key);
+        if (type == DumpType.HASH_WITH_DATES) out.writeFixed(earliest);
+        out.writeNumber(tree.count(fields));
+        tree.forEach(fields, element -> {
+            var field = StoredHash.fieldIn(element);
+            if (type == DumpType.HASH_WITH_DATES)
+                out.writeNumber(field.expires() ? field.expiresMillis() - earliest + 1 : 0);
+            writeString(field.name());
+            writeString(field.value());
+            if (type == DumpType.VALKEY_HASH_WITH_DATES)
+                out.writeFixed(field.expires() ? field.expiresMillis() : -1);
+        });
+    }
+}
