@@ -108,10 +108,12 @@ public final class Export implements AutoCloseable {
                 }
                 endRound(out);
                 // Large changes leave half of the time to the node's own work.
-                pause(Math.max(ROUND_MILLIS, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began)));
+                pause(Math.max(ROUND_MILLIS,
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began)));
             }
         } catch (IOException | RuntimeException failed) {
-            if (!hasEnded()) log.warn("the export to {} has ended: {}", request.client, failed.toString());
+            if (!hasEnded())
+                log.warn("the export to {} has ended: {}", request.client, failed.toString());
         } finally {
             if (last != null) last.close();
             close();

@@ -70,7 +70,8 @@ final class ClusterConnection implements AutoCloseable {
             return ask(exchange);
         } catch (UncheckedIOException refused) {
             throw ImportException
-                    .refused("the cluster refuses " + what + ": " + refused.getCause().getMessage());
+                    .refused(
+                            "the cluster refuses " + what + ": " + refused.getCause().getMessage());
         }
     }
 

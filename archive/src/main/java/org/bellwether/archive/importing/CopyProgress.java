@@ -7,7 +7,8 @@ final class CopyProgress {
     /// @param share of the work that is done, from 0 to 1
     String describe(String what, long keys, double share) {
         double seconds = Math.max(0.001, (System.nanoTime() - startedNanos) / 1e9);
-        var text = "%s: %.0f %%, %,d keys, %,.0f keys/s".formatted(what, 100 * Math.min(1, share), keys,
+        var text = "%s: %.0f %%, %,d keys, %,.0f keys/s".formatted(what, 100 * Math.min(1, share),
+                keys,
                 keys / seconds);
         return share <= 0 || share >= 1
                 ? text

@@ -24,7 +24,8 @@ public final class FileImport {
     public static void load(Path file, ImportOptions options, ImportReporter reporter) {
         var counter = new KeyCounter();
         read(file, new KeyRules(options.excluded()).checking(counter),
-                (progress, share) -> reporter.progress(progress.describe("checking", counter.keys, share)));
+                (progress, share) -> reporter
+                        .progress(progress.describe("checking", counter.keys, share)));
         var name = "file " + Words.shown(Bytes.utf8(String.valueOf(file.getFileName())).array());
         try (var run = new ImportRun(name, List.of(), options, reporter)) {
             var clock = new CopyProgress();
@@ -35,12 +36,14 @@ public final class FileImport {
             copy.flush();
             run.writer.end();
             run.reportExcluded();
-            reporter.say("imported %,d keys in %.1f s".formatted(run.copiedKeys.sum(), clock.seconds()));
+            reporter.say(
+                    "imported %,d keys in %.1f s".formatted(run.copiedKeys.sum(), clock.seconds()));
         }
     }
 
     /// @param report is called now and then, with the share of the file that was read
-    static void read(Path file, RdbFileReader.Visitor visitor, BiConsumer<CopyProgress, Double> report) {
+    static void read(Path file, RdbFileReader.Visitor visitor,
+            BiConsumer<CopyProgress, Double> report) {
         var progress = new CopyProgress();
         try (var in = Files.newInputStream(file)) {
             long size = Files.size(file);

@@ -30,7 +30,8 @@ public final class ImportCheck {
     /// @throws ImportException unless all keys fit
     public void of(Path file) {
         FileImport.read(file, visitor,
-                (progress, share) -> reporter.progress(progress.describe("checking", counter.keys, share)));
+                (progress, share) -> reporter
+                        .progress(progress.describe("checking", counter.keys, share)));
         end();
     }
 
@@ -43,8 +44,9 @@ public final class ImportCheck {
             } catch (IOException failed) {
                 throw ImportException.unavailable("cannot read " + shard, failed);
             } catch (RdbFormatException unknown) {
-                throw ImportException.refused("the snapshot of " + shard + ", " + unknown.getMessage()
-                        + "; with --scan, the check goes on behind such a key");
+                throw ImportException
+                        .refused("the snapshot of " + shard + ", " + unknown.getMessage()
+                                + "; with --scan, the check goes on behind such a key");
             }
         }
         end();
@@ -76,8 +78,9 @@ public final class ImportCheck {
         var fitting = "%,d keys fit".formatted(counter.keys)
                 + (excluded == 0 ? "" : ", and --exclude leaves out %,d".formatted(excluded));
         if (unfitKeys > 0) {
-            throw ImportException.refused("%s; %,d do not. Delete them, or leave them out with --exclude PATTERN"
-                    .formatted(fitting, unfitKeys));
+            throw ImportException
+                    .refused("%s; %,d do not. Delete them, or leave them out with --exclude PATTERN"
+                            .formatted(fitting, unfitKeys));
         }
         reporter.say(fitting + "; nothing was changed");
     }

@@ -46,7 +46,8 @@ final class ImportRun implements AutoCloseable {
             ClusterConnection cluster) {
         if (options.flushes()) return new TreeMap<>();
         if (note.isEmpty()) {
-            if (cluster.require("INFO", it -> it.info("keyspace")).isEmpty()) return new TreeMap<>();
+            if (cluster.require("INFO", it -> it.info("keyspace")).isEmpty())
+                return new TreeMap<>();
             throw ImportException.refused("the cluster has keys; --flush deletes them all first");
         }
         var earlier = ImportState.parse(note);
@@ -54,7 +55,9 @@ final class ImportRun implements AutoCloseable {
             throw ImportException.refused("the cluster has another unfinished import; see"
                     + " `bell import status`. --flush deletes all keys, and begins this one");
         }
-        return earlier.excluded().equals(options.excluded()) ? earlier.positions() : new TreeMap<>();
+        return earlier.excluded().equals(options.excluded())
+                ? earlier.positions()
+                : new TreeMap<>();
     }
 
     /// Returns a connection that waits for the cluster for as long as the import runs.

@@ -79,7 +79,8 @@ public record ImportState(String source, List<Bytes> excluded, String batch,
         for (var pattern : excluded)
             note.append("\nexclude ").append(HexFormat.of().formatHex(pattern.array()));
         positions.forEach((shard, at) -> note.append(
-                "\nshard " + shard + " " + at.id + " " + at.offset + " " + at.database + " " + at.done));
+                "\nshard " + shard + " " + at.id + " " + at.offset + " " + at.database + " "
+                        + at.done));
         return note.toString();
     }
 }

@@ -194,7 +194,8 @@ final class ImportWriter {
         }
         var next = batch.getLast().equals(Unit.LAST)
                 ? ""
-                : new ImportState(first.source(), first.excluded(), first.batch() + "/" + ++attempts,
+                : new ImportState(first.source(), first.excluded(),
+                        first.batch() + "/" + ++attempts,
                         positions).toNote();
         var refusal = cluster.apply(note, next, commands);
         if (refusal != null) return refusal;

@@ -40,7 +40,8 @@ final class KeyDumps {
             try {
                 long length = server.in().beginString();
                 if (length >= 0)
-                    readValue(new Key(database, name, millis < 0 ? Key.NEVER : base + millis), length,
+                    readValue(new Key(database, name, millis < 0 ? Key.NEVER : base + millis),
+                            length,
                             visitor);
             } catch (ServerError error) {
                 refused.accept(name, error);

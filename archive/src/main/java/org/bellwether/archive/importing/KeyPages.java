@@ -64,7 +64,8 @@ final class KeyPages {
     }
 
     /// Passes on some keys in pages.
-    static void of(Collection<DatabaseKey> keys, Receiver<IOException> receiver) throws IOException {
+    static void of(Collection<DatabaseKey> keys, Receiver<IOException> receiver)
+            throws IOException {
         var byDatabase = keys.stream().collect(Collectors.groupingBy(DatabaseKey::database,
                 Collectors.mapping(DatabaseKey::key, Collectors.toList())));
         for (var each : byDatabase.entrySet()) {

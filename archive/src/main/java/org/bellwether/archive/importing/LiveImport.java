@@ -38,7 +38,8 @@ public final class LiveImport implements AutoCloseable {
             run.close();
             throw failed;
         }
-        if (source.shards().getFirst().isOfCluster()) run.tasks.start("import-slots", this::watchSlots);
+        if (source.shards().getFirst().isOfCluster())
+            run.tasks.start("import-slots", this::watchSlots);
     }
 
     private ShardFeed startFeed(Shard shard) {
@@ -79,7 +80,8 @@ public final class LiveImport implements AutoCloseable {
         long before = run.copiedKeys.sum();
         while (!isLoaded()) {
             long keys = run.copiedKeys.sum() - before;
-            run.reporter.progress(progress.describe("copying", keys, keys / Math.max(1.0, keysAtStart)));
+            run.reporter.progress(
+                    progress.describe("copying", keys, keys / Math.max(1.0, keysAtStart)));
             run.tasks.sleep(REPORT);
         }
         if (run.copiedKeys.sum() == 0) return;
@@ -108,7 +110,8 @@ public final class LiveImport implements AutoCloseable {
         try (var switchover = new Switchover(run, source, feeds)) {
             switchover.perform(pauses);
         } catch (IOException failed) {
-            throw ImportException.unavailable("the import goes on unfinished, because of the source",
+            throw ImportException.unavailable(
+                    "the import goes on unfinished, because of the source",
                     failed);
         }
     }

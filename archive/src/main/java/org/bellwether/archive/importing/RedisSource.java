@@ -85,7 +85,8 @@ public final class RedisSource {
                         + entry.address() + "/NAME");
             }
             if (mode.equals("cluster"))
-                primariesBy(socket, entry.address()).keySet().forEach(it -> shards.add(new Shard(it)));
+                primariesBy(socket, entry.address()).keySet()
+                        .forEach(it -> shards.add(new Shard(it)));
             else
                 shards.add(new Shard(null));
         } catch (IOException failed) {
@@ -184,13 +185,15 @@ public final class RedisSource {
             int colon = at.lastIndexOf(':');
             var address = colon <= 0
                     ? asked
-                    : new Address(at.substring(0, colon), Integer.parseInt(at.substring(colon + 1)));
+                    : new Address(at.substring(0, colon),
+                            Integer.parseInt(at.substring(colon + 1)));
             clusterNodes.add(address);
             var slots = new BitSet(KeySlot.COUNT);
             for (int i = FIRST_SLOT_FIELD; i < fields.length; i++) {
                 if (fields[i].startsWith("[")) throw slotsMoved();
                 var range = fields[i].split("-", -1);
-                slots.set(Integer.parseInt(range[0]), Integer.parseInt(range[range.length - 1]) + 1);
+                slots.set(Integer.parseInt(range[0]),
+                        Integer.parseInt(range[range.length - 1]) + 1);
             }
             if (!slots.isEmpty()) primaries.put(slots, address);
         }

@@ -111,7 +111,8 @@ final class ReplicaFeed implements ShardFeed {
     }
 
     private StreamApplier copyAll(RespSocket source, String[] reply) throws IOException {
-        if (reply.length != 3 || !reply[1].matches("[0-9a-zA-Z]+") || !reply[2].matches("[0-9]{1,18}"))
+        if (reply.length != 3 || !reply[1].matches("[0-9a-zA-Z]+")
+                || !reply[2].matches("[0-9]{1,18}"))
             throw new ProtocolException("the reply to PSYNC is unknown");
         if (id != null) {
             run.reporter.say(shard + " no longer has the commands that the cluster lacks, so its"
@@ -121,7 +122,8 @@ final class ReplicaFeed implements ShardFeed {
         var earlier = applier;
         if (earlier != null) earlier.stop();
         received = Long.parseLong(reply[2]);
-        var next = new StreamApplier(run, shard, new StreamPosition(reply[1], received, 0, 0), true);
+        var next = new StreamApplier(run, shard, new StreamPosition(reply[1], received, 0, 0),
+                true);
         applier = next;
         source.in().copySnapshot(source.in().beginSnapshot(), next.snapshot.output());
         id = reply[1];
@@ -177,7 +179,8 @@ final class ReplicaFeed implements ShardFeed {
             var info = source.info("replication");
             long offset = Long.parseLong(info.getOrDefault("master_repl_offset", "0"));
             var stream = info.get("master_replid");
-            run.tasks.await(() -> isLoaded() && (committedOffset() >= offset && Objects.equals(id, stream)));
+            run.tasks.await(() -> isLoaded()
+                    && (committedOffset() >= offset && Objects.equals(id, stream)));
         }
     }
 

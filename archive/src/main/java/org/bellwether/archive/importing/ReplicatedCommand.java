@@ -61,7 +61,8 @@ final class ReplicatedCommand {
 
     /// Returns a `FUNCTION` command that succeeds a second time too.
     List<byte[]> asRepeatable() {
-        if (arguments.is(1, "load")) return Words.of("FUNCTION", "LOAD", "REPLACE", words.getLast());
+        if (arguments.is(1, "load"))
+            return Words.of("FUNCTION", "LOAD", "REPLACE", words.getLast());
         if (arguments.is(1, "restore") && !arguments.is(words.size() - 1, "flush"))
             return Words.of("FUNCTION", "RESTORE", words.get(2), "REPLACE");
         return words;
@@ -106,7 +107,8 @@ final class ReplicatedCommand {
             var option = words.subList(at, Math.min(words.size(), at + length));
             if (arguments.is(at, "idmp"))
                 message = option.subList(1, option.size());
-            else if (!arguments.is(at, "limit") && !arguments.is(at, "idmpauto")) kept.addAll(option);
+            else if (!arguments.is(at, "limit") && !arguments.is(at, "idmpauto"))
+                kept.addAll(option);
         }
         kept.addAll(words.subList(Math.min(at, words.size()), words.size()));
         return message == null
@@ -122,7 +124,8 @@ final class ReplicatedCommand {
             case "nomkstream", "keepref", "delref", "acked" -> 1;
             case "limit", "idmpauto" -> 2;
             case "idmp" -> 3;
-            case "maxlen", "minid" -> arguments.is(at + 1, "=") || arguments.is(at + 1, "~") ? 3 : 2;
+            case "maxlen", "minid" ->
+                arguments.is(at + 1, "=") || arguments.is(at + 1, "~") ? 3 : 2;
             default -> 0;
         };
     }

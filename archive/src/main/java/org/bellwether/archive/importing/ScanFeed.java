@@ -78,7 +78,8 @@ final class ScanFeed implements ShardFeed {
     private void enableEvents(RespSocket source) throws IOException {
         String flags;
         try {
-            flags = RespSocket.text(RespSocket.list(source.call("CONFIG", "GET", EVENTS), 2).get(1));
+            flags = RespSocket
+                    .text(RespSocket.list(source.call("CONFIG", "GET", EVENTS), 2).get(1));
         } catch (ServerError | java.net.ProtocolException hidden) {
             return;
         }
@@ -120,7 +121,8 @@ final class ScanFeed implements ShardFeed {
         var database = channel.substring(CHANNELS.length(), channel.indexOf("__:"));
         if (!database.matches("[0-9]{1,9}")) return;
         hasEvents = true;
-        var key = new DatabaseKey(Integer.parseInt(database), Bytes.wrap(RespSocket.bytes(parts.get(3))));
+        var key = new DatabaseKey(Integer.parseInt(database),
+                Bytes.wrap(RespSocket.bytes(parts.get(3))));
         if (!run.rules.excludes(key.key())) onChanged(key);
     }
 

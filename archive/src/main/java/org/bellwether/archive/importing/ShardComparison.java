@@ -81,7 +81,8 @@ final class ShardComparison implements AutoCloseable {
         var different = new ArrayList<Bytes>();
         for (var key : keys) {
             var original = theirs.byKey.get(key);
-            if (original != null && original.hasGroups()) streams.accept(new DatabaseKey(database, key));
+            if (original != null && original.hasGroups())
+                streams.accept(new DatabaseKey(database, key));
             if (!agree(new DatabaseKey(database, key), original, ours.byKey.get(key)))
                 different.add(key);
         }

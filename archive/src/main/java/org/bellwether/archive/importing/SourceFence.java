@@ -68,7 +68,8 @@ final class SourceFence implements AutoCloseable {
     private static boolean becomesReplica(RespSocket server) throws IOException {
         var replicas = server.info("replication");
         boolean hasOthers = replicas.entrySet().stream().anyMatch(
-                line -> line.getKey().matches("slave[0-9]+") && !line.getValue().contains("port=0,"));
+                line -> line.getKey().matches("slave[0-9]+")
+                        && !line.getValue().contains("port=0,"));
         return !hasOthers && server.tries("CONFIG", "SET", "replica-read-only", "yes")
                 && server.tries("REPLICAOF", "127.0.0.1", 0);
     }

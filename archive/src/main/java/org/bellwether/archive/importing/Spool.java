@@ -35,7 +35,8 @@ final class Spool implements AutoCloseable {
 
     private static ImportException failure(Path folder, IOException why) {
         return ImportException.unavailable(
-                "cannot keep the source's data in " + folder + " (--spool names another folder)", why);
+                "cannot keep the source's data in " + folder + " (--spool names another folder)",
+                why);
     }
 
     /// Its writes fail with an [ImportException] if the disk does.

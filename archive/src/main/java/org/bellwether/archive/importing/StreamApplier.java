@@ -68,7 +68,8 @@ final class StreamApplier {
             if (!isLoaded) loadSnapshot();
             applyCommands();
         } catch (IOException failed) {
-            if (!commands.isClosed()) throw ImportException.unavailable("cannot follow " + shard, failed);
+            if (!commands.isClosed())
+                throw ImportException.unavailable("cannot follow " + shard, failed);
         } catch (UncheckedIOException failed) {
             if (!commands.isClosed())
                 throw ImportException.unavailable("cannot copy " + shard, failed.getCause());

@@ -51,7 +51,8 @@ final class Switchover implements AutoCloseable {
         if (!pauses) {
             compareRest();
             endImport();
-            run.reporter.say("both sides are equal. The source is not fenced, so keep its writers stopped");
+            run.reporter.say(
+                    "both sides are equal. The source is not fenced, so keep its writers stopped");
             return;
         }
         try (fence) {
@@ -59,8 +60,9 @@ final class Switchover implements AutoCloseable {
             compareRest();
             var howToUndo = fence.refuseWrites();
             endImport();
-            run.reporter.say("both sides are equal. The source was paused for %.2f s, and now refuses writes; `%s` there undoes that"
-                    .formatted(fence.pausedSeconds(), howToUndo));
+            run.reporter.say(
+                    "both sides are equal. The source was paused for %.2f s, and now refuses writes; `%s` there undoes that"
+                            .formatted(fence.pausedSeconds(), howToUndo));
         }
     }
 
@@ -88,7 +90,8 @@ final class Switchover implements AutoCloseable {
             if (keys == null)
                 shard.compareAll(different);
             else
-                KeyPages.of(keys, (database, page) -> different.accept(database, shard.compare(database, page)));
+                KeyPages.of(keys, (database, page) -> different.accept(database,
+                        shard.compare(database, page)));
         }
     }
 
@@ -109,11 +112,13 @@ final class Switchover implements AutoCloseable {
             KeyPages.of(different, shard::copy);
         run.writer.drain();
         if (source.version().isAtLeast7())
-            run.reporter.say("%,d keys differed, and were copied again: %s".formatted(different.size(), named(different)));
+            run.reporter.say("%,d keys differed, and were copied again: %s"
+                    .formatted(different.size(), named(different)));
         var still = differences(different);
         if (!still.isEmpty()) {
-            throw ImportException.refused("%,d keys differ even after another copy, so the import is unfinished. Does something still write to the source? %s"
-                    .formatted(still.size(), named(still)));
+            throw ImportException.refused(
+                    "%,d keys differ even after another copy, so the import is unfinished. Does something still write to the source? %s"
+                            .formatted(still.size(), named(still)));
         }
     }
 
@@ -123,7 +128,8 @@ final class Switchover implements AutoCloseable {
                 .forEach(key -> different.add(new DatabaseKey(database, key))));
         var found = different.take();
         if (found == null)
-            throw ImportException.refused("too many keys differ; begin the import again with --flush");
+            throw ImportException
+                    .refused("too many keys differ; begin the import again with --flush");
         return found;
     }
 

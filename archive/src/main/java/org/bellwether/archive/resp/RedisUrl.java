@@ -32,8 +32,9 @@ public record RedisUrl(boolean hasTls, List<Address> hosts, Endpoint.Account acc
     public static RedisUrl parse(String text) {
         var parts = FORM.matcher(text);
         if (!parts.matches()) {
-            throw new IllegalArgumentException("the URL must be redis://[USER:PASSWORD@]HOST[:PORT],"
-                    + " with rediss:// for TLS, or redis+sentinel://HOST[:PORT],…/NAME");
+            throw new IllegalArgumentException(
+                    "the URL must be redis://[USER:PASSWORD@]HOST[:PORT],"
+                            + " with rediss:// for TLS, or redis+sentinel://HOST[:PORT],…/NAME");
         }
         boolean hasSentinels = parts.group(2) != null;
         var path = Objects.requireNonNullElse(parts.group(5), "");
@@ -44,7 +45,9 @@ public record RedisUrl(boolean hasTls, List<Address> hosts, Endpoint.Account acc
                     "all databases move together, so the URL must name none");
         }
         var hosts = Stream.of(parts.group(4).split(",", -1)).map(host -> Address.parse(
-                host.matches(".*:[0-9]+") ? host : host + ":" + (hasSentinels ? SENTINEL_PORT : PORT)));
+                host.matches(".*:[0-9]+")
+                        ? host
+                        : host + ":" + (hasSentinels ? SENTINEL_PORT : PORT)));
         return new RedisUrl(!parts.group(1).isEmpty(), hosts.toList(), accountIn(parts.group(3)),
                 hasSentinels ? path : null);
     }
@@ -61,7 +64,8 @@ public record RedisUrl(boolean hasTls, List<Address> hosts, Endpoint.Account acc
         try {
             return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
         } catch (IllegalArgumentException invalid) {
-            throw new IllegalArgumentException("a % in the login of the URL must be written as %25");
+            throw new IllegalArgumentException(
+                    "a % in the login of the URL must be written as %25");
         }
     }
 
@@ -76,7 +80,8 @@ public record RedisUrl(boolean hasTls, List<Address> hosts, Endpoint.Account acc
         return (hasTls ? "rediss" : "redis") + (masterName == null ? "" : "+sentinel") + "://"
                 + (account.user().isEmpty()
                         ? ""
-                        : java.net.URLEncoder.encode(account.user(), UTF_8).replace("+", "%20") + ":@")
+                        : java.net.URLEncoder.encode(account.user(), UTF_8).replace("+", "%20")
+                                + ":@")
                 + hosts.stream().map(Address::toString).collect(Collectors.joining(","))
                 + (masterName == null ? "" : "/" + masterName);
     }

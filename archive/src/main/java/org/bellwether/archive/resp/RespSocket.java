@@ -125,7 +125,8 @@ public final class RespSocket implements AutoCloseable {
     public Map<String, String> info(String section) throws IOException {
         var fields = new HashMap<String, String>();
         text(call("INFO", section)).lines().map(line -> line.split(":", 2))
-                .filter(field -> field.length == 2).forEach(field -> fields.put(field[0], field[1]));
+                .filter(field -> field.length == 2)
+                .forEach(field -> fields.put(field[0], field[1]));
         return fields;
     }
 

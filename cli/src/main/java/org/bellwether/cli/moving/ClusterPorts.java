@@ -59,14 +59,16 @@ final class ClusterPorts {
     }
 
     static Endpoint.Tls tlsOf(ClientTls trust) {
-        return new Endpoint.Tls(trust.context(), trust.isOfCluster() ? ClientTls.SERVER_NAME : null);
+        return new Endpoint.Tls(trust.context(),
+                trust.isOfCluster() ? ClientTls.SERVER_NAME : null);
     }
 
     /// A password file can be read in several ways, each of which is an account.
     private static List<Endpoint.Account> accountsOf(Credentials credentials) {
         var accounts = credentials.authorizations().stream().map(header -> {
             var login = Base64.getDecoder().decode(header.substring(header.indexOf(' ') + 1));
-            int colon = new String(login, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf(':');
+            int colon = new String(login, java.nio.charset.StandardCharsets.ISO_8859_1)
+                    .indexOf(':');
             return new Endpoint.Account(new String(login, 0, colon, UTF_8),
                     Bytes.wrap(Arrays.copyOfRange(login, colon + 1, login.length)));
         }).toList();

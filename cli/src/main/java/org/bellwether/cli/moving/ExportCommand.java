@@ -40,7 +40,8 @@ public final class ExportCommand implements Runnable {
     public void run() {
         var format = RdbFormat.named(server);
         if (format == null)
-            throw new Failure(Exit.USAGE, "--for must be one of " + Arrays.toString(RdbFormat.values()));
+            throw new Failure(Exit.USAGE,
+                    "--for must be one of " + Arrays.toString(RdbFormat.values()));
         if (Files.exists(file))
             throw new Failure(Exit.USAGE, file + " already exists; nothing was changed");
         var reasons = new ArrayList<String>();
@@ -80,7 +81,8 @@ public final class ExportCommand implements Runnable {
             throw unwritable(failed);
         }
         if (contents.hashesWithoutDates > 0) {
-            System.err.println("bell: the fields of " + contents.hashesWithoutDates + " hashes do not"
+            System.err.println("bell: the fields of " + contents.hashesWithoutDates
+                    + " hashes do not"
                     + " expire in this file; --for redis-7.4 or --for valkey-9 keeps their dates");
         }
     }

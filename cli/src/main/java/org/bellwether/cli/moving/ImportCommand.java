@@ -55,7 +55,8 @@ public final class ImportCommand implements Runnable {
     @Override
     public void run() {
         var from = source;
-        if (from == null) throw new Failure(Exit.USAGE, "name a source: an RDB file, or redis://HOST:PORT");
+        if (from == null)
+            throw new Failure(Exit.USAGE, "name a source: an RDB file, or redis://HOST:PORT");
         var patterns = excluded.stream().map(Bytes::utf8).toList();
         if (RedisUrl.isOne(from)) {
             var url = SourceOptions.parse(from);
@@ -116,7 +117,8 @@ public final class ImportCommand implements Runnable {
             ImportOutput.run(output -> {
                 var state = ImportState.of(ports);
                 if (state == null || !RedisUrl.isOne(state.source()))
-                    throw new Failure(Exit.NO, "the cluster follows no Redis; see `bell import status`");
+                    throw new Failure(Exit.NO,
+                            "the cluster follows no Redis; see `bell import status`");
                 var source = sourceOptions
                         .connect(SourceOptions.parse(url == null ? state.source() : url));
                 if (!source.isCopiedIn(state)) {
@@ -124,16 +126,19 @@ public final class ImportCommand implements Runnable {
                             + " import` says that the cluster follows the source");
                 }
                 try (var live = new LiveImport(source,
-                        new ImportOptions(ports, state.excluded(), false, false, sourceOptions.spool()),
+                        new ImportOptions(ports, state.excluded(), false, false,
+                                sourceOptions.spool()),
                         output)) {
                     live.finish(!writersAreStopped);
                 }
-                output.say("move the clients to the cluster now: `bell connect` prints its addresses");
+                output.say(
+                        "move the clients to the cluster now: `bell connect` prints its addresses");
             });
         }
     }
 
-    @Command(name = "status", description = "Says whether an import is unfinished, and how far it is.")
+    @Command(name = "status",
+            description = "Says whether an import is unfinished, and how far it is.")
     static final class Status implements Runnable {
         @Mixin
         private ClusterPorts cluster = new ClusterPorts();
@@ -150,9 +155,11 @@ public final class ImportCommand implements Runnable {
                         ? "the cluster was restored with its expiry held"
                         : "the import of " + state.source() + " is unfinished");
                 state.positions().forEach((shard, at) -> output.say(
-                        "shard " + shard + " is copied, and followed up to " + at.id() + " " + at.offset()));
-                output.say("nothing expires, and clients cannot write, until `bell import finish` or"
-                        + " `bell import cancel`");
+                        "shard " + shard + " is copied, and followed up to " + at.id() + " "
+                                + at.offset()));
+                output.say(
+                        "nothing expires, and clients cannot write, until `bell import finish` or"
+                                + " `bell import cancel`");
             });
         }
     }

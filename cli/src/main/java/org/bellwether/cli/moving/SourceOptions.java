@@ -43,6 +43,7 @@ final class SourceOptions {
                 .tlsOf(ca == null ? ClientTls.ofPublicAuthorities() : LoginOptions.trusting(ca));
         return new RedisSource(passwordFile == null
                 ? url
-                : url.withPassword(Bytes.utf8(PasswordFile.spellings(passwordFile).getFirst())), tls);
+                : url.withPassword(Bytes.utf8(PasswordFile.spellings(passwordFile).getFirst())),
+                tls);
     }
 }

@@ -87,7 +87,8 @@ public final class RdbFileReader {
         try {
             reader.readValue(key, reader.in.readByte());
         } catch (RdbFormatException unknown) {
-            visitor.onKeyEnd(key, Objects.requireNonNullElse(unknown.getMessage(), "it is damaged"));
+            visitor.onKeyEnd(key,
+                    Objects.requireNonNullElse(unknown.getMessage(), "it is damaged"));
         }
         reader.in.skipRemaining();
     }
@@ -112,7 +113,8 @@ public final class RdbFileReader {
                     : Objects.requireNonNullElse(damaged.getMessage(), "the data is damaged");
             throw new RdbFormatException("offset " + in.offset() + (key == null
                     ? ""
-                    : ", in the key " + Words.shown(key.name().array()) + " of database " + database)
+                    : ", in the key " + Words.shown(key.name().array()) + " of database "
+                            + database)
                     + ": " + what);
         }
     }

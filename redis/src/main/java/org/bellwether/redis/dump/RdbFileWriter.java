@@ -62,7 +62,8 @@ public final class RdbFileWriter {
             case HASH -> writeHash(key, value.tree());
             case STREAM -> {
                 begin(format.isOfRedis7() ? DumpType.STREAM_2 : DumpType.STREAM_1, key);
-                new StreamDumper(out, this::writeString, this::writeBytes, format.isOfRedis7()).write(value.stream());
+                new StreamDumper(out, this::writeString, this::writeBytes, format.isOfRedis7())
+                        .write(value.stream());
             }
         }
     }

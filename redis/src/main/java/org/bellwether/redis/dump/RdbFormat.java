@@ -7,9 +7,8 @@ public enum RdbFormat {
     /// It has no functions, and streams lack their counters.
     REDIS_6_2("redis-6.2", "REDIS0009"),
     /// Every later Redis and Valkey loads it. The fields of hashes lose their dates.
-    REDIS_7_0("redis-7.0", "REDIS0010"),
-    REDIS_7_4("redis-7.4", "REDIS0012"),
-    VALKEY_9("valkey-9", "VALKEY080");
+    REDIS_7_0("redis-7.0", "REDIS0010"), REDIS_7_4("redis-7.4", "REDIS0012"), VALKEY_9("valkey-9",
+            "VALKEY080");
 
     private final String word;
     final String header;

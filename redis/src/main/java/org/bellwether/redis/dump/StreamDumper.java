@@ -38,7 +38,8 @@ final class StreamDumper {
     /// @param strings     writes a string to `fields`
     /// @param raw         writes bytes as they are
     /// @param hasCounters false for the format of Redis 6.2
-    StreamDumper(RdbWriter fields, Consumer<byte[]> strings, Consumer<byte[]> raw, boolean hasCounters) {
+    StreamDumper(RdbWriter fields, Consumer<byte[]> strings, Consumer<byte[]> raw,
+            boolean hasCounters) {
         this.fields = fields;
         this.strings = strings;
         this.raw = raw;

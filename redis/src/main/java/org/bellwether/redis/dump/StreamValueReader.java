@@ -113,7 +113,9 @@ final class StreamValueReader {
         for (int left = in.fields.readCount(); left > 0; left--)
             pending -= readConsumer();
         // The entries that `XNACK` has released.
-        for (int left = isAtLeast(DumpType.STREAM_5) ? in.fields.readCount() : 0; left > 0; left--) {
+        for (int left = isAtLeast(DumpType.STREAM_5)
+                ? in.fields.readCount()
+                : 0; left > 0; left--) {
             readRawId();
             pending--;
         }

@@ -80,7 +80,8 @@ final class ValueDumper {
     }
 
     private void writeStream() {
-        var stream = StreamContent.of(call, requireNonNull(call.keys().find(key, ValueType.STREAM)));
+        var stream = StreamContent.of(call,
+                requireNonNull(call.keys().find(key, ValueType.STREAM)));
         for (var entry : stream.entries()) {
             call.work().add(ENTRY_STEPS + entry.fields().size());
             call.work().addBytes(Words.bytesOf(entry.fields()));

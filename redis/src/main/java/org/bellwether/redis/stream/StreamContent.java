@@ -49,8 +49,10 @@ public record StreamContent(List<Entry> entries, StreamId lastId, StreamId maxDe
         public List<OwnerSource> owners() {
             var all = new ArrayList<>(consumers);
             if (!released.isEmpty()) {
-                all.add(new Consumer(StreamKeys.join(all.isEmpty() ? Element.NONE : all.getLast().name,
-                        ConsumerGroup.RELEASED_NAME.array()), 0, -1, List.copyOf(released.values())));
+                all.add(new Consumer(
+                        StreamKeys.join(all.isEmpty() ? Element.NONE : all.getLast().name,
+                                ConsumerGroup.RELEASED_NAME.array()),
+                        0, -1, List.copyOf(released.values())));
             }
             return all.stream().map(each -> new OwnerSource(each.name, each.seenMillis,
                     each.pending.size(),
@@ -60,7 +62,8 @@ public record StreamContent(List<Entry> entries, StreamId lastId, StreamId maxDe
 
     /// @param activeMillis -1 if the consumer has never got an entry
     /// @param pending      in the order of their IDs
-    public record Consumer(byte[] name, long seenMillis, long activeMillis, List<Pending> pending) {}
+    public record Consumer(byte[] name, long seenMillis, long activeMillis,
+            List<Pending> pending) {}
 
     /// A message of `XADD … IDMP`, with the ID that it got.
     public record Message(byte[] producer, byte[] name, StreamId id) {}

@@ -84,7 +84,8 @@ public final class StreamDifference {
                 (one, other) -> fits[0] &= one == null || other == null);
         for (var group : before.groups()) {
             for (var other : after.groups())
-                fits[0] &= group.number != other.number || Arrays.equals(group.name(), other.name());
+                fits[0] &= group.number != other.number
+                        || Arrays.equals(group.name(), other.name());
         }
         return fits[0];
     }

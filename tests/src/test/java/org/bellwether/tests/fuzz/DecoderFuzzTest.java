@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.bellwether.cli.serve.OptionsFileTarget;
 import org.bellwether.log.LogRecordTarget;
 import org.bellwether.log.LogRecoveryTarget;
+import org.bellwether.redis.dump.RdbFileTarget;
 import org.bellwether.server.http.HttpRequestTarget;
 import org.bellwether.server.resp.RedisRequestTarget;
 import org.bellwether.server.security.SecuritySettingsTarget;
@@ -37,7 +38,7 @@ class DecoderFuzzTest {
         return Stream.<FuzzTarget>of(new RedisRequestTarget(), new HttpRequestTarget(),
                 new LogRecordTarget(), new LogRecoveryTarget(), new TableFormatTarget(),
                 new SnapshotHeadTarget(), new PeerFrameTarget(), new OptionsFileTarget(),
-                new SecuritySettingsTarget())
+                new SecuritySettingsTarget(), new RdbFileTarget())
                 .map(target -> Named.of(target.getClass().getSimpleName(), target));
     }
 

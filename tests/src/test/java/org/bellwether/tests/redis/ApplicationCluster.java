@@ -19,7 +19,7 @@ import redis.clients.jedis.Jedis;
 
 /// Three nodes, one plain address for each, and the programs that use them. The address of a node that has died leads to
 /// another node.
-final class ApplicationCluster implements AutoCloseable {
+public final class ApplicationCluster implements AutoCloseable {
     static final Path PROGRAMS = Path.of("src/test/resources/applications").toAbsolutePath();
     static final String PYTHON = "/usr/bin/python3";
 
@@ -53,7 +53,7 @@ final class ApplicationCluster implements AutoCloseable {
     }
 
     /// Installs the packages in the folder, and returns the command that runs the file.
-    static List<String> node(Path dir, String file, List<String> packages)
+    public static List<String> node(Path dir, String file, List<String> packages)
             throws InterruptedException {
         assumeTrue(Terminal.has("npm"), "npm is not on the PATH");
         var install = Stream.of("npm", "install", "--prefix", dir.toString(), "--ignore-scripts",

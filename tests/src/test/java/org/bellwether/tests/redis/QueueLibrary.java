@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// A published job queue, with its program in `applications`.
-enum QueueLibrary {
+public enum QueueLibrary {
     BULLMQ, SIDEKIQ, CELERY, LARAVEL;
 
-    static final List<String> BULLMQ_PACKAGES = List.of("bullmq@6.9.0", "ioredis@5.8.2");
+    public static final List<String> BULLMQ_PACKAGES = List.of("bullmq@6.9.0", "ioredis@5.8.2");
 
     /// Returns the command that runs the program. Skips the test if the library is missing.
     ///

@@ -31,7 +31,8 @@ public final class AllCommands {
                 ServerCommands.rows(), CommandCommand.rows(), ConfigCommand.rows(scripts),
                 InfoCommand.rows(scripts), LeadershipCommands.rows(), WaitCommands.rows(),
                 ClusterCommands.rows(), SentinelCommands.rows(), AclCommands.rows(),
-                ExportCommands.rows(scripts), ImportCommands.rows(), ScriptCommands.rows(scripts), FunctionCommands.rows(scripts))
+                ExportCommands.rows(scripts), ImportCommands.rows(), ScriptCommands.rows(scripts),
+                FunctionCommands.rows(scripts))
                 .flatMap(List::stream).toList());
     }
 }

@@ -19,7 +19,8 @@ public final class MissingCommands {
         add(all, "every write is saved already; `bell backup` makes a backup",
                 "bgrewriteaof bgsave save cluster|saveconfig");
         add(all, "stop the node with SIGTERM, or remove it with `bell leave`", "shutdown");
-        add(all, "`bell import` and `bell export` move data; DUMP and RESTORE copy a key", "migrate restore-asking");
+        add(all, "`bell import` and `bell export` move data; DUMP and RESTORE copy a key",
+                "migrate restore-asking");
         add(all, "a replica is a node that joins with `bell serve --join`",
                 "cluster|meet cluster|replicate");
         add(all, "remove a node with `bell remove`", "cluster|forget cluster|reset");
