@@ -1,11 +1,11 @@
 package org.bellwether.archive.exporting;
 
-import java.io.OutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.io.EOFException;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;

@@ -2,6 +2,7 @@ package org.bellwether.archive.importing;
 
 import java.io.IOException;
 import java.io.Serial;
+import java.net.UnknownHostException;
 import java.util.Objects;
 
 /// Ends an import. The message tells the operator why, and what to do.
@@ -35,7 +36,7 @@ public final class ImportException extends RuntimeException {
     }
 
     static String reasonOf(IOException why) {
-        return why instanceof java.net.UnknownHostException
+        return why instanceof UnknownHostException
                 ? "the host is unknown"
                 : Objects.requireNonNullElse(why.getMessage(), why.getClass().getSimpleName());
     }

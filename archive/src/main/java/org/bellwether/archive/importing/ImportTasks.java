@@ -1,11 +1,11 @@
 package org.bellwether.archive.importing;
 
-import java.util.function.BooleanSupplier;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The threads of one import. The first that fails ends all others, at their next wait.

@@ -1,9 +1,9 @@
 package org.bellwether.archive.importing;
 
 import java.io.IOException;
-import java.util.BitSet;
 import java.net.ProtocolException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,6 @@ import java.util.Objects;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.bellwether.archive.importing.RedisSource.Shard;
 import org.bellwether.archive.resp.RespSocket;
-import org.bellwether.archive.resp.ServerError;
 import org.jspecify.annotations.Nullable;
 
 /// Follows a shard as its replica. This class has the connection: it puts all that arrives into spools,

@@ -71,7 +71,7 @@ final class ReplicatedCommand {
     /// Returns the commands with the same effect in a cluster.
     ///
     /// @throws ImportException if there are none
-    List<List<byte[]>> translate(KeyRules rules) {
+    List<List<byte[]>> translate(KeyRules rules, ServerVersion source) {
         if (IGNORED.contains(name)) return List.of();
         if (OF_MOVING_SLOTS.contains(name)) throw RedisSource.slotsMoved();
         if (name.startsWith("eval")) {
@@ -80,7 +80,19 @@ final class ReplicatedCommand {
         }
         var keys = rules.excludesAny() ? keys() : List.<Bytes>of();
         if (keys.stream().anyMatch(rules::excludes)) return withoutExcluded(keys, rules);
+        if (name.equals("xclaim") && !source.isAtLeast7()) return ofOldClaim();
         return name.equals("xadd") || name.equals("xtrim") ? ofStream() : List.of(words);
+    }
+
+    /// `XCLAIM key group consumer 0 id TIME t RETRYCOUNT n …`. Redis 6.2 gives a deleted entry to the
+    /// consumer, where later versions drop it.
+    private List<List<byte[]>> ofOldClaim() {
+        var key = words.get(1);
+        var group = words.get(2);
+        var id = words.get(5);
+        var time = words.get(7);
+        return List.of(words, Words.of("XRESTORE", key, "PENDING", group, id, time, words.get(9)),
+                Words.of("XRESTORE", key, "CONSUMER", group, words.get(3), time, time, id));
     }
 
     private List<List<byte[]>> withoutExcluded(List<Bytes> keys, KeyRules rules) {
@@ -98,7 +110,7 @@ final class ReplicatedCommand {
     }
 
     /// The primary has made trimming exact, but left its `LIMIT`. And it sends `IDMP` with the ID that
-    /// it has chosen.
+    /// it has chosen, or with `*` if the message was a duplicate.
     private List<List<byte[]>> ofStream() {
         var kept = new ArrayList<>(words.subList(0, 2));
         List<byte[]> message = null;
@@ -110,6 +122,7 @@ final class ReplicatedCommand {
             else if (!arguments.is(at, "limit") && !arguments.is(at, "idmpauto"))
                 kept.addAll(option);
         }
+        if (name.equals("xadd") && arguments.is(at, "*")) return List.of();
         kept.addAll(words.subList(Math.min(at, words.size()), words.size()));
         return message == null
                 ? List.of(kept)

@@ -1,6 +1,7 @@
 package org.bellwether.archive.importing;
 
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -80,7 +81,7 @@ final class ScanFeed implements ShardFeed {
         try {
             flags = RespSocket
                     .text(RespSocket.list(source.call("CONFIG", "GET", EVENTS), 2).get(1));
-        } catch (ServerError | java.net.ProtocolException hidden) {
+        } catch (ServerError | ProtocolException hidden) {
             return;
         }
         if (!flags.contains("E") || !flags.contains("A")) {

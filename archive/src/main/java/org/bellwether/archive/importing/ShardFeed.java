@@ -1,6 +1,7 @@
 package org.bellwether.archive.importing;
 
 import java.io.IOException;
+
 /// Brings the keys of one shard into the cluster, and keeps them up to date, on threads of its own.
 interface ShardFeed {
     /// Whether the first copy is complete.

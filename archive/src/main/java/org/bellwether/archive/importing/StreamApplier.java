@@ -135,7 +135,7 @@ final class StreamApplier {
         } else if (command.name().startsWith("flush") && shard.isOfCluster()) {
             performAlone(this::deleteAll);
         } else {
-            for (var words : command.translate(run.rules)) {
+            for (var words : command.translate(run.rules, shard.version())) {
                 if (++count <= start.done()) continue;
                 unit.add(new ImportedCommand(database, words));
                 unitBytes += unit.getLast().bytes();

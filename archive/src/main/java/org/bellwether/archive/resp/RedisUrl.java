@@ -3,6 +3,7 @@ package org.bellwether.archive.resp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -80,7 +81,7 @@ public record RedisUrl(boolean hasTls, List<Address> hosts, Endpoint.Account acc
         return (hasTls ? "rediss" : "redis") + (masterName == null ? "" : "+sentinel") + "://"
                 + (account.user().isEmpty()
                         ? ""
-                        : java.net.URLEncoder.encode(account.user(), UTF_8).replace("+", "%20")
+                        : URLEncoder.encode(account.user(), UTF_8).replace("+", "%20")
                                 + ":@")
                 + hosts.stream().map(Address::toString).collect(Collectors.joining(","))
                 + (masterName == null ? "" : "/" + masterName);

@@ -1,12 +1,12 @@
 package org.bellwether.archive.resp;
 
-import java.io.OutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.io.EOFException;
-import java.io.InputStream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.ProtocolException;
 import java.util.ArrayList;
 import java.util.Arrays;

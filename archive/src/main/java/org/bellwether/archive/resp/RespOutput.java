@@ -1,7 +1,7 @@
 package org.bellwether.archive.resp;
 
-import java.io.OutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import org.bellwether.machine.number.Integers;
 

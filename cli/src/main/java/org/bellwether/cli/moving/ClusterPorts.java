@@ -1,8 +1,9 @@
 package org.bellwether.cli.moving;
 
-import java.io.IOException;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
@@ -67,7 +68,7 @@ final class ClusterPorts {
     private static List<Endpoint.Account> accountsOf(Credentials credentials) {
         var accounts = credentials.authorizations().stream().map(header -> {
             var login = Base64.getDecoder().decode(header.substring(header.indexOf(' ') + 1));
-            int colon = new String(login, java.nio.charset.StandardCharsets.ISO_8859_1)
+            int colon = new String(login, ISO_8859_1)
                     .indexOf(':');
             return new Endpoint.Account(new String(login, 0, colon, UTF_8),
                     Bytes.wrap(Arrays.copyOfRange(login, colon + 1, login.length)));

@@ -1,12 +1,12 @@
 package org.bellwether.machine.tree;
 
-import java.util.Iterator;
-import java.util.function.LongPredicate;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import org.bellwether.machine.tree.TreeReader.Leaf;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package org.bellwether.machine.tree;
 
-import java.util.function.LongFunction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a [Tree] of any size from a state that does not change. It keeps no blocks, and counts no work.

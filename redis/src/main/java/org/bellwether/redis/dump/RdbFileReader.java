@@ -1,9 +1,9 @@
 package org.bellwether.redis.dump;
 
-import java.nio.ByteOrder;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;

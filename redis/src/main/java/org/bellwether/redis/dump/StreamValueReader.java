@@ -1,12 +1,12 @@
 package org.bellwether.redis.dump;
 
-import java.util.ListIterator;
 import static org.bellwether.redis.dump.StreamDumper.ID_BYTES;
 import static org.bellwether.redis.rdb.RdbFormatException.require;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.ListIterator;
 import java.util.function.Consumer;
 import org.bellwether.redis.rdb.Packing;
 import org.bellwether.redis.stream.StreamContent;

@@ -1,9 +1,9 @@
 package org.bellwether.redis.dump;
 
-import java.util.function.LongPredicate;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.TreeDifference;

@@ -8,7 +8,6 @@ import org.bellwether.machine.tree.Work;
 import org.bellwether.redis.collection.Doubles;
 import org.bellwether.redis.hash.HashField;
 import org.bellwether.redis.rdb.Packing;
-import org.bellwether.redis.rdb.RdbFormatException;
 import org.bellwether.redis.rdb.RdbReader;
 import org.bellwether.redis.zset.ScoredMember;
 

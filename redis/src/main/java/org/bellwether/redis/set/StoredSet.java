@@ -16,7 +16,6 @@ import org.bellwether.machine.tree.TreeCursor;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.redis.collection.HashOrder;
 import org.bellwether.redis.command.Invocation;
-import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
 /// The set of one key, as one command sees and changes it. An absent key is a set without members.

@@ -1,11 +1,11 @@
 package org.bellwether.redis.stream;
 
-import java.util.SortedMap;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.bellwether.machine.scope.StoredCollection;

@@ -1,14 +1,14 @@
 package org.bellwether.redis.stream;
 
-import java.util.NavigableSet;
-import java.util.TreeSet;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.tree.TreeDifference;

@@ -1,7 +1,9 @@
 package org.bellwether.redis.dump;
 
-import java.io.IOException;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -18,7 +20,7 @@ public final class RdbFileTarget implements FuzzTarget {
     @Override
     public List<byte[]> examples() throws IOException {
         try (var in = Objects.requireNonNull(RdbFileTarget.class.getResourceAsStream(EXAMPLES))) {
-            return new String(in.readAllBytes(), java.nio.charset.StandardCharsets.US_ASCII).lines()
+            return new String(in.readAllBytes(), US_ASCII).lines()
                     .map(HexFormat.of()::parseHex).toList();
         }
     }

@@ -1,15 +1,16 @@
 package org.bellwether.tests.moving;
 
-import java.util.TreeSet;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Jedis;
@@ -58,8 +59,16 @@ final class Contents {
     static void assertSame(Map<String, String> expected, Map<String, String> found) {
         var names = new TreeSet<>(expected.keySet());
         names.addAll(found.keySet());
-        for (var name : names)
-            assertEquals(expected.get(name), found.get(name), name);
+        for (var name : names) {
+            var original = "" + expected.get(name);
+            var copy = "" + found.get(name);
+            int at = Arrays.mismatch(original.toCharArray(), copy.toCharArray());
+            if (at >= 0) assertEquals(around(original, at), around(copy, at), name);
+        }
+    }
+
+    private static String around(String text, int at) {
+        return text.substring(Math.max(0, at - 100), Math.min(text.length(), at + 200));
     }
 
     /// @param like decides whether exact deadlines and those of fields are read

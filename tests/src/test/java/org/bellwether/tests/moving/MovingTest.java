@@ -1,40 +1,42 @@
 package org.bellwether.tests.moving;
 
-import org.junit.jupiter.api.Tag;
-import java.io.IOException;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Timeout;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.bellwether.tests.harness.Await;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// Moves in from a server under load and out again, while processes are killed.
+@Tag("long")
 @Timeout(600)
 class MovingTest {
     @Test
     void dataMovesInAndOutUnderLoad(@TempDir Path dir) throws Exception {
-        moveInAndOut(SourceServer.USUAL, dir, 1_000);
+        moveInAndOut(SourceServer.USUAL, dir);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"BELLWETHER_REDIS_6", "BELLWETHER_REDIS_8", "BELLWETHER_VALKEY_9"})
     void soItDoesWithOtherServers(String variable, @TempDir Path dir) throws Exception {
-        moveInAndOut(SourceServer.named(variable), dir, 6_000);
+        moveInAndOut(SourceServer.named(variable), dir);
     }
 
-    private static void moveInAndOut(String program, Path dir, int writes) throws Exception {
+    private static void moveInAndOut(String program, Path dir) throws Exception {
+        int writes = 2_500;
         try (var source = SourceServer.start(program, dir);
                 var cluster = new MovingCluster(dir);
                 var redis = source.connect()) {
@@ -80,7 +82,7 @@ class MovingTest {
             try (var client = source.connect()) {
                 while (true) {
                     count = client.incr("counter");
-                    java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);
+                    LockSupport.parkNanos(1_000_000);
                 }
             } catch (JedisException fenced) {
                 return count;

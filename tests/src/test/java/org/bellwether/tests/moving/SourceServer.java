@@ -1,8 +1,8 @@
 package org.bellwether.tests.moving;
 
-import java.io.IOException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,8 +1,8 @@
 package org.bellwether.server.resp.commands;
 
-import org.bellwether.api.Limits;
 import java.util.List;
 import java.util.stream.Stream;
+import org.bellwether.api.Limits;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.server.resp.cluster.ClusterCommands;
 import org.bellwether.server.resp.cluster.LeadershipCommands;

@@ -1,7 +1,5 @@
 package org.bellwether.server.resp.commands;
 
-import java.io.OutputStream;
-import java.io.IOException;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
 import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
@@ -9,6 +7,8 @@ import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
