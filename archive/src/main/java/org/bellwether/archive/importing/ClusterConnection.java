@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.bellwether.archive.resp.Endpoint;
@@ -71,8 +72,12 @@ final class ClusterConnection implements AutoCloseable {
         } catch (UncheckedIOException refused) {
             throw ImportException
                     .refused(
-                            "the cluster refuses " + what + ": " + refused.getCause().getMessage());
+                            "the cluster refuses " + what + ": " + reasonIn(refused));
         }
+    }
+
+    private static String reasonIn(UncheckedIOException refused) {
+        return String.valueOf(Objects.requireNonNull(refused.getCause()).getMessage());
     }
 
     Endpoint endpoint() {
@@ -108,7 +113,7 @@ final class ClusterConnection implements AutoCloseable {
             var note = note();
             if (note.equals(next)) return null;
             requireNote(expected, note);
-            return refused.getCause().getMessage();
+            return reasonIn(refused);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,7 @@ final class ImportWriter {
     private final Deque<Unit> queue = new ArrayDeque<>();
     private long queuedBytes;
     private long added;
-    private volatile long written;
+    private final AtomicLong written = new AtomicLong();
 
     /// Commands that become visible together, unless they are too large for one write.
     ///
@@ -102,6 +103,7 @@ final class ImportWriter {
         added++;
     }
 
+    @SuppressWarnings("WaitNotInLoop") // The callers check their conditions again.
     private void waitFor(long millis) {
         tasks.check();
         try {
@@ -118,7 +120,7 @@ final class ImportWriter {
         synchronized (this) {
             wanted = added;
         }
-        tasks.await(() -> written >= wanted);
+        tasks.await(() -> written.get() >= wanted);
     }
 
     /// Ends the import after all that was added. Keys then expire again, and clients can write.
@@ -143,7 +145,7 @@ final class ImportWriter {
             return;
         }
         write(batch);
-        written += batch.size();
+        written.addAndGet(batch.size());
     }
 
     private synchronized List<Unit> take() {

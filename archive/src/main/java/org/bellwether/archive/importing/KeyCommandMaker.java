@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.redis.dump.RdbFileReader;
-import org.bellwether.redis.dump.RdbFileReader.Key;
+import org.bellwether.redis.dump.RdbFileReader.RdbKey;
 import org.bellwether.redis.dump.ValuePart;
 import org.bellwether.redis.toolkit.GrowingCommand;
 import org.bellwether.redis.toolkit.Words;
@@ -23,7 +23,7 @@ final class KeyCommandMaker implements RdbFileReader.Visitor {
     private final boolean replaces;
     private int database;
     private int streamDatabase;
-    private Key key = new Key(0, Bytes.EMPTY, Key.NEVER);
+    private RdbKey key = new RdbKey(0, Bytes.EMPTY, RdbKey.NEVER);
     /// Strings without a deadline, of several keys.
     private final GrowingCommand strings = new GrowingCommand(this::send, "MSET");
     /// The command that takes further parts of the current key, or null.
@@ -42,7 +42,7 @@ final class KeyCommandMaker implements RdbFileReader.Visitor {
     }
 
     @Override
-    public Consumer<ValuePart> onKey(Key next) {
+    public Consumer<ValuePart> onKey(RdbKey next) {
         if (next.database() != database) flush();
         database = (int) next.database();
         key = next;
@@ -54,10 +54,12 @@ final class KeyCommandMaker implements RdbFileReader.Visitor {
     private void add(ValuePart part) {
         var name = key.name();
         if (part instanceof ValuePart.WholeString(var bytes)) {
-            if (key.expiresMillis() == Key.NEVER)
-                strings.add(name.array(), bytes);
+            if (key.expiresMillis() != RdbKey.NEVER)
+                set(Words.of("SET", name, bytes, "PXAT", Math.max(1, key.expiresMillis())));
+            else if (bytes.length > ImportedCommand.PART_BYTES)
+                set(Words.of("SET", name, bytes));
             else
-                send(Words.of("SET", name, bytes, "PXAT", Math.max(1, key.expiresMillis())));
+                strings.add(name.array(), bytes);
             return;
         }
         if (replaces && !isStarted) send(Words.of("DEL", name));
@@ -127,9 +129,9 @@ final class KeyCommandMaker implements RdbFileReader.Visitor {
     }
 
     @Override
-    public void onKeyEnd(Key ended, @Nullable String whyUnfit) {
+    public void onKeyEnd(RdbKey ended, @Nullable String whyUnfit) {
         endGrowing();
-        if (isStarted && ended.expiresMillis() != Key.NEVER)
+        if (isStarted && ended.expiresMillis() != RdbKey.NEVER)
             send(Words.of("PEXPIREAT", ended.name(), ended.expiresMillis()));
         keys.increment();
     }
@@ -153,6 +155,10 @@ final class KeyCommandMaker implements RdbFileReader.Visitor {
     /// Passes on the commands that are left.
     void flush() {
         strings.flush();
+    }
+
+    private void set(List<byte[]> words) {
+        ImportedCommand.inParts(words).forEach(this::send);
     }
 
     private void send(List<byte[]> words) {

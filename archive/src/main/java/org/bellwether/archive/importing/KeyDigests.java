@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.redis.dump.RdbFileReader;
-import org.bellwether.redis.dump.RdbFileReader.Key;
+import org.bellwether.redis.dump.RdbFileReader.RdbKey;
 import org.bellwether.redis.dump.ValuePart;
 import org.bellwether.redis.stream.StreamId;
 import org.bellwether.redis.stream.StreamSource;
@@ -43,7 +43,7 @@ final class KeyDigests implements RdbFileReader.Visitor {
     }
 
     @Override
-    public Consumer<ValuePart> onKey(Key key) {
+    public Consumer<ValuePart> onKey(RdbKey key) {
         sum = 0;
         listItems = 0;
         hasLiveParts = false;
@@ -104,7 +104,7 @@ final class KeyDigests implements RdbFileReader.Visitor {
     }
 
     @Override
-    public void onKeyEnd(Key key, @Nullable String whyUnfit) {
+    public void onKeyEnd(RdbKey key, @Nullable String whyUnfit) {
         if ((hasLiveParts || whyUnfit != null) && key.expiresMillis() > nowMillis)
             byKey.put(key.name(), new Digest(sum, key.expiresMillis(), hasGroups));
     }

@@ -7,7 +7,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.archive.resp.ServerError;
 import org.bellwether.redis.dump.RdbFileReader;
-import org.bellwether.redis.dump.RdbFileReader.Key;
+import org.bellwether.redis.dump.RdbFileReader.RdbKey;
 
 /// Reads keys of a server with `DUMP`, each at constant memory.
 final class KeyDumps {
@@ -40,7 +40,7 @@ final class KeyDumps {
             try {
                 long length = server.in().beginString();
                 if (length >= 0)
-                    readValue(new Key(database, name, millis < 0 ? Key.NEVER : base + millis),
+                    readValue(new RdbKey(database, name, millis < 0 ? RdbKey.NEVER : base + millis),
                             length,
                             visitor);
             } catch (ServerError error) {
@@ -67,7 +67,8 @@ final class KeyDumps {
                 + RespSocket.number(time.get(1)) / MICROS_PER_MILLI;
     }
 
-    private void readValue(Key key, long length, RdbFileReader.Visitor visitor) throws IOException {
+    private void readValue(RdbKey key, long length, RdbFileReader.Visitor visitor)
+            throws IOException {
         try {
             RdbFileReader.readPayload(server.in().asSource(), length, version.payloadVersion(), key,
                     visitor);

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
-import org.bellwether.redis.dump.RdbFileReader.Key;
+import org.bellwether.redis.dump.RdbFileReader.RdbKey;
 import org.bellwether.redis.dump.RdbFileReader.Visitor;
 import org.bellwether.redis.dump.ValuePart;
 import org.bellwether.redis.glob.Glob;
@@ -56,7 +56,7 @@ final class KeyRules {
             private @Nullable String why;
 
             @Override
-            public Consumer<ValuePart> onKey(Key key) {
+            public Consumer<ValuePart> onKey(RdbKey key) {
                 isExcluded = excludes(key.name());
                 why = whyUnfit(key);
                 var parts = isExcluded || why != null ? null : next.onKey(key);
@@ -68,7 +68,7 @@ final class KeyRules {
             }
 
             @Override
-            public void onKeyEnd(Key key, @Nullable String whyUnfit) {
+            public void onKeyEnd(RdbKey key, @Nullable String whyUnfit) {
                 var reason = why == null ? whyUnfit : why;
                 if (isExcluded) {
                     excludedKeys.increment();
@@ -92,7 +92,7 @@ final class KeyRules {
         };
     }
 
-    private static @Nullable String whyUnfit(Key key) {
+    private static @Nullable String whyUnfit(RdbKey key) {
         if (key.database() < 0 || key.database() >= Limits.DATABASES)
             return "the last database is " + (Limits.DATABASES - 1);
         int bytesMax = Limits.DEFAULT.keyBytesMax();

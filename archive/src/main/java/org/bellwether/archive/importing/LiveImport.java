@@ -81,7 +81,7 @@ public final class LiveImport implements AutoCloseable {
         while (!isLoaded()) {
             long keys = run.copiedKeys.sum() - before;
             run.reporter.progress(
-                    progress.describe("copying", keys, keys / Math.max(1.0, keysAtStart)));
+                    progress.describe("copying", keys, (double) keys / Math.max(1, keysAtStart)));
             run.tasks.sleep(REPORT);
         }
         if (run.copiedKeys.sum() == 0) return;

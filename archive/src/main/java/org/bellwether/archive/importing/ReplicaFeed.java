@@ -81,6 +81,7 @@ final class ReplicaFeed implements ShardFeed {
         }
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes.
     private void receive(RespSocket source, String[] reply) throws IOException {
         try (source) {
             var target = reply[0].equals("CONTINUE") ? resume(reply) : copyAll(source, reply);

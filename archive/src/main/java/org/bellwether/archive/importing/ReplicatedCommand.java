@@ -80,6 +80,7 @@ final class ReplicatedCommand {
         }
         var keys = rules.excludesAny() ? keys() : List.<Bytes>of();
         if (keys.stream().anyMatch(rules::excludes)) return withoutExcluded(keys, rules);
+        if (name.equals("set")) return ImportedCommand.inParts(words);
         if (name.equals("xclaim") && !source.isAtLeast7()) return ofOldClaim();
         return name.equals("xadd") || name.equals("xtrim") ? ofStream() : List.of(words);
     }

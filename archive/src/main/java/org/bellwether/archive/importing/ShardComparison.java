@@ -11,7 +11,7 @@ import org.bellwether.archive.importing.RedisSource.Shard;
 import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.archive.resp.SnapshotRequest;
 import org.bellwether.redis.dump.RdbFileReader;
-import org.bellwether.redis.dump.RdbFileReader.Key;
+import org.bellwether.redis.dump.RdbFileReader.RdbKey;
 import org.bellwether.redis.dump.RdbFormat;
 import org.bellwether.redis.dump.ValuePart;
 import org.jspecify.annotations.Nullable;
@@ -118,7 +118,7 @@ final class ShardComparison implements AutoCloseable {
         long error = Math.abs(original.expiresMillis() - copy.expiresMillis());
         if (shard.version().isAtLeast7() || error <= DEADLINE_SLACK_MILLIS)
             return error == 0 || !shard.version().isAtLeast7();
-        if (original.expiresMillis() != Key.NEVER && copy.expiresMillis() != Key.NEVER) {
+        if (original.expiresMillis() != RdbKey.NEVER && copy.expiresMillis() != RdbKey.NEVER) {
             run.writer.add(ImportedCommand.of(key.database(), "PEXPIREAT", key.key(),
                     original.expiresMillis()));
         }
@@ -133,7 +133,7 @@ final class ShardComparison implements AutoCloseable {
         var checked = run.rules.checking(copy);
         new KeyDumps(source, shard.version()).read(database, keys, new RdbFileReader.Visitor() {
             @Override
-            public Consumer<ValuePart> onKey(Key key) {
+            public Consumer<ValuePart> onKey(RdbKey key) {
                 absent.remove(key.name());
                 return checked.onKey(key).andThen(part -> {
                     if (part instanceof ValuePart.GroupStart)
@@ -142,7 +142,7 @@ final class ShardComparison implements AutoCloseable {
             }
 
             @Override
-            public void onKeyEnd(Key key, @Nullable String whyUnfit) {
+            public void onKeyEnd(RdbKey key, @Nullable String whyUnfit) {
                 checked.onKeyEnd(key, whyUnfit);
             }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.bellwether.archive.importing.RedisSource.Shard;
 import org.bellwether.archive.resp.RespInput;
@@ -72,7 +73,8 @@ final class StreamApplier {
                 throw ImportException.unavailable("cannot follow " + shard, failed);
         } catch (UncheckedIOException failed) {
             if (!commands.isClosed())
-                throw ImportException.unavailable("cannot copy " + shard, failed.getCause());
+                throw ImportException.unavailable("cannot copy " + shard,
+                        Objects.requireNonNull(failed.getCause()));
         } catch (RdbFormatException damaged) {
             throw ImportException.refused("the snapshot of " + shard + ", " + damaged.getMessage());
         }

@@ -2,7 +2,7 @@ package org.bellwether.archive.resp;
 
 import java.util.function.Consumer;
 import org.bellwether.redis.dump.RdbFileReader;
-import org.bellwether.redis.dump.RdbFileReader.Key;
+import org.bellwether.redis.dump.RdbFileReader.RdbKey;
 import org.bellwether.redis.dump.RdbFileWriter;
 import org.bellwether.redis.dump.ValuePart;
 import org.jspecify.annotations.Nullable;
@@ -15,13 +15,13 @@ public final class KeyCounter implements RdbFileReader.Visitor {
     public long hashesWithoutDates;
 
     @Override
-    public Consumer<ValuePart> onKey(Key key) {
+    public Consumer<ValuePart> onKey(RdbKey key) {
         return _ -> {
         };
     }
 
     @Override
-    public void onKeyEnd(Key key, @Nullable String whyUnfit) {
+    public void onKeyEnd(RdbKey key, @Nullable String whyUnfit) {
         keys++;
     }
 

@@ -1,11 +1,11 @@
 package org.bellwether.bench.run;
 
-import java.util.List;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.stream.DoubleStream;
 import org.bellwether.server.config.StartException;
 
@@ -31,6 +31,7 @@ public final class BenchRun {
                     case REDIS -> new RedisComparison(options, launcher).measure(page);
                     case HTTP -> new HttpComparison(options, launcher).measure(page);
                     case SIZE -> SizeBench.measure(options, launcher, page);
+                    case IMPORT -> ImportBench.measure(options, launcher, page);
                     case DISTANCE -> DistanceBench.measure(options, launcher, page);
                     case FAILOVER -> FailoverBench.measure(options, launcher, page);
                     case START -> measureStart(options, launcher, page);

@@ -1,12 +1,12 @@
 package org.bellwether.bench.run;
 
-import java.util.List;
-import java.util.ArrayList;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// Starts three servers of each system that Bellwether is compared with.
 final class Peers {
@@ -34,6 +34,15 @@ final class Peers {
     ServerGroup redis(String name, String program, String sync) {
         return primaryWithReplicas(name, List.of(program, "--save", "", "--appendonly", "yes",
                 "--appendfsync", sync, "--repl-diskless-sync-delay", "0"));
+    }
+
+    /// One Redis that keeps its data only in memory.
+    ServerGroup loneRedis(String name) {
+        int port = launcher.newPorts();
+        var server = launcher.start("redis-server", "--save", "", "--repl-diskless-sync-delay", "0",
+                "--port", port, "--bind", HOST, "--dir", launcher.newFolder());
+        BenchCluster.await(name, START_MAX, () -> RedisLine.answers(port, "PING").startsWith("+"));
+        return new ServerGroup(name, port, List.of(server.process()), List.of(), false);
     }
 
     ServerGroup kvrocks(String name) {

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 /// @param home    the checkout that is measured
 /// @param against another checkout, whose nodes take turns too
 /// @param turn    for how long one system gets one load
-/// @param keys    in the part with much data
+/// @param keys    in the parts with much data
 /// @param dir     for the data of all servers, on the disk to be measured
 /// @param out     gets the page and the charts
 record RunOptions(Path home, @Nullable Path against, Set<Part> parts, int rounds, Duration turn,
         int keys, Path dir, Path out) {
     static final String USAGE = """
-            bench/run [--against CHECKOUT] [--only redis,http,size,distance,failover,start]
+            bench/run [--against CHECKOUT] [--only redis,http,size,import,distance,failover,start]
                       [--rounds 3] [--seconds 2] [--keys 10000000] [--dir DIR] [--out DIR]
 
             Builds this checkout and measures it beside the peers on the PATH, in about half an hour. A whole
@@ -31,7 +31,7 @@ record RunOptions(Path home, @Nullable Path against, Set<Part> parts, int rounds
             wrk, and node with npm for BullMQ.""";
 
     enum Part {
-        START, DISTANCE, FAILOVER, HTTP, REDIS, SIZE
+        START, DISTANCE, FAILOVER, HTTP, REDIS, SIZE, IMPORT
     }
 
     /// @throws IllegalArgumentException with a message for the user

@@ -39,22 +39,22 @@ public final class RdbFileReader {
     private final Visitor visitor;
     private int version;
     private long database;
-    private long expiresMillis = Key.NEVER;
-    private @Nullable Key key;
+    private long expiresMillis = RdbKey.NEVER;
+    private @Nullable RdbKey key;
     private long skippedBytes;
 
     /// @param expiresMillis a date, or [#NEVER]
-    public record Key(long database, Bytes name, long expiresMillis) {
+    public record RdbKey(long database, Bytes name, long expiresMillis) {
         public static final long NEVER = Long.MAX_VALUE;
     }
 
     /// Receives the contents of a file.
     public interface Visitor {
         /// Returns the receiver of the key's value. [#onKeyEnd] follows its last part.
-        Consumer<ValuePart> onKey(Key key);
+        Consumer<ValuePart> onKey(RdbKey key);
 
         /// @param whyUnfit why the parts were incomplete; null if they were whole
-        void onKeyEnd(Key key, @Nullable String whyUnfit);
+        void onKeyEnd(RdbKey key, @Nullable String whyUnfit);
 
         void onFunctions(byte[] code);
 
@@ -80,7 +80,7 @@ public final class RdbFileReader {
     /// Reads the payload of `DUMP` for a key, as if a file had that key.
     ///
     /// @param version a version of the server's format
-    public static void readPayload(RdbSource source, long length, int version, Key key,
+    public static void readPayload(RdbSource source, long length, int version, RdbKey key,
             Visitor visitor) {
         var reader = new RdbFileReader(source, length, visitor);
         reader.version = version;
@@ -164,10 +164,10 @@ public final class RdbFileReader {
     }
 
     private void readKey(int type) {
-        readValue(new Key(database, Bytes.wrap(in.readString()), expiresMillis), type);
+        readValue(new RdbKey(database, Bytes.wrap(in.readString()), expiresMillis), type);
     }
 
-    private void readValue(Key found, int type) {
+    private void readValue(RdbKey found, int type) {
         key = found;
         var parts = visitor.onKey(found);
         String whyUnfit = null;
@@ -180,6 +180,6 @@ public final class RdbFileReader {
         visitor.onKeyEnd(found, whyUnfit);
         key = null;
         skippedBytes = 0;
-        expiresMillis = Key.NEVER;
+        expiresMillis = RdbKey.NEVER;
     }
 }

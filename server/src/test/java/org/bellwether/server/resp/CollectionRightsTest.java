@@ -51,7 +51,7 @@ class CollectionRightsTest extends FakeNodeFixture {
                     zunionstore W 2 R R,
                     xack W g 1, xadd W * f v, xautoclaim B g c 0 0, xclaim B g c 0 1, xdel W 1,
                     xdelex W ids 1 1, xackdel W g ids 1 1, xnack W g fail ids 1 1, xcfgset W,
-                    xidmprecord W p i 1,
+                    xidmprecord W p i 1, xrestore W message p i 1,
                     xgroup create W g $, xgroup createconsumer W g c, xgroup delconsumer W g c,
                     xgroup destroy W g, xgroup setid W g $, xinfo consumers R g, xinfo groups R,
                     xinfo stream R, xlen R, xpending R g, xrange R - +, xread count 1 streams R R 0 0,

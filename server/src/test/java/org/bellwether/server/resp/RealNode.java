@@ -15,6 +15,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.StoreFutures;
+import org.bellwether.archive.exporting.Exports;
 import org.bellwether.disk.FolderDisk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
@@ -87,6 +88,7 @@ public final class RealNode implements AutoCloseable {
         node.runPrograms(scripts);
         var backend = new RespBackend(
                 new RespNode(node.store(), node.store(), node.store(), eventLoop), scripts);
+        backend.node().setExports(new Exports(loop, node.store()::watchTables));
         server = new RespServer(
                 backend,
                 "test",

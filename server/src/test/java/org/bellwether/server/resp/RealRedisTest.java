@@ -38,11 +38,11 @@ import org.junit.jupiter.api.io.TempDir;
 class RealRedisTest {
     /// Commands that are newer than Redis 7.0, the version of Debian 12, or from other programs.
     private static final Set<String> NOT_IN_REDIS_7_0 = Set.of("client|no-touch",
-            "client|reads", "client|setinfo", "delex", "delifeq", "waitaof", "sentinel", "hexpire",
+            "client|reads", "client|setinfo", "delex", "delifeq", "waitaof", "hexpire",
             "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hpersist", "hpexpire", "hpexpireat",
             "hpexpiretime", "hpttl", "hsetex", "httl", "cluster|myshardid", "digest", "increx",
             "msetex",
-            "xackdel", "xcfgset", "xdelex", "xidmprecord", "xnack");
+            "xackdel", "xcfgset", "xdelex", "xidmprecord", "xnack", "xrestore");
     /// Scripts can call them since Redis 7.2.
     private static final String NOT_IN_SCRIPTS_OF_7_0 = "bl(pop|move)|brpop(lpush)?|bzpopm(in|ax)|wait";
     /// Redis explains the flags of their keys in prose, which clients do not use.
@@ -77,7 +77,7 @@ class RealRedisTest {
             var name = command.name();
             // With one shard, a sharded channel needs no slot.
             if (NOT_IN_REDIS_7_0.contains(name)
-                    || name.matches("sentinel\\|.*|s(publish|subscribe|unsubscribe)"))
+                    || name.matches("(sentinel|import)(\\|.*)?|s(publish|subscribe|unsubscribe)"))
                 continue;
             var theirs = withOurSubcommands(say("COMMAND", "INFO", name), command);
             var ours = withOurSubcommands(CommandCommandTest.read(true, "COMMAND INFO " + name),

@@ -159,6 +159,18 @@ class ArchitectureTest {
                             "node.config", "node.loop", "transport", "machine", "machine.keyspace",
                             "machine.tree", "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
+            module("archive.resp")
+                    .uses("redis.dump", "redis.rdb", "redis.toolkit", "machine.number", "api")
+                    .outside(JDK, JDK_SECURITY),
+            module("archive.importing")
+                    .uses("archive.resp", "redis", "redis.command", "redis.dump", "redis.glob",
+                            "redis.hash", "redis.key", "redis.rdb",
+                            "redis.stream", "redis.toolkit", "redis.zset", "machine.number", "api")
+                    .outside(JDK, HASH4J),
+            module("archive.exporting")
+                    .uses("archive.resp", "redis.dump", "redis.toolkit", "node", "machine.keyspace",
+                            "storage", "api")
+                    .outside(JDK, SLF4J),
             // A front end uses only the api.
             module("server.connections").uses("request", "api").outside(JDK, "com.sun.management",
                     "jdk.net",
@@ -191,13 +203,15 @@ class ArchitectureTest {
             respPart("server.resp.rights").uses("server.resp.statistics", "server.resp.pubsub",
                     "server.security"),
             respPart("server.resp.connection")
-                    .uses("server.resp.nodes", "server.resp.statistics", "redis", "redis.stream")
+                    .uses("server.resp.nodes", "server.resp.statistics", "redis", "redis.stream",
+                            "redis.dump", "archive.exporting")
                     .uses("server.resp.rights", "server.resp.pubsub", "server.resp.protocol",
                             "server.connections", "server.security")
                     .outside(SLF4J, NETTY),
             respPart("server.resp.table").uses("server.resp.connection", "server.resp.rights",
                     "redis"),
-            respPart("server.resp.cluster").uses("server.resp.table", "server.resp.connection",
+            respPart("server.resp.cluster").uses("redis.key", "server.resp.table",
+                    "server.resp.connection",
                     "server.resp.rights", "server.resp.pubsub", "server.resp.protocol"),
             respPart("server.resp.scripts").uses("server.resp.statistics")
                     .uses("server.resp.table", "server.resp.connection", "server.resp.rights",
@@ -209,7 +223,7 @@ class ArchitectureTest {
                     .uses("server.resp.scripts", "server.resp.cluster", "server.resp.table",
                             "server.resp.connection", "server.resp.rights", "server.resp.pubsub",
                             "server.resp.protocol", "server.connections", "server.security",
-                            "redis.key", "request")
+                            "redis.key", "redis.dump", "archive.exporting", "request")
                     .outside(NETTY),
             respPart("server.resp").uses("server.resp.nodes")
                     .uses("server.resp.commands", "server.resp.scripts", "server.resp.cluster",
@@ -241,7 +255,7 @@ class ArchitectureTest {
                             "node.log", "node.config", "transport", "machine", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("server")
+            module("server").uses("archive.exporting")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",
                             "server.transport", "server.metrics",
                             "server.loop", "server.resp", "server.resp.connection", "server.http",
@@ -283,7 +297,12 @@ class ArchitectureTest {
             commands("cli.security").uses("cli.serve", "server.folder", "server.tls",
                     "server.security", "disk"),
             commands("cli.backup").uses("server.offline", "server.folder", "server.config"),
-            cliPart("cli").uses("cli.backup", "cli.security", "cli.membership", "cli.monitoring",
+            commands("cli.moving")
+                    .uses("archive.importing", "archive.resp", "redis.dump", "redis.rdb",
+                            "server.folder", "server.tls")
+                    .outside(JDK_SECURITY),
+            cliPart("cli").uses("cli.moving", "cli.backup", "cli.security", "cli.membership",
+                    "cli.monitoring",
                     "cli.keys", "cli.serve", "cli.dev", "cli.options", "simulation", "server",
                     "server.config"));
 

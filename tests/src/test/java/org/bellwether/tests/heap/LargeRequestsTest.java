@@ -1,14 +1,11 @@
 package org.bellwether.tests.heap;
 
-import org.bellwether.api.Limits;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,8 +16,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.bellwether.api.Limits;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.resp.commands.AllCommands;
@@ -40,7 +40,7 @@ class LargeRequestsTest {
     private static final long SEED = Long.getLong("bellwether.fuzz.seed", 1);
     /// These name other machines, move the leadership or lock clients out, which is their purpose.
     private static final Set<String> NOT_SENT = Set.of("replicaof", "slaveof", "failover",
-            "sentinel|failover", "acl|setuser");
+            "sentinel|failover", "acl|setuser", "sync", "psync", "replconf", "import|apply");
 
     private final Random random = new Random(SEED);
     private final List<SmallNode> nodes = new ArrayList<>();

@@ -131,6 +131,7 @@ final class RequestForms {
             xnack: <stream> group SILENT/FAIL/FATAL IDS # { <id> }
             xcfgset: <stream> IDMP-DURATION 10
             xidmprecord: <stream> producer message 1-1
+            xrestore: <stream> PENDING group { <id> 1 1 }
             xclaim: <stream> group <value> 0 { <id> } [ FORCE ]
             xautoclaim: <stream> group <value> 0 0 COUNT <count>
             xpending: <stream> group [ - + <count> ]

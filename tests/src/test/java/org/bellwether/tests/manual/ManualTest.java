@@ -31,7 +31,7 @@ class ManualTest {
             "docs/backup-and-repair.md"};
     private static final String SECURITY = "docs/security.md";
     /// Each has a test of its own, with a secure cluster.
-    private static final Set<String> GUIDES = Set.of("docs/coming-from-redis.md",
+    private static final Set<String> GUIDES = Set.of("docs/moving.md",
             "docs/one-address.md", "docs/job-queues.md");
     private static final Pattern STATUS = Pattern.compile("^curl -i .* # (\\d{3})\\b.*");
 

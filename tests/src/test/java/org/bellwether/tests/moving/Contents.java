@@ -94,6 +94,15 @@ final class Contents {
         return all;
     }
 
+    /// Returns the values of the selected database, without the deadlines of keys.
+    static Map<String, String> valuesOf(Jedis server, Jedis like) {
+        boolean hasFieldDates = knows(like, "hpexpiretime");
+        var values = new TreeMap<String, String>();
+        for (var key : list(server, "KEYS", "*"))
+            values.put("" + key, "" + valueOf(server, key, hasFieldDates));
+        return values;
+    }
+
     private static Object valueOf(Jedis server, Object key, boolean hasFieldDates) {
         return switch ("" + say(server, "TYPE", key)) {
             case "string" -> stringOf(server, key);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.bellwether.tests.harness.Await;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 
@@ -42,10 +44,27 @@ class MovingTest {
                 var redis = source.connect()) {
             var load = new RandomWrites();
             load.write(redis, 2 * writes);
+            restoreEachKey(redis, cluster);
             followThroughFailures(source, cluster, load, writes);
             finishWhileAClientCounts(source, cluster);
             followBack(source, cluster, load, writes);
             exportAndImport(program, source, cluster);
+        }
+    }
+
+    private static void restoreEachKey(Jedis redis, MovingCluster cluster) {
+        try (var node = cluster.connect()) {
+            for (var key : Contents.list(redis, "KEYS", "*"))
+                Contents.say(node, "RESTORE", key, 0,
+                        Objects.requireNonNull(Contents.say(redis, "DUMP", key)));
+            Contents.assertSame(Contents.valuesOf(redis, redis), Contents.valuesOf(node, redis));
+            node.flushAll();
+            if (!Contents.knows(redis, "function")) return;
+            redis.functionLoadReplace(
+                    "#!lua name=two\nredis.register_function('two', function() return 2 end)");
+            node.functionRestore(redis.functionDump());
+            assertEquals(2L, Contents.say(node, "FCALL", "two", 0));
+            node.functionFlush();
         }
     }
 

@@ -78,7 +78,7 @@ class OtherSourcesTest {
                 var redis = source.connect();
                 var node = cluster.connect()) {
             var importer = cluster.follow(source.url(), "--flush");
-            redis.psetex("session", 1_500, "1");
+            Contents.say(redis, "PSETEX", "session", 1_500, "1");
             redis.waitReplicas(1, Await.TIMEOUT_MILLIS);
             importer.signal("KILL");
             redis.pexpire("session", 600_000);
@@ -105,7 +105,7 @@ class OtherSourcesTest {
             Contents.say(a, "CLUSTER", "ADDSLOTSRANGE", 0, 8_191);
             Contents.say(b, "CLUSTER", "ADDSLOTSRANGE", 8_192, 16_383);
             Contents.say(a, "CLUSTER", "MEET", "127.0.0.1", other.port,
-                    b.configGet("cluster-port").get("cluster-port"));
+                    Contents.list(b, "CONFIG", "GET", "cluster-port").get(1));
             Await.until("the cluster",
                     () -> (a.clusterInfo() + b.clusterInfo()).split("state:ok", -1).length == 3);
             IntStream.range(0, 500)
@@ -162,7 +162,11 @@ class OtherSourcesTest {
                     return asked.sentinelGetMasterAddrByName("main").contains("" + replica.port);
                 });
                 master.close();
-                second.incr("n");
+                // The Sentinel has closed the earlier connections.
+                try (var promoted = replica.connect()) {
+                    promoted.auth("p@ss");
+                    promoted.incr("n");
+                }
                 Await.until(importer::text, () -> "2".equals(node.get("n")));
 
                 assertFalse(cluster.run(0, "import", "status").contains("ss@"));

@@ -3,6 +3,7 @@ package org.bellwether.tests.moving;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bellwether.tests.harness.Await;
@@ -37,7 +38,7 @@ final class RandomWrites {
     private final List<String> forms = List.of(FORMS.split("[|\n]", -1));
     private final SplittableRandom random;
     private volatile boolean isRunning;
-    private volatile long count;
+    private final AtomicLong count = new AtomicLong();
     private CompletableFuture<Void> thread = CompletableFuture.completedFuture(null);
 
     RandomWrites() {
@@ -59,8 +60,8 @@ final class RandomWrites {
     }
 
     void awaitMore(int writes) {
-        long wanted = count + writes;
-        Await.until("more writes", () -> count >= wanted || thread.isDone());
+        long wanted = count.get() + writes;
+        Await.until("more writes", () -> count.get() >= wanted || thread.isDone());
     }
 
     /// Returns when nothing is about to expire any more.
@@ -85,7 +86,7 @@ final class RandomWrites {
         }
         var words = forms.get(random.nextInt(forms.size())).split(" ", -1);
         Contents.tryTo(server, Stream.of(words).map(this::filled).toArray());
-        count++;
+        count.incrementAndGet();
     }
 
     private String filled(String word) {
@@ -105,7 +106,7 @@ final class RandomWrites {
                 Contents.tryTo(server, "EXPIRE", "session" + i, 10_000);
         }
         // No other time to live is longer than this one.
-        server.psetex("last", 30, "");
+        Contents.say(server, "PSETEX", "last", 30, "");
         Await.until("the end of the last brief key", () -> !server.exists("last"));
     }
 }

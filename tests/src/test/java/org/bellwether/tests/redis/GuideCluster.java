@@ -63,12 +63,17 @@ final class GuideCluster implements AutoCloseable {
         return process;
     }
 
+    /// Starts a `bell` command on the machine of a node.
+    BellProcess startOnNode(int node, String line) {
+        return machines.start(node, line);
+    }
+
     private static String lastWord(String text) {
         return text.replaceAll("(?s).* ", "");
     }
 
     /// Types a command that must succeed on the machine of a node, and returns its output.
-    private String type(int node, String command) {
+    String type(int node, String command) {
         try {
             return machines.shell(node,
                     "cd '%s'; bell() { %s \"$@\" --timeout 60s; }; %s".formatted(dir,
