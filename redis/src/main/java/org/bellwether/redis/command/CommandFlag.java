@@ -34,6 +34,8 @@ public enum CommandFlag {
     NO_MANDATORY_KEYS,
     /// Does not run while a replica loads data in the background.
     NO_ASYNC_LOADING,
+    /// Transactions cannot contain it.
+    NO_MULTI,
     /// The positions of its keys depend on its arguments.
     MOVABLEKEYS,
     /// Runs beside a script.

@@ -44,7 +44,7 @@ class CommandRightsTest extends FakeNodeFixture {
                     function stats, script debug no, script exists x, script help,
                     script kill, script load return(1), client list, cluster myshardid, lastsave,
                     command getkeysandflags get k, memory stats, module help, module list, sunsubscribe,
-                    xgroup help, xinfo help""",
+                    xgroup help, xinfo help, import help""",
             Set.of(Right.READ), """
                     exists k, expiretime k, get k, getex k, getrange k 0 1, memory usage k,
                     mget k k2, object encoding k, object freq k, object idletime k,
@@ -74,7 +74,8 @@ class CommandRightsTest extends FakeNodeFixture {
                     config set timeout 0, failover abort, latency history x, latency latest,
                     latency reset, publish +switch-master m, replicaof x 1, sentinel failover m,
                     slaveof x 1, slowlog get, slowlog len, slowlog reset, script flush,
-                    function delete x, function flush, function restore x""");
+                    function delete x, function flush, function restore x,
+                    import apply x y, import state, psync ? -1, replconf capa eof, sync""");
     /// These need their right for all keys.
     private static final Map<String, Right> ON_ALL_KEYS = Map.of("dbsize", Right.READ, "flushall",
             Right.WRITE, "flushdb", Right.WRITE, "swapdb 0 1", Right.WRITE);

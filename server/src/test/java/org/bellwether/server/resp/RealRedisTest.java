@@ -36,13 +36,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RealRedisTest {
-    /// Commands that are newer than Redis 7.0, the version of Debian 12, or from other programs.
+    /// Commands that are newer than Redis 7.0, the version of Debian 12, or our own.
     private static final Set<String> NOT_IN_REDIS_7_0 = Set.of("client|no-touch",
             "client|reads", "client|setinfo", "delex", "delifeq", "waitaof", "hexpire",
             "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hpersist", "hpexpire", "hpexpireat",
             "hpexpiretime", "hpttl", "hsetex", "httl", "cluster|myshardid", "digest", "increx",
             "msetex",
             "xackdel", "xcfgset", "xdelex", "xidmprecord", "xnack", "xrestore");
+    private static final String OF_OTHER_PROGRAMS = "(sentinel|import)(\\|.*)?";
     /// Scripts can call them since Redis 7.2.
     private static final String NOT_IN_SCRIPTS_OF_7_0 = "bl(pop|move)|brpop(lpush)?|bzpopm(in|ax)|wait";
     /// Redis explains the flags of their keys in prose, which clients do not use.
@@ -77,7 +78,7 @@ class RealRedisTest {
             var name = command.name();
             // With one shard, a sharded channel needs no slot.
             if (NOT_IN_REDIS_7_0.contains(name)
-                    || name.matches("(sentinel|import)(\\|.*)?|s(publish|subscribe|unsubscribe)"))
+                    || name.matches(OF_OTHER_PROGRAMS + "|s(publish|subscribe|unsubscribe)"))
                 continue;
             var theirs = withOurSubcommands(say("COMMAND", "INFO", name), command);
             var ours = withOurSubcommands(CommandCommandTest.read(true, "COMMAND INFO " + name),
@@ -123,9 +124,11 @@ class RealRedisTest {
     void docsOfEveryCommandAgreeOnFacts() throws IOException {
         for (var command : CommandTableTest.everything()) {
             var name = command.name();
-            if (NOT_IN_REDIS_7_0.contains(name) || name.startsWith("sentinel|")) continue;
+            if (NOT_IN_REDIS_7_0.contains(name) || name.matches(OF_OTHER_PROGRAMS)) continue;
             for (var field : List.of("since", "group", "doc_flags", "deprecated_since",
                     "replaced_by")) {
+                // Only Redis hides this command from its help.
+                if (name.equals("replconf") && field.equals("doc_flags")) continue;
                 assertEquals(field(say("COMMAND", "DOCS", name), field),
                         field(CommandCommandTest.read(true, "COMMAND DOCS " + name), field),
                         name + " " + field);

@@ -1,8 +1,11 @@
 package org.bellwether.server.resp.commands;
 
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
+import static org.bellwether.redis.command.CommandFlag.ALLOW_BUSY;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
 import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
+import static org.bellwether.redis.command.CommandFlag.NO_ASYNC_LOADING;
+import static org.bellwether.redis.command.CommandFlag.NO_MULTI;
 import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import io.netty.buffer.Unpooled;
@@ -16,6 +19,7 @@ import java.util.Objects;
 import org.bellwether.api.Setting;
 import org.bellwether.archive.exporting.Export;
 import org.bellwether.archive.exporting.Exports;
+import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.dump.RdbFormat;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
@@ -46,16 +50,19 @@ final class ExportCommands {
     static List<ServedCommand> rows(NodeScripts scripts) {
         var commands = new ExportCommands(scripts);
         return List.of(
-                row("psync", -3).exclusive(request -> commands.sync(request, true))
+                row("psync", -3, ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI)
+                        .exclusive(request -> commands.sync(request, true))
                         .since("2.8.0", "Sends all data, and then the changes, to a replica."),
-                row("replconf", -1).immediate(ExportCommands::configure)
+                row("replconf", -1, ADMIN, NOSCRIPT, LOADING, STALE, ALLOW_BUSY)
+                        .immediate(ExportCommands::configure)
                         .since("3.0.0", "Takes the options and acknowledgements of a replica."),
-                row("sync", 1).exclusive(request -> commands.sync(request, false))
+                row("sync", 1, ADMIN, NOSCRIPT, NO_ASYNC_LOADING, NO_MULTI)
+                        .exclusive(request -> commands.sync(request, false))
                         .since("1.0.0", "Sends all data as an RDB file."));
     }
 
-    private static CommandRow row(String name, int arity) {
-        return SERVER.command(name, arity, ADMIN, NOSCRIPT, LOADING, STALE).needs(Permission.ADMIN)
+    private static CommandRow row(String name, int arity, CommandFlag... flags) {
+        return SERVER.command(name, arity, flags).needs(Permission.ADMIN)
                 .with(ServedCommand.Trait.NOT_IN_TRANSACTION);
     }
 

@@ -21,7 +21,6 @@ import org.bellwether.server.connections.RequestStatistics.Ending;
 import org.bellwether.server.connections.RequestStatistics.Operation;
 import org.bellwether.server.resp.protocol.ReceivedBytes;
 import org.bellwether.server.resp.protocol.RespWriter;
-import org.bellwether.storage.RowReader;
 import org.jspecify.annotations.Nullable;
 
 /// Lets the loops of the sockets answer `GET` (ADR 22). They parse the requests, and write the replies.
@@ -126,9 +125,9 @@ final class GetBatches {
             keys.add(request.arguments().bytes(1));
         var lookup = new Lookup();
         for (int i = 0; i < keys.size(); i++) {
-            if (i % RowReader.PREFETCH_MAX == 0 && keys.size() - i > 1) {
+            if (i % RequestReader.TOGETHER_MAX == 0 && keys.size() - i > 1) {
                 server.store().expect(
-                        keys.subList(i, Math.min(keys.size(), i + RowReader.PREFETCH_MAX)));
+                        keys.subList(i, Math.min(keys.size(), i + RequestReader.TOGETHER_MAX)));
             }
             var read = CommandPlan.inDatabase(session.database(), new Read.Get(keys.get(i)));
             if (!(lookup.atOnce(server.store(), read) instanceof Outcome.Applied applied))

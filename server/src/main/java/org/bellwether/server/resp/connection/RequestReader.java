@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Before a client has logged in, a request is parsed when the one before it is answered: after the right password, larger
 /// requests are possible.
 final class RequestReader {
-    private static final int TOGETHER_MAX = 32;
+    static final int TOGETHER_MAX = 32;
 
     private final ServerState server;
     private final RespConnection connection;

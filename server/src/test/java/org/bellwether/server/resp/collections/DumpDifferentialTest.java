@@ -265,7 +265,8 @@ class DumpDifferentialTest extends CollectionDifferential {
             case "+zset" -> client.say("ZRANGE k 0 -1 WITHSCORES");
             case "+stream" -> client.say("XINFO STREAM k FULL COUNT 0").toString()
                     .replaceFirst(TREE_SHAPE, "")
-                    .replaceAll("active-time, -?[0-9]+, |lag, \\w+, ", "");
+                    .replaceAll("(active-time|lag|idmp-\\w+|[pi]ids-\\w+|nacked-count), -?\\w+, ",
+                            "");
             default -> throw new AssertionError("the key is absent");
         };
     }
