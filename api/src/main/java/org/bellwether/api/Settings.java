@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The settings of a cluster. They are in its tables, so all nodes and all backups have them.
 ///
@@ -56,6 +57,13 @@ public record Settings(SortedMap<String, String> values) {
     /// Whether there is a note [#IMPORT].
     public boolean isImporting() {
         return !values.isEmpty() && values.containsKey(IMPORT_NOTE);
+    }
+
+    /// Whether both are equal but for their notes, and both import or neither does.
+    public boolean actsLike(Settings other) {
+        if (equals(other)) return true;
+        return isImporting() == other.isImporting()
+                && Stream.of(Setting.values()).allMatch(each -> get(each).equals(other.get(each)));
     }
 
     /// Returns these settings after a change.

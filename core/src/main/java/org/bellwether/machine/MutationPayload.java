@@ -3,9 +3,12 @@ package org.bellwether.machine;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Settings;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.machine.keyspace.EntryPieces;
+import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.PieceReader;
@@ -42,6 +45,13 @@ public sealed interface MutationPayload {
         var out = write(stamp, new FieldWriter(bytes).i32(WHOLE));
         mutations.forEach(out::raw);
         return out.toBytes();
+    }
+
+    /// Returns the payload of an entry that only replaces the settings.
+    static byte[] configuring(Stamp stamp, Settings settings) {
+        var journal = new Journal(NoteEdit.CHARS_MAX);
+        journal.add(new Mutation.Configure(settings));
+        return whole(stamp, journal.pieces());
     }
 
     static byte[] piece(int number, byte[] content) {

@@ -128,7 +128,7 @@ public final class OpenEntry {
     /// @param bytes    how much to free
     public void evict(Deque<StoredKey> chosen, Settings chosenBy, long bytes) {
         begin();
-        if (!keyspace.catalog().settings().equals(chosenBy)) return;
+        if (!keyspace.catalog().settings().actsLike(chosenBy)) return;
         long freed = 0;
         for (int i = 0; i < Limits.EVICTED_KEYS_MAX && freed < bytes && !chosen.isEmpty()
                 && !isFull() && keyspace.touchedBytes() < Limits.TURN_WORK_BYTES; i++) {

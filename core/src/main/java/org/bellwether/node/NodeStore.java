@@ -36,6 +36,7 @@ import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.reads.Reads;
 import org.bellwether.node.requests.Deadlines;
+import org.bellwether.node.state.CommittedLog;
 import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.GracefulShutdown;
@@ -233,6 +234,10 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     public Outcome.@Nullable Overloaded backupRefusal() {
         if (!isRunning() || reads.freshAsOfNanos() == null) return context.notReady();
         return maintenance.backupRefusal(core());
+    }
+
+    public CommittedLog committedLog() {
+        return maintenance.committedLog();
     }
 
     /// Begins to watch the tables as a whole. The caller closes the watch.

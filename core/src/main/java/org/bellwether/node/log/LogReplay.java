@@ -80,7 +80,7 @@ public final class LogReplay {
     public static void apply(LogStore log, Recovered recovered, Storage storage, CallTable calls,
             long through)
             throws IOException {
-        apply(log, recovered, calls, through, new Congestion(storage, () -> Thread.sleep(RETRY)));
+        apply(log, recovered, calls, through, new Congestion(storage));
     }
 
     static void apply(LogStore log, Recovered recovered, CallTable calls, long through,
@@ -99,16 +99,20 @@ public final class LogReplay {
             try {
                 for (var entry : entries) {
                     if (entry.index() > end) break;
-                    if (entry.kind() == Entry.Kind.COMMANDS)
-                        machine.apply(entry.index(), entry.payload());
-                    else
-                        machine.skip(entry.index());
+                    apply(machine, entry);
                 }
             } catch (StorageBehindException behind) {
                 // The entry was not applied and is read again.
                 congestion.pause();
             }
         }
+    }
+
+    static void apply(Machine machine, Entry entry) {
+        if (entry.kind() == Entry.Kind.COMMANDS)
+            machine.apply(entry.index(), entry.payload());
+        else
+            machine.skip(entry.index());
     }
 
     /// Waits while a storage is congested, and gives up if it makes no progress.
@@ -122,6 +126,10 @@ public final class LogReplay {
         @FunctionalInterface
         interface Sleep {
             void sleep() throws InterruptedException;
+        }
+
+        Congestion(Storage storage) {
+            this(storage, () -> Thread.sleep(RETRY));
         }
 
         /// @param sleep waits for 10 ms

@@ -2,6 +2,7 @@ package org.bellwether.node.state;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.LongConsumer;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.log.LogWriter;
@@ -11,7 +12,8 @@ import org.bellwether.storage.SnapshotStorage;
 import org.bellwether.storage.StorageCongestedException;
 
 /// Regularly makes the tables durable, and then compacts the log. It keeps the end of the log for
-/// replicas that are not far behind, and the entries that follow a snapshot that is being sent.
+/// replicas that are not far behind, the entries that follow a snapshot that is being sent, and those
+/// that the backups lack.
 final class Checkpointer {
     private static final long SECOND = 1_000_000_000L;
     /// Pause after a checkpoint that failed because the disk was full.
@@ -34,6 +36,10 @@ final class Checkpointer {
     /// vain.
     private long compactedThrough;
     private long compactedWhenFull;
+    /// See [CommittedLog#holdAfter].
+    private long heldAfter = Long.MAX_VALUE;
+    /// Like `compactedThrough`, for the compaction that limits the held entries.
+    private long compactedWhenHeld;
     /// One sample per second, for as long as entries are kept because of their age.
     private final Deque<Sample> samples = new ArrayDeque<>();
     /// Index of the last applied entry that is older than that.
@@ -60,6 +66,10 @@ final class Checkpointer {
 
     long bytesApplied() {
         return bytesApplied;
+    }
+
+    void holdAfter(long index) {
+        heldAfter = index;
     }
 
     boolean isCompactingLog() {
@@ -149,19 +159,30 @@ final class Checkpointer {
         if (!nearlyFull) through = Math.min(through, olderThanKeepTime);
         if (!full)
             through = Math.min(through, source.neededAfter(bytesApplied - config.keepBytesMax()));
-        if (through <= (nearlyFull ? compactedWhenFull : compactedThrough)) return;
-        long asked = through;
+        if (nearlyFull) {
+            if (through <= compactedWhenFull) return;
+            compact(through, 0, asked -> {
+                compactedWhenFull = asked;
+                compactedThrough = Math.max(compactedThrough, asked);
+            });
+        } else if (Math.min(through, heldAfter) > compactedThrough) {
+            compact(Math.min(through, heldAfter), config.keepBytes(),
+                    asked -> compactedThrough = Math.max(compactedThrough, asked));
+        } else if (through > Math.max(heldAfter, compactedWhenHeld)) {
+            compact(through, config.keepBytesMax(), asked -> compactedWhenHeld = asked);
+        }
+    }
+
+    /// @param exhausted told the index if there was nothing to remove
+    private void compact(long through, long keepBytes, LongConsumer exhausted) {
         compacting = true;
-        logWriter.compact(asked, nearlyFull ? 0 : config.keepBytes(), base -> {
+        logWriter.compact(through, keepBytes, base -> {
             compacting = false;
             var now = context.core();
             if (now == null) return;
             // One call removes a limited number of segments. If it removed none, there is no more
             // to remove.
-            if (base.index() == now.base().index()) {
-                if (nearlyFull) compactedWhenFull = asked;
-                compactedThrough = Math.max(compactedThrough, asked);
-            }
+            if (base.index() == now.base().index()) exhausted.accept(through);
             context.handle(new Event.Compacted(base));
         });
     }

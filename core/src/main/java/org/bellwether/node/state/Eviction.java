@@ -91,7 +91,9 @@ public final class Eviction implements KeyStatistics.Observer {
 
     private void follow(Settings settings) {
         if (settings.equals(rule.settings())) return;
+        boolean continues = settings.actsLike(rule.settings());
         rule = EvictionRule.of(settings);
+        if (continues) return;
         close();
         if (rule.needsUses()) {
             state.machine().usedKeys().add(this);

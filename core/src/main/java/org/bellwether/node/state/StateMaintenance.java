@@ -45,6 +45,7 @@ public final class StateMaintenance {
     private final SnapshotFetch fetch;
     private final Checkpointer checkpointer;
     private final Backups backups;
+    private final CommittedLog committedLog;
     private final TableComparisons comparisons;
     private final KeyScans scans;
     private final LongReads longReads;
@@ -99,6 +100,7 @@ public final class StateMaintenance {
                 });
         this.checkpointer = new Checkpointer(storage, logWriter, background, context, source,
                 settings.maintenance(), loop.nanoTime());
+        this.committedLog = new CommittedLog(storage, logWriter, context, checkpointer);
     }
 
     private KeyView keyView() {
@@ -156,6 +158,10 @@ public final class StateMaintenance {
 
     public Divergence divergence() {
         return divergence;
+    }
+
+    public CommittedLog committedLog() {
+        return committedLog;
     }
 
     public SnapshotSource source() {

@@ -1,0 +1,57 @@
+package org.bellwether.node.state;
+
+import java.util.List;
+import java.util.function.Consumer;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.log.LogWriter;
+import org.bellwether.raft.Entry;
+import org.bellwether.storage.SnapshotStorage;
+
+/// The applied entries of this node's log, for a task that copies them elsewhere. Used on the loop
+/// only.
+public final class CommittedLog {
+    private static final int READ_BYTES = 1 << 20;
+
+    private final SnapshotStorage storage;
+    private final LogWriter logWriter;
+    private final NodeContext context;
+    private final Checkpointer checkpointer;
+
+    CommittedLog(SnapshotStorage storage, LogWriter logWriter, NodeContext context,
+            Checkpointer checkpointer) {
+        this.storage = storage;
+        this.logWriter = logWriter;
+        this.context = context;
+        this.checkpointer = checkpointer;
+    }
+
+    /// Keeps the entries after this index in the log, up to [MaintenanceConfig#keepBytesMax], unless
+    /// the disk is nearly full.
+    ///
+    /// @param index [Long#MAX_VALUE] to keep none
+    public void holdAfter(long index) {
+        checkpointer.holdAfter(index);
+    }
+
+    /// Returns the index of the last applied entry; 0 while the node does not run, or installs a
+    /// snapshot.
+    public long lastIndex() {
+        var core = context.core();
+        return core != null && SnapshotSource.hasPosition(storage, core)
+                ? Math.min(storage.appliedIndex(), core.appliedIndex())
+                : 0;
+    }
+
+    /// Reads about 1 MiB of entries on the disk thread. The last ones may be after [#lastIndex], and
+    /// then are not known to be committed.
+    ///
+    /// @param done gets no entries if the log is compacted beyond `index`; not called if the node stops
+    public void read(long index, Consumer<List<Entry>> done) {
+        var core = context.core();
+        if (core == null) return;
+        if (index <= core.base().index())
+            done.accept(List.of());
+        else
+            logWriter.read(index, READ_BYTES, done);
+    }
+}
