@@ -77,6 +77,7 @@
     <!-- The version that Micrometer uses. -->
     <prometheus.version>1.10.0</prometheus.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <aws.sdk.version>2.59.7</aws.sdk.version>
     <uuid.generator.version>5.2.0</uuid.generator.version>
   </properties>
 
@@ -94,6 +95,14 @@
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>${junit.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <!-- Backups in S3: signatures, credentials of roles, multipart uploads. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>bom</artifactId>
+        <version>${aws.sdk.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

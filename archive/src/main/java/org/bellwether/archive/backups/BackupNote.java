@@ -1,0 +1,223 @@
+package org.bellwether.archive.backups;
+
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.bellwether.api.ClusterId;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Settings;
+import org.jspecify.annotations.Nullable;
+
+/// The schedule and its progress, as a [note][Settings#note] of the cluster. It is immutable;
+/// `docs/formats.md` has its text.
+public final class BackupNote {
+    /// The name of the note.
+    public static final String NAME = "backups";
+    private static final int ERROR_CHARS_MAX = 400;
+    private static final int ATTEMPTS = 10;
+
+    private final BackupSchedule schedule;
+    private final SortedMap<String, String> lines;
+
+    /// What the note has beside the schedule. Times are milliseconds since 1970.
+    public enum Field {
+        /// The cluster that may follow the schedule. A recovered cluster has the note, and another ID.
+        CLUSTER,
+        /// When the location or the key was chosen.
+        SINCE,
+        /// The [ID][ArchiveKey#id] of the key, once a node has read it.
+        KEY_ID,
+        /// The ID of the node that uploads.
+        UPLOADER,
+        /// When the leader chose it.
+        CHOSEN,
+        /// A backup is due until one contains the entry with this index.
+        WANTED,
+        /// When the backup began that is under way.
+        STARTED,
+        /// The index of the last checked backup.
+        FULL_INDEX,
+        /// The moment that it holds.
+        FULL_TIME,
+        /// When its check ended.
+        CHECKED,
+        /// All nodes keep the entries after this index.
+        LOG_INDEX,
+        /// The [time][LogPart#untilMillis] up to which the log is uploaded.
+        LOG_TIME,
+        /// When the uploader last found that entries are missing.
+        GAP,
+        /// Why the last attempt at a backup, or at deleting old ones, has failed.
+        FULL_ERROR,
+        /// Why the last upload of the log has failed.
+        LOG_ERROR;
+
+        private final String word = name().toLowerCase(Locale.ROOT);
+    }
+
+    /// Decides about a change of the note. It may be called several times.
+    @FunctionalInterface
+    public interface Edit {
+        /// @param current null if there is no schedule
+        /// @return null for no schedule
+        @Nullable
+        BackupNote apply(@Nullable BackupNote current);
+    }
+
+    private BackupNote(BackupSchedule schedule, SortedMap<String, String> lines) {
+        this.schedule = schedule;
+        this.lines = lines;
+    }
+
+    /// Returns null if there is no schedule that this program can read.
+    public static @Nullable BackupNote of(Settings settings) {
+        var text = settings.note(NAME);
+        if (text.isEmpty()) return null;
+        var lines = new TreeMap<String, String>();
+        text.lines().map(line -> line.split(" ", 2)).filter(words -> words.length == 2)
+                .forEach(words -> lines.put(words[0], words[1]));
+        try {
+            return new BackupNote(BackupSchedule.of(lines), lines);
+        } catch (IllegalArgumentException ofNewerProgram) {
+            return null;
+        }
+    }
+
+    /// Changes the newest note, also if other nodes do so meanwhile. Called on the node's loop.
+    ///
+    /// @param timeout for each read and write
+    /// @param done    gets the outcome, and the note that holds if that is [Outcome.Applied]
+    public static void change(KeyValueStore store, Edit edit, Duration timeout,
+            BiConsumer<Outcome, @Nullable BackupNote> done) {
+        change(store, edit, timeout, done, ATTEMPTS);
+    }
+
+    private static void change(KeyValueStore store, Edit edit, Duration timeout,
+            BiConsumer<Outcome, @Nullable BackupNote> done, int attempts) {
+        store.awaitCaughtUp(Consistency.LINEARIZABLE, timeout, caughtUp -> {
+            if (!(caughtUp instanceof Outcome.Applied)) {
+                done.accept(caughtUp, null);
+                return;
+            }
+            var before = store.settings().note(NAME);
+            var next = edit.apply(of(store.settings()));
+            var text = next == null ? "" : next.toString();
+            if (text.equals(before)) {
+                done.accept(caughtUp, next);
+                return;
+            }
+            store.write(new NoteEdit(NAME, before, text), timeout, outcome -> {
+                if (attempts > 1 && outcome instanceof Outcome.Refused(Refusal.Conflict _))
+                    change(store, edit, timeout, done, attempts - 1);
+                else
+                    done.accept(outcome, next);
+            });
+        });
+    }
+
+    /// Returns the edit that sets a schedule. The progress stays if location and key do.
+    public static Edit scheduling(BackupSchedule schedule, KeyValueStore store) {
+        return current -> {
+            var cluster = store.cluster().id();
+            boolean continues = current != null && current.belongsTo(cluster)
+                    && current.schedule.to().equals(schedule.to())
+                    && Objects.equals(current.schedule.keyFile(), schedule.keyFile());
+            var lines = new TreeMap<String, String>();
+            if (continues) lines.putAll(Objects.requireNonNull(current).lines);
+            lines.putAll(schedule.fields());
+            var note = new BackupNote(schedule, lines);
+            return continues
+                    ? note.with(Field.FULL_ERROR, "").with(Field.LOG_ERROR, "")
+                    : note.with(Field.CLUSTER, cluster.toString())
+                            .with(Field.SINCE, store.clusterMillis())
+                            .restartingAfter(store.node().appliedIndex());
+        };
+    }
+
+    /// Returns the edit that asks for a backup with all writes up to now.
+    public static Edit requesting(KeyValueStore store) {
+        return current -> current == null || !current.belongsTo(store.cluster().id())
+                ? current
+                : current.with(Field.WANTED, store.node().appliedIndex() + 1).with(Field.FULL_ERROR,
+                        "");
+    }
+
+    /// Returns the outcome of [#requesting], which is a refusal unless the cluster has a schedule.
+    public static Outcome outcomeOfRequest(KeyValueStore store, Outcome outcome,
+            @Nullable BackupNote note) {
+        if (!(outcome instanceof Outcome.Applied)
+                || note != null && note.belongsTo(store.cluster().id()))
+            return outcome;
+        return new Outcome.Refused(
+                new Refusal.Conflict("no backups are scheduled: `bell backups schedule`"
+                        + " says where they go, and `bell backup` makes a single file"));
+    }
+
+    /// Returns a note whose log goes on after an index, with a new backup as its base.
+    BackupNote restartingAfter(long index) {
+        return with(Field.LOG_INDEX, index).with(Field.WANTED, index + 1);
+    }
+
+    public BackupSchedule schedule() {
+        return schedule;
+    }
+
+    public boolean belongsTo(ClusterId cluster) {
+        return text(Field.CLUSTER).equals(cluster.toString());
+    }
+
+    /// Returns an empty text for an absent field.
+    public String text(Field field) {
+        return lines.getOrDefault(field.word, "");
+    }
+
+    /// Returns 0 for an absent field.
+    public long number(Field field) {
+        var text = text(field);
+        return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
+    }
+
+    BackupNote with(Field field, long value) {
+        return with(field, value == 0 ? "" : Long.toString(value));
+    }
+
+    BackupNote with(Field field, String value) {
+        var next = new TreeMap<>(lines);
+        next.put(field.word, value.substring(0, Math.min(value.length(), ERROR_CHARS_MAX))
+                .replaceAll("[\\p{Cntrl}\\p{Cs}]", " "));
+        return new BackupNote(schedule, next);
+    }
+
+    /// Returns why backups or the log fail; empty if neither does.
+    public String error() {
+        return text(text(Field.FULL_ERROR).isEmpty() ? Field.LOG_ERROR : Field.FULL_ERROR);
+    }
+
+    /// Whether a backup is under way, or is asked for and has not failed.
+    public boolean isInProgress() {
+        return number(Field.STARTED) > 0
+                || number(Field.WANTED) > number(Field.FULL_INDEX)
+                        && text(Field.FULL_ERROR).isEmpty();
+    }
+
+    /// Returns the age of the last checked backup; before the first, that of the schedule.
+    public Duration age(long nowMillis) {
+        long time = number(number(Field.FULL_TIME) > 0 ? Field.FULL_TIME : Field.SINCE);
+        return Duration.ofMillis(Math.max(0, nowMillis - time));
+    }
+
+    @Override
+    public String toString() {
+        return lines.entrySet().stream().filter(line -> !line.getValue().isEmpty())
+                .map(line -> line.getKey() + " " + line.getValue())
+                .collect(Collectors.joining("\n"));
+    }
+}

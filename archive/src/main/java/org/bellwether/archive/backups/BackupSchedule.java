@@ -1,0 +1,118 @@
+package org.bellwether.archive.backups;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.bellwether.archive.backups.format.ClusterArchive;
+import org.bellwether.archive.backups.store.ArchiveLocation;
+import org.jspecify.annotations.Nullable;
+
+/// What an operator has asked for. It has no secrets, because all nodes and all backups have it.
+///
+/// @param keyFile  where each node has the key; null for no encryption
+/// @param every    full backups are due at the multiples of this time since 1970, shifted by `at`
+/// @param logEvery new entries are uploaded this often
+public record BackupSchedule(ArchiveLocation to, @Nullable Path keyFile, Duration every,
+        LocalTime at,
+        Duration logEvery, RetentionRule retention) {
+    /// The names of the [fields][#fields].
+    public static final List<String> NAMES = List.of("to", "key_file", "every", "at", "log_every",
+            "keep", "keep_daily", "keep_weekly");
+    private static final int PATH_CHARS_MAX = 1024;
+    private static final Pattern TIME = Pattern.compile("(\\d{1,6}) ?(s|m|min|h|d)");
+
+    /// Parses the texts of [#fields]. Absent ones have their defaults, and unknown ones are ignored.
+    ///
+    /// @throws IllegalArgumentException with a message for the operator
+    public static BackupSchedule of(Map<String, String> fields) {
+        var to = fields.getOrDefault("to", "");
+        var keyFile = fields.getOrDefault("key_file", "");
+        if (Math.max(to.length(), keyFile.length()) > PATH_CHARS_MAX)
+            throw new IllegalArgumentException(
+                    "a path has at most " + PATH_CHARS_MAX + " characters");
+        var location = ArchiveLocation.parse(to);
+        if (location instanceof ArchiveLocation.Folder) absolute("the folder", to);
+        var schedule = new BackupSchedule(location,
+                keyFile.isEmpty() ? null : absolute("the key file", keyFile),
+                parseDuration("every", fields.getOrDefault("every", "1d")),
+                timeOfDay(fields.getOrDefault("at", "00:00")),
+                parseDuration("log_every", fields.getOrDefault("log_every", "10s")),
+                new RetentionRule(parseDuration("keep", fields.getOrDefault("keep", "7d")),
+                        count("keep_daily", fields), count("keep_weekly", fields)));
+        schedule.requireFewObjects();
+        return schedule;
+    }
+
+    /// Half of the limit is left for the time in which nothing can be deleted.
+    private void requireFewObjects() {
+        var held = retention.keep().plus(every.multipliedBy(2));
+        long objects = held.dividedBy(logEvery) + 2 * held.dividedBy(every);
+        if (objects > ClusterArchive.OBJECTS_MAX / 2) {
+            throw new IllegalArgumentException(
+                    ("this schedule keeps up to %d objects, and the limit is %d:"
+                            + " keep less, or upload less often")
+                            .formatted(objects, ClusterArchive.OBJECTS_MAX / 2));
+        }
+    }
+
+    private static Path absolute(String what, String text) {
+        if (text.chars().noneMatch(Character::isISOControl) && Path.of(text).isAbsolute())
+            return Path.of(text);
+        throw new IllegalArgumentException(what + " needs an absolute path");
+    }
+
+    /// Parses a time such as `30s`, `15m`, `6h` or `7d`.
+    ///
+    /// @param name begins the message of the [IllegalArgumentException]
+    public static Duration parseDuration(String name, String text) {
+        var match = TIME.matcher(text);
+        long number = match.matches() ? Long.parseLong(match.group(1)) : 0;
+        if (number == 0)
+            throw new IllegalArgumentException(
+                    name + ": expected a time such as 30s, 15m, 6h or 7d");
+        return switch (match.group(2)) {
+            case "d" -> Duration.ofDays(number);
+            case "h" -> Duration.ofHours(number);
+            case "s" -> Duration.ofSeconds(number);
+            default -> Duration.ofMinutes(number);
+        };
+    }
+
+    private static String textOf(Duration time) {
+        if (time.toSecondsPart() > 0) return time.toSeconds() + "s";
+        if (time.toMinutesPart() > 0) return time.toMinutes() + "m";
+        return time.toHoursPart() > 0 ? time.toHours() + "h" : time.toDays() + "d";
+    }
+
+    private static LocalTime timeOfDay(String text) {
+        if (text.matches("([01]\\d|2[0-3]):[0-5]\\d")) return LocalTime.parse(text);
+        throw new IllegalArgumentException("at: expected a time of day in UTC, such as 03:30");
+    }
+
+    private static int count(String name, Map<String, String> fields) {
+        var text = fields.getOrDefault(name, "0");
+        if (text.matches("\\d{1,3}")) return Integer.parseInt(text);
+        throw new IllegalArgumentException(name + ": expected a number from 0 to 999");
+    }
+
+    /// Returns the schedule as texts, in the order of [#NAMES].
+    public Map<String, String> fields() {
+        var values = List.of(to, Objects.toString(keyFile, ""), textOf(every), at, textOf(logEvery),
+                textOf(retention.keep()), retention.daily(), retention.weekly());
+        var fields = new LinkedHashMap<String, String>();
+        for (int i = 0; i < NAMES.size(); i++)
+            fields.put(NAMES.get(i), values.get(i).toString());
+        return fields;
+    }
+
+    /// Returns when the backup is due that follows one of this time, in milliseconds since 1970.
+    public long nextAfter(long millis) {
+        long offset = at.toSecondOfDay() * 1000L;
+        return (Math.floorDiv(millis - offset, every.toMillis()) + 1) * every.toMillis() + offset;
+    }
+}

@@ -1,0 +1,121 @@
+package org.bellwether.archive.backups;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.bellwether.api.ChangeFeed;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.archive.backups.BackupNote.Field;
+import org.bellwether.node.state.CommittedLog;
+import org.jspecify.annotations.Nullable;
+
+/// Follows the cluster's [BackupNote] on one node (ADR 26). Every node keeps the entries that the
+/// archive lacks. The leader chooses an uploader, and that node runs a [FullBackupTask] and a
+/// [LogUploadTask].
+///
+/// Two nodes may upload for a moment, which is harmless: objects have committed data only, and their
+/// names say which.
+public final class BackupService implements AutoCloseable {
+    /// A new leader has not heard all nodes yet, and a node may pause. So the leader replaces an uploader
+    /// only after this many seconds.
+    private static final int DOUBTS_MAX = 3;
+    private static final Duration STOP_MAX = Duration.ofSeconds(1);
+
+    private final KeyValueStore store;
+    private final CommittedLog log;
+    private final ScheduledExecutorService loop;
+    private @Nullable ScheduledFuture<?> timer;
+    private String noteText = "";
+    private @Nullable BackupNote note;
+    private @Nullable UploaderNode uploader;
+    private List<UploadTask> tasks = List.of();
+    private int doubts;
+    private boolean isChoosing;
+
+    /// @param loop the node's event loop
+    public BackupService(KeyValueStore store, CommittedLog log, ScheduledExecutorService loop) {
+        this.store = store;
+        this.log = log;
+        this.loop = loop;
+    }
+
+    /// Called on the loop, when the node takes part.
+    public void start(ChangeFeed feed) {
+        timer = loop.scheduleWithFixedDelay(this::onSecond, 1, 1, TimeUnit.SECONDS);
+        // The listener is called in the middle of an entry.
+        feed.followSettings(settings -> {
+            if (!settings.note(BackupNote.NAME).equals(noteText)) loop.execute(this::follow);
+        });
+    }
+
+    private void onSecond() {
+        follow();
+        if (uploader != null) uploader.closeStalledBackup();
+        if (note != null) choose(note);
+    }
+
+    private void follow() {
+        var settings = store.settings();
+        if (timer == null || settings.note(BackupNote.NAME).equals(noteText)) return;
+        noteText = settings.note(BackupNote.NAME);
+        var before = note;
+        var now = BackupNote.of(settings);
+        if (now != null && !now.belongsTo(store.cluster().id())) now = null;
+        note = now;
+        log.holdAfter(now == null ? Long.MAX_VALUE : now.number(Field.LOG_INDEX));
+        if (uploader != null && !uploader.isNamedIn(now)) stopTasks();
+        if (now == null) return;
+        if (now.text(Field.UPLOADER).isEmpty()) choose(now);
+        if (uploader == null
+                && now.text(Field.UPLOADER).equals(store.node().self().id().toString())) {
+            uploader = new UploaderNode(store, log, loop, now);
+            tasks = List.of(new FullBackupTask(uploader), new LogUploadTask(uploader));
+            tasks.forEach(UploadTask::start);
+        } else if (before != null && (now.number(Field.WANTED) != before.number(Field.WANTED)
+                || now.isInProgress() && !before.isInProgress())) {
+            tasks.forEach(UploadTask::wake);
+        }
+    }
+
+    private void choose(BackupNote seen) {
+        var current = seen.text(Field.UPLOADER);
+        var chosen = store.node().leads()
+                ? UploaderChoice.of(seen, store.cluster(), store.clusterMillis())
+                : current;
+        doubts = chosen.equals(current) ? 0 : doubts + 1;
+        if (isChoosing || doubts <= (current.isEmpty() ? 0 : DOUBTS_MAX)) return;
+        isChoosing = true;
+        BackupNote.change(store,
+                newest -> newest == null || !newest.text(Field.UPLOADER).equals(current)
+                        ? newest
+                        : newest.with(Field.UPLOADER, chosen).with(Field.STARTED, 0)
+                                .with(Field.CHOSEN, store.clusterMillis()),
+                UploaderNode.TIMEOUT, (_, _) -> {
+                    isChoosing = false;
+                    doubts = 0;
+                });
+    }
+
+    private List<UploadTask> stopTasks() {
+        var stopped = tasks;
+        stopped.forEach(UploadTask::stop);
+        if (uploader != null) uploader.closeBackup();
+        tasks = List.of();
+        uploader = null;
+        return stopped;
+    }
+
+    /// Called off the loop. It does not wait for a bucket that hangs.
+    @Override
+    public void close() {
+        var stopped = CompletableFuture.supplyAsync(() -> {
+            if (timer != null) timer.cancel(false);
+            timer = null;
+            return stopTasks();
+        }, loop).completeOnTimeout(List.of(), STOP_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
+        stopped.forEach(task -> task.awaitEnd(STOP_MAX));
+    }
+}

@@ -1,0 +1,112 @@
+package org.bellwether.archive.backups;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import org.bellwether.archive.backups.BackupNote.Field;
+import org.bellwether.archive.backups.format.ClusterArchive;
+import org.bellwether.archive.backups.format.FullBackup;
+import org.bellwether.storage.TableFormat;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Uploads a backup whenever one is due, and then deletes what the [RetentionRule] does not keep.
+///
+/// The archive itself says which backup is the last. So a new uploader repeats none that its predecessor
+/// has finished but not noted, and makes up for one that is unfinished.
+final class FullBackupTask extends UploadTask {
+    private static final Logger log = LoggerFactory.getLogger(FullBackupTask.class);
+    /// The cluster's clock may be set meanwhile.
+    private static final long PAUSE_MILLIS_MAX = 60_000;
+
+    private boolean isListed;
+    private @Nullable FullBackup newest;
+    private boolean isThinnedOut;
+
+    FullBackupTask(UploaderNode node) {
+        super(node, "backups", Field.FULL_ERROR, Duration.ofMinutes(5));
+    }
+
+    @Override
+    void forget() {
+        isListed = false;
+    }
+
+    @Override
+    BackupNote afterFailure(BackupNote note) {
+        return note.with(Field.STARTED, 0);
+    }
+
+    @Override
+    Duration step(ClusterArchive archive) throws IOException {
+        if (!isListed) newest = archive.list().newest();
+        isListed = true;
+        var backup = newest;
+        if (backup == null || isDue(backup, node.current())) {
+            backup = upload(archive);
+            newest = backup;
+            isThinnedOut = false;
+        }
+        var now = node.current();
+        record(backup, now.millis());
+        if (!isThinnedOut) thinOut(archive, now);
+        isThinnedOut = true;
+        long left = node.schedule().nextAfter(backup.millis()) - node.current().millis();
+        return Duration.ofMillis(Math.clamp(left, 1, PAUSE_MILLIS_MAX));
+    }
+
+    private boolean isDue(FullBackup last, UploaderNode.Current now) {
+        var schedule = node.schedule();
+        // A clock that was far ahead must not hold the schedule up.
+        boolean isFromFuture = last.millis() - now.millis() > schedule.every().toMillis();
+        return last.index() < now.note().number(Field.WANTED)
+                || now.millis() >= schedule.nextAfter(last.millis()) || isFromFuture;
+    }
+
+    private FullBackup upload(ClusterArchive archive) throws IOException {
+        long started = node.current().millis();
+        node.change(note -> note.with(Field.STARTED, started));
+        try {
+            var opened = node.openBackup();
+            var head = node.nextOfBackup();
+            var metadata = TableFormat.readHead(new ByteArrayInputStream(head)::readNBytes)
+                    .metadata();
+            var backup = new FullBackup(metadata.appliedIndex(),
+                    Math.max(opened.millis(), metadata.stamp().clockMillis()), opened.keys(), 0);
+            archive.add(backup, out -> {
+                for (var bytes = head; bytes.length > 0; bytes = node.nextOfBackup())
+                    out.write(bytes);
+                node.releaseBackup();
+            });
+            log.info("the backup of {} with {} keys is uploaded and checked",
+                    Instant.ofEpochMilli(backup.millis()), backup.keys());
+            return backup;
+        } finally {
+            node.releaseBackup();
+        }
+    }
+
+    private void record(FullBackup backup, long nowMillis) throws IOException {
+        node.change(note -> note.number(Field.FULL_INDEX) == backup.index()
+                ? note.with(Field.STARTED, 0)
+                : note.with(Field.STARTED, 0).with(Field.FULL_INDEX, backup.index())
+                        .with(Field.FULL_TIME, backup.millis()).with(Field.CHECKED, nowMillis)
+                        .with(Field.FULL_ERROR, ""));
+    }
+
+    private void thinOut(ClusterArchive archive, UploaderNode.Current now) throws IOException {
+        var surplus = node.schedule().retention().surplusOf(archive.list(), now.millis());
+        for (var backup : surplus.backups()) {
+            requireRunning();
+            archive.delete(backup);
+        }
+        for (var part : surplus.parts()) {
+            requireRunning();
+            archive.delete(part);
+        }
+        requireRunning();
+        archive.deleteUnfinished(now.note().number(Field.LOG_INDEX));
+    }
+}

@@ -1,0 +1,36 @@
+package org.bellwether.archive.backups;
+
+import java.time.Duration;
+import org.bellwether.api.ClusterView;
+import org.bellwether.archive.backups.BackupNote.Field;
+
+/// How the leader chooses the node that uploads: a replica if there is a healthy one, else itself.
+final class UploaderChoice {
+    /// An uploader that fails for so long is replaced, because the cause may be on its machine.
+    private static final Duration FAILING_MAX = Duration.ofMinutes(5);
+
+    private UploaderChoice() {}
+
+    /// Returns the ID of the node that should upload.
+    static String of(BackupNote note, ClusterView cluster, long nowMillis) {
+        var leader = String.valueOf(cluster.leader());
+        var current = note.text(Field.UPLOADER);
+        boolean isBusy = note.number(Field.STARTED) > 0;
+        // A replica that has become the leader finishes its backup.
+        if (isBusy && current.equals(leader)) return leader;
+        var replicas = cluster.members().stream().filter(UploaderChoice::isFit)
+                .map(peer -> peer.member().id().toString()).filter(id -> !id.equals(leader))
+                .toList();
+        if (replicas.isEmpty()) return leader;
+        int at = replicas.indexOf(current);
+        boolean hasFailed = !isBusy && !note.error().isEmpty()
+                && nowMillis - note.number(Field.CHOSEN) > FAILING_MAX.toMillis();
+        return at >= 0 && !hasFailed ? current : replicas.get((at + 1) % replicas.size());
+    }
+
+    /// A slow replica stays, because the backup itself may be what slows it.
+    private static boolean isFit(ClusterView.Peer peer) {
+        return peer.isUp() && !peer.troubles().contains(ClusterView.Trouble.FAR_BEHIND)
+                && !peer.troubles().contains(ClusterView.Trouble.DISK_FULL);
+    }
+}

@@ -1,0 +1,261 @@
+package org.bellwether.archive.backups.format;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import org.bellwether.api.ClusterId;
+import org.bellwether.archive.backups.store.ObjectStore;
+import org.bellwether.archive.backups.store.ObjectStoreException;
+import org.bellwether.storage.StorageException;
+import org.bellwether.storage.TableFormat;
+import org.bellwether.storage.View;
+import org.jspecify.annotations.Nullable;
+
+/// The backups and the log of one cluster: a folder of objects, compressed and perhaps encrypted.
+/// `docs/formats.md` has their bytes. Any thread may call it, and all methods block.
+public final class ClusterArchive {
+    /// A listing of so many objects takes about 60 MB.
+    public static final int OBJECTS_MAX = 1_000_000;
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final short GZIP_MAGIC = 0x1f8b;
+
+    private final ObjectStore store;
+    private final String folder;
+    private final @Nullable ArchiveKey key;
+
+    /// Writes the content of an object.
+    @FunctionalInterface
+    public interface ContentWriter<T> {
+        void writeTo(T content) throws IOException;
+    }
+
+    @FunctionalInterface
+    private interface Decoding<T> {
+        T run() throws IOException;
+    }
+
+    /// @param key null for objects without encryption
+    public ClusterArchive(ObjectStore store, ClusterId cluster, @Nullable ArchiveKey key) {
+        this.store = store;
+        this.folder = cluster.toString();
+        this.key = key;
+    }
+
+    /// Returns the clusters that have a folder, the oldest first.
+    public static List<ClusterId> clustersIn(ObjectStore store) throws IOException {
+        return store.folders().stream()
+                .filter(name -> name.matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")).sorted()
+                .map(ClusterId::parse).toList();
+    }
+
+    public ArchiveListing list() throws IOException {
+        var backups = new ArrayList<FullBackup>();
+        var marks = new HashSet<String>();
+        var parts = new ArrayList<LogPart>();
+        long[] count = {0};
+        store.list(folder, (name, bytes) -> {
+            if (++count[0] > OBJECTS_MAX) return;
+            var backup = FullBackup.named(name, bytes);
+            var part = LogPart.named(name, bytes);
+            if (backup != null) backups.add(backup);
+            if (part != null) parts.add(part);
+            if (name.endsWith(FullBackup.CHECKED)) marks.add(name);
+        });
+        if (count[0] > OBJECTS_MAX) {
+            throw new IOException(
+                    "the folder %s has %d objects, and the limit is %d: delete the oldest"
+                            .formatted(folder, count[0], OBJECTS_MAX));
+        }
+        Predicate<FullBackup> isChecked = backup -> marks
+                .contains(backup.name() + FullBackup.CHECKED);
+        return new ArchiveListing(backups.stream().filter(isChecked).toList(),
+                backups.stream().filter(isChecked.negate()).toList(), parts);
+    }
+
+    // Writing.
+
+    /// Uploads a backup, reads it back, and marks it as checked.
+    public void add(FullBackup backup, ContentWriter<OutputStream> tables) throws IOException {
+        write(backup.name(), tables);
+        try {
+            read(backup, (_, _) -> true);
+        } catch (DamagedObjectException damaged) {
+            store.delete(folder, backup.name());
+            throw damaged;
+        }
+        try (var mark = store.create(folder, backup.name() + FullBackup.CHECKED)) {
+            mark.content().write('\n');
+            mark.commit();
+        }
+    }
+
+    /// Uploads a part of the log, and reads it back.
+    public void add(LogPart part, ContentWriter<LogPart.EntrySink> entries) throws IOException {
+        write(part.name(), content -> entries.writeTo(part.write(content)));
+        checkOrDelete(part);
+    }
+
+    /// @throws DamagedObjectException if the part was deleted
+    public void checkOrDelete(LogPart part) throws IOException {
+        try {
+            read(part, _ -> {
+            });
+        } catch (DamagedObjectException damaged) {
+            delete(part);
+            throw damaged;
+        }
+    }
+
+    private void write(String name, ContentWriter<OutputStream> writer) throws IOException {
+        try (var object = store.create(folder, name)) {
+            var stored = key == null
+                    ? object.content()
+                    : key.encrypt(pathOf(name), object.content());
+            var compressed = new FastGzip(stored);
+            try {
+                var content = new BufferedOutputStream(compressed, BUFFER_BYTES);
+                writer.writeTo(content);
+                content.flush();
+                compressed.close();
+            } finally {
+                compressed.release();
+            }
+            object.commit();
+        }
+    }
+
+    private static final class FastGzip extends GZIPOutputStream {
+        FastGzip(OutputStream out) throws IOException {
+            super(out, BUFFER_BYTES);
+            def.setLevel(Deflater.BEST_SPEED);
+        }
+
+        /// Frees the native memory without writing, which after a failure would wait for the store again.
+        void release() {
+            def.end();
+        }
+    }
+
+    /// The mark goes first, so that a marked backup is always there.
+    public void delete(FullBackup backup) throws IOException {
+        store.delete(folder, backup.name() + FullBackup.CHECKED);
+        store.delete(folder, backup.name());
+    }
+
+    public void delete(LogPart part) throws IOException {
+        store.delete(folder, part.name());
+    }
+
+    /// Removes the unfinished uploads of backups, and of the log up to an index.
+    public void deleteUnfinished(long throughIndex) throws IOException {
+        store.deleteUnfinished(folder, name -> {
+            var part = LogPart.named(name, 0);
+            return part == null ? name.startsWith("full-") : part.last() <= throughIndex;
+        });
+    }
+
+    // Reading.
+
+    /// Reads only the head of a backup.
+    public TableFormat.Head headOf(FullBackup backup) throws IOException {
+        try (var stored = store.open(folder, backup.name());
+                var in = decoded(backup.name(), stored)) {
+            return decode(backup.name(), () -> TableFormat.readHead(in::readNBytes));
+        }
+    }
+
+    /// Passes all rows of a backup on, and checks them.
+    public TableFormat.Head read(FullBackup backup, View.Visitor rows) throws IOException {
+        var refusal = new AtomicReference<@Nullable RuntimeException>();
+        try (var stored = store.open(folder, backup.name());
+                var in = decoded(backup.name(), stored)) {
+            return decode(backup.name(), () -> {
+                var head = TableFormat.read(in::readNBytes, (rowKey, row) -> {
+                    try {
+                        return rows.visit(rowKey, row);
+                    } catch (StorageException failed) {
+                        refusal.set(failed);
+                        throw failed;
+                    }
+                });
+                if (head.metadata().appliedIndex() != backup.index())
+                    throw new IOException("it is not the state of entry " + backup.index());
+                return requireEnd(in, head);
+            });
+        } catch (DamagedObjectException damaged) {
+            // A full disk of the receiver is no damage of the backup.
+            var ofReceiver = refusal.get();
+            if (ofReceiver != null) throw ofReceiver;
+            throw damaged;
+        }
+    }
+
+    /// Passes all entries of a part on, and checks them.
+    public void read(LogPart part, LogPart.EntrySink entries) throws IOException {
+        var name = part.name();
+        try (var stored = store.open(folder, name);
+                var in = new DataInputStream(decoded(name, stored))) {
+            decode(name, () -> part.readHead(in));
+            for (long index = part.first(); index <= part.last(); index++) {
+                long next = index;
+                entries.accept(decode(name, () -> LogPart.readEntry(in, next)));
+            }
+            decode(name, () -> requireEnd(in, part));
+        }
+    }
+
+    /// Reading the end makes gzip compare its checksum.
+    private static <T> T requireEnd(InputStream in, T result) throws IOException {
+        if (in.read() >= 0) throw new IOException("there is data after its end");
+        return result;
+    }
+
+    private InputStream decoded(String name, InputStream stored) throws IOException {
+        return decode(name, () -> {
+            var in = new PushbackInputStream(stored, ArchiveKey.MAGIC.length);
+            var magic = in.readNBytes(ArchiveKey.MAGIC.length);
+            InputStream compressed = in;
+            if (!Arrays.equals(magic, ArchiveKey.MAGIC)) {
+                if (magic.length < 2 || ByteBuffer.wrap(magic).getShort() != GZIP_MAGIC)
+                    throw new IOException("its format is unknown");
+                if (key != null) throw new WrongKeyException(pathOf(name) + " is not encrypted");
+                in.unread(magic);
+            } else if (key == null) {
+                throw new WrongKeyException(pathOf(name) + " is encrypted, and needs a key file");
+            } else {
+                compressed = key.decrypt(pathOf(name), in);
+            }
+            return new BufferedInputStream(new GZIPInputStream(compressed, BUFFER_BYTES),
+                    BUFFER_BYTES);
+        });
+    }
+
+    /// Reports as damage each failure that comes neither from the store nor from the key.
+    private <T> T decode(String name, Decoding<T> decoding) throws IOException {
+        try {
+            return decoding.run();
+        } catch (ObjectStoreException | WrongKeyException other) {
+            throw other;
+        } catch (IOException | StorageException | IllegalArgumentException wrong) {
+            throw new DamagedObjectException(pathOf(name), wrong);
+        }
+    }
+
+    private String pathOf(String name) {
+        return folder + "/" + name;
+    }
+}

@@ -1,0 +1,197 @@
+package org.bellwether.archive.backups.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.bellwether.disk.Folders;
+
+/// Objects as files. The root is never created: a disk that is not mounted must be an error.
+final class FolderObjects implements ObjectStore {
+    private static final Pattern UNFINISHED = Pattern.compile("(.+)\\.\\p{XDigit}+\\.part");
+
+    private final Path root;
+
+    FolderObjects(Path root) {
+        this.root = root;
+    }
+
+    @FunctionalInterface
+    private interface FileTask<T> {
+        T run() throws IOException;
+    }
+
+    private <T> T attempt(String action, Path path, FileTask<T> task) throws ObjectStoreException {
+        try {
+            return task.run();
+        } catch (IOException | DirectoryIteratorException failed) {
+            if (!Files.isDirectory(root)) throw noRoot();
+            throw new ObjectStoreException(
+                    "cannot " + action + " " + path + ": " + switch (failed) {
+                        case AccessDeniedException _ -> "permission denied";
+                        case NoSuchFileException _ -> "it does not exist";
+                        case FileSystemException named when named.getReason() != null ->
+                            named.getReason();
+                        default -> Objects.toString(failed.getMessage(), failed.toString());
+                    });
+        }
+    }
+
+    private ObjectStoreException noRoot() {
+        return new ObjectStoreException("there is no folder " + root);
+    }
+
+    private Path pathOf(String folder) throws ObjectStoreException {
+        if (!Files.isDirectory(root)) throw noRoot();
+        return root.resolve(folder);
+    }
+
+    @Override
+    public List<String> folders() throws IOException {
+        var names = new ArrayList<String>();
+        visit(pathOf(""), (name, file) -> {
+            if (!file.isRegularFile()) names.add(name);
+        });
+        return names;
+    }
+
+    @Override
+    public void list(String folder, ObjLongConsumer<String> objects) throws IOException {
+        visit(pathOf(folder), (name, file) -> objects.accept(name, file.size()));
+    }
+
+    private void visit(Path folder, BiConsumer<String, BasicFileAttributes> visitor)
+            throws IOException {
+        if (Files.notExists(folder)) return;
+        attempt("list", folder, () -> {
+            try (var files = Files.newDirectoryStream(folder)) {
+                for (var file : files) {
+                    try {
+                        visitor.accept(file.getFileName().toString(),
+                                Files.readAttributes(file, BasicFileAttributes.class));
+                    } catch (NoSuchFileException ignored) {
+                        // The uploader has renamed or deleted it meanwhile.
+                    }
+                }
+            }
+            return folder;
+        });
+    }
+
+    @Override
+    public InputStream open(String folder, String name) throws IOException {
+        var file = pathOf(folder).resolve(name);
+        var in = attempt("read", file, () -> Files.newInputStream(file));
+        return new PieceInput() {
+            @Override
+            protected byte[] nextPiece() throws IOException {
+                return attempt("read", file, () -> in.readNBytes(1 << 16));
+            }
+
+            @Override
+            public void close() throws IOException {
+                in.close();
+            }
+        };
+    }
+
+    @Override
+    public NewObject create(String folder, String name) throws IOException {
+        var dir = pathOf(folder);
+        var part = dir
+                .resolve("%s.%x.part".formatted(name, ThreadLocalRandom.current().nextLong()));
+        return new NewFile(dir.resolve(name), part, attempt("write to", dir, () -> {
+            try {
+                Folders.create(dir);
+            } catch (FileAlreadyExistsException ignored) {
+                // Another thread has created it.
+            }
+            return FileChannel.open(part,
+                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                    Folders.forNewFile(part));
+        }));
+    }
+
+    private final class NewFile implements NewObject {
+        private final Path file;
+        private final Path part;
+        private final FileChannel channel;
+
+        NewFile(Path file, Path part, FileChannel channel) {
+            this.file = file;
+            this.part = part;
+            this.channel = channel;
+        }
+
+        @Override
+        public OutputStream content() {
+            return new ArrayOutput() {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    for (var left = ByteBuffer.wrap(bytes, offset, length); left.hasRemaining();)
+                        attempt("write", file, () -> channel.write(left));
+                }
+            };
+        }
+
+        @Override
+        public void commit() throws IOException {
+            attempt("write", file, () -> {
+                channel.force(true);
+                channel.close();
+                Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+                Folders.sync(Objects.requireNonNull(file.getParent()));
+                return file;
+            });
+        }
+
+        @Override
+        public void close() {
+            try (channel) {
+                Files.deleteIfExists(part);
+            } catch (IOException ignored) {
+                // It is deleted with the other unfinished objects.
+            }
+        }
+    }
+
+    @Override
+    public void delete(String folder, String name) throws IOException {
+        var file = pathOf(folder).resolve(name);
+        attempt("delete", file, () -> Files.deleteIfExists(file));
+    }
+
+    @Override
+    public void deleteUnfinished(String folder, Predicate<String> names) throws IOException {
+        var parts = new ArrayList<String>();
+        list(folder, (name, _) -> {
+            var match = UNFINISHED.matcher(name);
+            if (match.matches() && names.test(match.group(1))) parts.add(name);
+        });
+        for (var part : parts)
+            delete(folder, part);
+    }
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,117 @@
+package org.bellwether.archive.backups.store;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+
+/// Writes one object to a bucket, with one part in memory. A small object takes a single request.
+final class S3Upload implements ObjectStore.NewObject {
+    private static final int PARTS_MAX = 10_000;
+    /// Some services need parts of equal size, so the heap decides beforehand how large an object can be.
+    private static final int PART_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 32, 8 << 20,
+            128 << 20);
+
+    private final S3Objects objects;
+    private final String bucket;
+    private final String key;
+    private final List<CompletedPart> parts = new ArrayList<>();
+    private byte[] buffer = new byte[1 << 16];
+    private int filled;
+    /// The ID of the multipart upload while it is unfinished.
+    private @Nullable String upload;
+
+    S3Upload(S3Objects objects, String bucket, String key) {
+        this.objects = objects;
+        this.bucket = bucket;
+        this.key = key;
+    }
+
+    @Override
+    public OutputStream content() {
+        return new ArrayOutput() {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                append(ByteBuffer.wrap(bytes, offset, length));
+            }
+        };
+    }
+
+    private void append(ByteBuffer bytes) throws IOException {
+        while (bytes.hasRemaining()) {
+            if (filled == PART_BYTES) sendPart();
+            if (filled == buffer.length)
+                buffer = Arrays.copyOf(buffer, Math.min(4 * filled, PART_BYTES));
+            int count = Math.min(bytes.remaining(), buffer.length - filled);
+            bytes.get(buffer, filled, count);
+            filled += count;
+        }
+    }
+
+    private void sendPart() throws IOException {
+        if (parts.size() == PARTS_MAX) {
+            throw new ObjectStoreException(
+                    "%s exceeds %d parts of %d MiB; a node with more memory uploads parts of up to 128 MiB"
+                            .formatted(key, PARTS_MAX, PART_BYTES >> 20));
+        }
+        if (upload == null) {
+            upload = objects.attempt("write", key,
+                    s3 -> s3.createMultipartUpload(it -> it.bucket(bucket).key(key)).uploadId());
+        }
+        int number = parts.size() + 1;
+        var sent = objects.attempt("write", key, s3 -> s3.uploadPart(
+                it -> it.bucket(bucket).key(key).uploadId(upload).partNumber(number)
+                        .contentMD5(md5()),
+                body()));
+        parts.add(CompletedPart.builder().partNumber(number).eTag(sent.eTag()).build());
+        filled = 0;
+    }
+
+    private RequestBody body() {
+        return RequestBody.fromContentProvider(() -> new ByteArrayInputStream(buffer, 0, filled),
+                filled, "application/octet-stream");
+    }
+
+    private String md5() {
+        try {
+            var digest = MessageDigest.getInstance("MD5");
+            digest.update(buffer, 0, filled);
+            return Base64.getEncoder().encodeToString(digest.digest());
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    @Override
+    public void commit() throws IOException {
+        if (upload == null) {
+            objects.attempt("write", key,
+                    s3 -> s3.putObject(it -> it.bucket(bucket).key(key).contentMD5(md5()), body()));
+            return;
+        }
+        sendPart();
+        objects.attempt("write", key, s3 -> s3.completeMultipartUpload(
+                it -> it.bucket(bucket).key(key).uploadId(upload)
+                        .multipartUpload(all -> all.parts(parts))));
+        upload = null;
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (upload != null) objects.abort(key, upload);
+        } catch (ObjectStoreException ignored) {
+            // It is aborted with the other unfinished objects.
+        }
+        upload = null;
+    }
+}

@@ -1,0 +1,5 @@
+/// Objects in a folder or in a bucket of S3.
+@NullMarked
+package org.bellwether.archive.backups.store;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,115 @@
+package org.bellwether.archive.backups.format;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import org.bellwether.api.ClusterId;
+import org.bellwether.archive.backups.store.ArchiveLocation;
+import org.bellwether.raft.Entry;
+import org.bellwether.raft.Position;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// An object gives back what was written, or is refused.
+class ClusterArchiveTest {
+    private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
+    private static final LogPart PART = new LogPart(7, 9, 1000, 0);
+    private static final long SEED = Long.getLong("seed", 1);
+
+    private final Random random = new Random(SEED);
+    private final List<byte[]> payloads = List.of(new byte[0], new byte[150_000], new byte[10]);
+
+    @TempDir
+    Path dir;
+
+    private ClusterArchive archive(String secret) throws IOException {
+        var key = secret.isEmpty()
+                ? null
+                : ArchiveKey.read(Files.writeString(dir.resolve("key"), secret.repeat(32) + "\n"));
+        return new ClusterArchive(new ArchiveLocation.Folder(dir).open(), CLUSTER, key);
+    }
+
+    private Path write(ClusterArchive archive) throws IOException {
+        payloads.forEach(random::nextBytes);
+        archive.add(PART, sink -> {
+            for (int i = 0; i < payloads.size(); i++)
+                sink.accept(Entry.of(new Position(3, PART.first() + i), Entry.Kind.COMMANDS,
+                        payloads.get(i)));
+        });
+        return dir.resolve(CLUSTER.toString()).resolve(PART.name());
+    }
+
+    private static List<byte[]> read(ClusterArchive archive, LogPart part) throws IOException {
+        var found = new ArrayList<byte[]>();
+        archive.read(part, entry -> found.add(entry.payload()));
+        return found;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a"})
+    void changedOrShortenedObjectIsDamaged(String secret) throws IOException {
+        var archive = archive(secret);
+        var file = write(archive);
+        assertArrayEquals(payloads.toArray(), read(archive, PART).toArray());
+        var whole = Files.readAllBytes(file);
+        var lengths = new ArrayList<>(List.of(0, 3, 20, 44, 44 + 65_552, whole.length - 1));
+        for (int i = 0; i < 10; i++) {
+            // The bytes before are the ID of the key, or fields that gzip ignores.
+            int at = random.nextInt(12, whole.length);
+            var changed = whole.clone();
+            changed[at] ^= (byte) 0xff;
+            Files.write(file, changed);
+            assertThrows(DamagedObjectException.class, () -> read(archive, PART),
+                    "seed " + SEED + ", at " + at);
+            lengths.add(at);
+        }
+        for (int length : lengths) {
+            Files.write(file, Arrays.copyOf(whole, length));
+            assertThrows(DamagedObjectException.class, () -> archive.checkOrDelete(PART),
+                    "seed " + SEED + ", length " + length);
+            assertFalse(Files.exists(file));
+        }
+    }
+
+    @Test
+    void wrongKeyIsNoDamage() throws IOException {
+        var file = write(archive("a"));
+        assertThrows(WrongKeyException.class, () -> archive("b").checkOrDelete(PART));
+        assertThrows(WrongKeyException.class, () -> archive("").checkOrDelete(PART));
+        assertTrue(Files.exists(file));
+        write(archive(""));
+        assertThrows(WrongKeyException.class, () -> read(archive("a"), PART));
+    }
+
+    @Test
+    void encryptedObjectIsBoundToItsName() throws IOException {
+        var archive = archive("a");
+        var file = write(archive);
+        var later = new LogPart(PART.first(), PART.last(), 2000, 0);
+        Files.move(file, file.resolveSibling(later.name()));
+        assertThrows(DamagedObjectException.class, () -> read(archive, later));
+    }
+
+    @Test
+    void backupThatFailsItsCheckLeavesNothing() throws IOException {
+        var archive = archive("");
+        assertThrows(DamagedObjectException.class,
+                () -> archive.add(new FullBackup(1, 1, 1, 0), out -> out.write(new byte[100])));
+        try (var files = Files.list(dir.resolve(CLUSTER.toString()))) {
+            assertEquals(List.of(), files.toList());
+        }
+    }
+}
