@@ -84,6 +84,23 @@ groups:
           summary: "the data at {{ $labels.instance }} exceeds maxmemory"
           runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherovermaxmemory
 
+      - alert: BellwetherBackupOld
+        expr: >
+          min by (job) (bellwether_backup_age_seconds > 0) > 1.5 * max by (job) (bellwether_backup_interval_seconds) + 600
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "the last checked backup of {{ $labels.job }} is {{ $value | humanizeDuration }} old"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherbackupold
+
+      - alert: BellwetherBackupsFail
+        expr: max by (job) (bellwether_backup_failing) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "the backups of {{ $labels.job }} fail"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherbackupsfail
+
       - alert: BellwetherSlowSyncs
         expr: >
           histogram_quantile(0.99, sum by (job, instance, le) (rate(bellwether_log_sync_duration_seconds_bucket[5m]))) > 0.25

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.bellwether.cli.backup.BackupCommand;
+import org.bellwether.cli.backup.BackupsCommand;
 import org.bellwether.cli.backup.CheckCommand;
 import org.bellwether.cli.backup.RecoverCommand;
 import org.bellwether.cli.backup.RestoreCommand;
@@ -73,7 +74,7 @@ final class Bell {
             VotersCommand.class, LeaseCommand.class, SecureCommand.class, ConnectCommand.class,
             UserCommand.class, InviteCommand.class, CaCommand.class, AuditCommand.class,
             ImportCommand.class, ExportCommand.class,
-            BackupCommand.class, RestoreCommand.class,
+            BackupsCommand.class, BackupCommand.class, RestoreCommand.class,
             CheckCommand.class,
             RecoverCommand.class, VerifyCommand.class, SimulateCommand.class,
             VersionCommand.class, RehearseCommand.class);

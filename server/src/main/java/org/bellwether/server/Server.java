@@ -25,6 +25,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.StoreFutures;
+import org.bellwether.archive.backups.BackupService;
 import org.bellwether.archive.exporting.Exports;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.Node;
@@ -94,6 +95,7 @@ public final class Server implements AutoCloseable {
     private final RespBackend respBackend;
     private final List<RespServer> resp;
     private final Metrics metrics;
+    private final BackupService backups;
     private final RefusedWrites refusedOfJava = new RefusedWrites("Java callers");
     private final CompletableFuture<Void> started = new CompletableFuture<>();
 
@@ -124,6 +126,7 @@ public final class Server implements AutoCloseable {
                 transport, why -> onHalt(why, onHalt), new WrongTablesFolder(config.dir()),
                 ReplaceableParts.standard()));
         this.store = node.store();
+        this.backups = new BackupService(store, store.committedLog(), loop);
         node.onSecurity(security::apply);
         this.securityTasks = new SecurityTasks(security, tls, folder);
         this.http = new HttpServer(store, loop, BuildVersion.number(), new NodeSecurity(security,
@@ -295,6 +298,7 @@ public final class Server implements AutoCloseable {
             throw new StartException("interrupted", interrupted);
         }
         loop.execute(respBackend::start);
+        loop.execute(() -> backups.start(store));
         writeTablesOwner(folder);
         securityTasks.writeAccess();
         if (folder.http().port() != 0) http.bind(folder.http(), loops.serverChannels());
@@ -444,6 +448,7 @@ public final class Server implements AutoCloseable {
     }
 
     private void shutDown() {
+        backups.close();
         var ended = new CompletableFuture<Void>();
         var sent = new CompletableFuture<Void>();
         loop.execute(() -> {

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import org.bellwether.api.Address;
 import org.bellwether.cli.options.Addresses;
 import org.bellwether.cli.options.AdvertiseOptions;
+import org.bellwether.cli.options.ArchiveOptions;
 import org.bellwether.cli.options.Listeners;
 import org.bellwether.cli.options.StorageKinds;
 import org.bellwether.cli.options.Voters;
@@ -20,6 +21,7 @@ import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.FolderOwner;
 import org.bellwether.server.offline.BackupRestore;
 import org.bellwether.server.offline.BackupRestore.NewCluster;
+import org.bellwether.server.offline.RestoreSource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,11 +29,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "restore", description = {
-        "Creates a new one-node cluster, with a new cluster ID, from a backup.",
+        "Creates a new one-node cluster, with a new cluster ID, from a backup file or from any moment of the scheduled backups.",
         "Start it with `bell serve --dir DIR`. Other nodes can then join it."})
 public final class RestoreCommand implements Runnable {
-    @Parameters(paramLabel = "FILE", description = "The backup file.")
-    private Path file = Path.of("");
+    @Parameters(paramLabel = "FILE", arity = "0..1",
+            description = "The backup file, unless --from is given.")
+    private @Nullable Path file;
+
+    @Mixin
+    private ArchiveOptions archive = new ArchiveOptions();
 
     @Option(names = "--dir", required = true, paramLabel = "DIR",
             description = "The data folder of the new node. It must not contain a node.")
@@ -71,43 +77,71 @@ public final class RestoreCommand implements Runnable {
     @Override
     public void run() {
         new Listeners().add("--http", http).add("--peer", peer);
-        BackupCommand.requireFile(file);
-        try (var owner = FolderOwner.keepOrCreate(dir)) {
-            var progress = new ProgressBar("restore", BackupFile.countRows(file), "rows");
-            var config = advertise.of(new ServerConfig(dir, http, peer, insecure)).withStorage(
-                    storage == null ? StorageKind.ROCKSDB : storage);
-            var summary = BackupRestore.restore(file, config,
-                    new NewCluster(name, voters, withoutUsers),
-                    progress::at);
-            progress.done();
-            System.out.println("%s holds a new cluster of one node: revision %d, %d keys"
-                    .formatted(dir, summary.revision(), summary.keys()));
-            if (!withoutUsers && BackupRestore.securityOf(file).version() > 0)
-                System.out.println("it has the users and the certificate authority of the backup");
-            System.out.println(NextStep.start(dir, owner,
-                    (storage == StorageKind.MEMORY ? " --storage memory" : "")
-                            + (insecure ? " --insecure --http " + http + " --peer " + peer : "")));
+        if (archive.isGiven() == (file != null))
+            throw new Failure(Exit.USAGE, "name either a backup FILE, or --from LOCATION");
+        if (file != null)
+            restoreFile(file);
+        else
+            restoreMoment();
+    }
+
+    private void restoreMoment() {
+        try (var point = archive.find()) {
+            System.out.println("restoring the state of " + point.time());
+            restore(new RestoreSource.OfArchive(point), point.head().metadata().keys());
+        } catch (IOException unusable) {
+            throw new Failure(Exit.USAGE, "cannot use " + dir + ": " + FailureReason.of(unusable));
+        } catch (StartException refused) {
+            throw new Failure(ArchiveOptions.exitCodeOf(refused.getCause()),
+                    FailureReason.of(refused));
+        }
+    }
+
+    private void restoreFile(Path backup) {
+        BackupCommand.requireFile(backup);
+        try {
+            restore(new RestoreSource.OfFile(backup), BackupFile.countRows(backup));
         } catch (IOException unreadable) {
             throw new Failure(Exit.USAGE,
-                    "cannot restore " + file + ": " + FailureReason.of(unreadable));
+                    "cannot restore " + backup + ": " + FailureReason.of(unreadable));
         } catch (StartException refused) {
-            if (isBackupGood(refused)) {
+            if (isGood(backup, refused)) {
                 throw new Failure(Exit.UNAVAILABLE, "cannot restore into " + dir + ": "
-                        + innermost(refused).getMessage() + "; the backup " + file
+                        + innermost(refused).getMessage() + "; the backup " + backup
                         + " is not damaged");
             }
             throw new Failure(Exit.USAGE, FailureReason.of(refused));
         }
     }
 
+    private void restore(RestoreSource source, long rows) throws IOException, StartException {
+        try (var owner = FolderOwner.keepOrCreate(dir)) {
+            var progress = new ProgressBar("restore", rows, "rows");
+            var config = advertise.of(new ServerConfig(dir, http, peer, insecure)).withStorage(
+                    storage == null ? StorageKind.ROCKSDB : storage);
+            var restored = BackupRestore.restore(source, config,
+                    new NewCluster(name, voters, withoutUsers, archive.holdsExpiry()),
+                    progress::at);
+            progress.done();
+            System.out.println("%s holds a new cluster of one node: revision %d, %d keys"
+                    .formatted(dir, restored.revision(), restored.keys()));
+            if (restored.founding().security().version() > 0)
+                System.out.println("it has the users and the certificate authority of the backup");
+            if (restored.isHeld()) System.out.println(ArchiveOptions.adviceOnHold());
+            System.out.println(NextStep.start(dir, owner,
+                    (storage == StorageKind.MEMORY ? " --storage memory" : "")
+                            + (insecure ? " --insecure --http " + http + " --peer " + peer : "")));
+        }
+    }
+
     /// A failed restore does not tell a damaged backup from a full disk. The backup is read again, so that a good one is
     /// not reported as damaged.
-    private boolean isBackupGood(StartException refused) {
+    private static boolean isGood(Path backup, StartException refused) {
         boolean whileReading = refused.getCause() instanceof IOException failed
                 && failed.getCause() != null;
         if (!whileReading) return false;
         try {
-            BackupFile.check(file);
+            BackupFile.check(backup);
             return true;
         } catch (IOException damaged) {
             return false;

@@ -2,21 +2,30 @@ package org.bellwether.cli.dev;
 
 import java.nio.file.Path;
 import org.bellwether.api.Consistency;
+import org.bellwether.archive.backups.RestorePoint;
+import org.bellwether.cli.options.ArchiveOptions;
 import org.bellwether.cli.options.RespReads;
 import org.bellwether.cli.options.StorageKinds;
 import org.bellwether.cli.options.Voters;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.cli.terminal.ProgressBar;
+import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.offline.BackupRestore;
+import org.bellwether.server.offline.BackupRestore.NewCluster;
+import org.bellwether.server.offline.RestoreSource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "dev", subcommands = {DevAddCommand.class, DevRestartCommand.class}, description = {
         "Runs a cluster on this machine, each node in its own process, and prints leader changes.",
-        "Ctrl-C stops it. The data is kept for the next start."})
+        "Ctrl-C stops it. The data is kept for the next start.",
+        "With --from, it is one node without users that has a moment of the scheduled backups."})
 public final class DevCommand implements Runnable {
     public static final String DIR = "data/dev";
     private static final int NODES = 3;
@@ -57,12 +66,19 @@ public final class DevCommand implements Runnable {
             description = "Consistency of reads of Redis clients: linearizable (the default), lease (faster on the leader while `bell lease` is on), or local (answered by any node alone, possibly stale).")
     private @Nullable Consistency respReads;
 
+    @Mixin
+    private ArchiveOptions archive = new ArchiveOptions();
+
     @Override
     public void run() {
         requireEnoughNodes();
         try (var folder = DevFolder.claim(dir)) {
-            if (fresh) folder.empty();
-            var layout = layout(folder);
+            DevLayout layout;
+            // A wrong moment is refused before `--fresh` deletes anything.
+            try (var point = findMoment()) {
+                if (fresh) folder.empty();
+                layout = layout(folder, point);
+            }
             refuseIfRunning(layout);
             DevFolder.saveLayout(dir, layout);
             DevAddCommand.deleteRequest(dir);
@@ -81,10 +97,45 @@ public final class DevCommand implements Runnable {
         }
     }
 
-    private DevLayout layout(DevFolder folder) throws StartException {
+    /// Returns null without `--from`.
+    private @Nullable RestorePoint findMoment() {
+        if (!archive.isGiven()) {
+            if (archive.holdsExpiry()) throw new Failure(Exit.USAGE, "--hold-expiry needs --from");
+            return null;
+        }
+        if (nodes != null && nodes != 1 || voters != null) {
+            throw new Failure(Exit.USAGE,
+                    "--from starts one node, and takes neither --nodes nor --voters;"
+                            + " `bell dev add` adds nodes");
+        }
+        return archive.find();
+    }
+
+    /// Creates an open cluster of one node with the state of this moment.
+    private void restore(DevFolder folder, DevLayout layout, RestorePoint point)
+            throws StartException {
+        System.out.println("restoring the state of " + point.time());
+        var progress = new ProgressBar("restore", point.head().metadata().keys(), "rows");
+        var config = new ServerConfig(DevLayout.folder(dir, 1), layout.http(1), layout.peer(1),
+                false)
+                .withStorage(layout.storage());
+        var restored = BackupRestore.restore(new RestoreSource.OfArchive(point), config,
+                new NewCluster(DevLayout.name(1), NODES, true, archive.holdsExpiry()),
+                progress::at);
+        progress.done();
+        folder.createLayout(layout, restored.founding().cluster());
+        if (restored.isHeld()) System.out.println(ArchiveOptions.adviceOnHold());
+    }
+
+    private DevLayout layout(DevFolder folder, @Nullable RestorePoint point) throws StartException {
         var found = DevFolder.currentLayout(dir);
+        if (found != null && point != null) {
+            throw new Failure(Exit.USAGE,
+                    dir + " contains a cluster; for --from, choose another --dir,"
+                            + " or delete it with --fresh");
+        }
         var base = found == null
-                ? new DevLayout(NODES, 7401, 6401, 7501)
+                ? new DevLayout(point == null ? NODES : 1, 7401, 6401, 7501)
                 : found;
         var wanted = new DevLayout(nodes == null ? base.nodes() : nodes,
                 httpPort == null ? base.httpPort() : httpPort,
@@ -94,7 +145,10 @@ public final class DevCommand implements Runnable {
                 respReads == null ? base.respReads() : respReads);
         if (found == null) {
             refuseTakenPorts(wanted);
-            folder.createCluster(wanted, voters);
+            if (point == null)
+                folder.createCluster(wanted, voters);
+            else
+                restore(folder, wanted, point);
         } else if (voters != null) {
             throw new Failure(Exit.USAGE, "--voters is for a new cluster, but " + dir
                     + " contains one; `bell voters N` changes its target");

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.bellwether.api.Address;
+import org.bellwether.api.ClusterId;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.cli.options.RespReads;
 import org.bellwether.cli.options.StorageKinds;
@@ -234,9 +235,13 @@ public final class DevFolder implements AutoCloseable {
                 .map(i -> new Founder(DevLayout.folder(dir, i), DevLayout.name(i), layout.http(i),
                         layout.peer(i), new RespAddresses(layout.resp(i), layout.respCluster(i))))
                 .toList();
-        var cluster = voters == null
+        createLayout(layout, voters == null
                 ? Bootstrap.createCluster(founders)
-                : Bootstrap.createCluster(founders, voters);
+                : Bootstrap.createCluster(founders, voters));
+    }
+
+    /// Saves the layout of a new cluster whose nodes have their folders.
+    void createLayout(DevLayout layout, ClusterId cluster) {
         var saved = new Properties();
         saved.setProperty("nodes", Integer.toString(layout.nodes()));
         saved.setProperty("http-port", Integer.toString(layout.httpPort()));

@@ -1,10 +1,12 @@
 package org.bellwether.cli.monitoring;
 
 import java.util.ArrayList;
+import java.util.Map;
 import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.ClusterStatus.Row;
 import org.bellwether.cli.client.NodeClient.Answer;
 import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.login.NodeOptions;
 import org.bellwether.cli.terminal.Printable;
 import org.bellwether.cli.terminal.TextTable;
@@ -54,6 +56,13 @@ public final class StatusCommand implements Runnable {
         for (var row : status.members()) {
             if (row.catchUp() != null)
                 System.out.println(row.name() + " is catching up: " + row.catchUp());
+        }
+        if (NodeJson.object(answer).get("backup") instanceof Map<?, ?> backup) {
+            long age = NodeJson.number(backup, "age_ms");
+            System.out.println("last checked backup: " + (age < 0 ? "none" : time(age) + " old")
+                    + (Boolean.TRUE.equals(backup.get("in_progress"))
+                            ? "; one is in progress"
+                            : ""));
         }
         if (status.memory() != null)
             System.out.println("memory of " + answer.node() + ": " + status.memory());

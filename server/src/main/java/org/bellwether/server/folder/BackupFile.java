@@ -139,34 +139,30 @@ public final class BackupFile {
     ///
     /// @throws IOException if the file cannot be read, or is not a backup
     public static long countRows(Path file) throws IOException {
-        try (var in = Files.newInputStream(file)) {
-            return TableFormat.readHead(new Tee(in, null)).metadata().keys();
+        try {
+            return head(file).metadata().keys();
         } catch (StorageException damaged) {
             throw new IOException("not a backup: " + damaged.getMessage(), damaged);
         }
     }
 
-    /// Returns the membership from the head of a backup.
+    /// Reads only the head of a backup.
     ///
     /// @throws IOException if the file cannot be read
     /// @throws StorageException if it is not a backup
-    public static Membership membership(Path file) throws IOException {
+    public static TableFormat.Head head(Path file) throws IOException {
         try (var in = Files.newInputStream(file)) {
-            var origin = SnapshotHead.decode(TableFormat.readHead(new Tee(in, null)).origin());
-            return Membership.decode(origin.membership().payload());
+            return TableFormat.readHead(new Tee(in, null));
         }
     }
 
     /// Like [#check], and passes each row on.
-    ///
-    /// @param progress receives the number of rows so far, now and then
-    public static Summary readRows(Path file, BiConsumer<Bytes, Versioned> rows,
-            LongConsumer progress) throws IOException {
+    public static Summary readRows(Path file, BiConsumer<Bytes, Versioned> rows)
+            throws IOException {
         try (var in = new BufferedInputStream(Files.newInputStream(file), COPY_BYTES)) {
-            var count = counting(progress, _ -> true);
             return read(new Tee(in, null), (key, value) -> {
                 rows.accept(key, value);
-                return count.visit(key, value);
+                return true;
             });
         }
     }

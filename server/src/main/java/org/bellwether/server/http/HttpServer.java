@@ -50,6 +50,7 @@ import org.bellwether.server.http.routes.MembershipRoutes;
 import org.bellwether.server.http.routes.NodeSecurity;
 import org.bellwether.server.http.routes.PageForwarder;
 import org.bellwether.server.http.routes.RoleRoutes;
+import org.bellwether.server.http.routes.ScheduleRoutes;
 import org.bellwether.server.http.routes.SecurityRoutes;
 import org.bellwether.server.http.routes.SettingsRoutes;
 import org.bellwether.server.http.routes.UserRoutes;
@@ -141,6 +142,7 @@ public final class HttpServer implements AutoCloseable {
         new UserRoutes(store, security.cluster()).addTo(routes);
         new InvitationRoutes(store, security.cluster()).addTo(routes);
         new BackupRoutes(store).addTo(routes);
+        new ScheduleRoutes(store).addTo(routes);
         new VerifyRoutes(store).addTo(routes);
         new SettingsRoutes(store).addTo(routes);
         new KeyStatisticsRoutes(store, loop).addTo(routes);

@@ -13,10 +13,12 @@ import org.bellwether.api.ClusterView;
 import org.bellwether.api.ClusterView.Peer;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
+import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.node.Node;
 import org.bellwether.server.connections.ClientPort;
 import org.bellwether.server.connections.DurationHistogram;
@@ -72,6 +74,19 @@ final class NodeSampler {
         loopDelay.start();
     }
 
+    private static void sampleBackups(Samples samples, KeyValueStore store) {
+        var note = BackupNote.of(store.settings());
+        samples.gauge("bellwether_backup_interval_seconds",
+                "Time between scheduled backups; 0 without a schedule.",
+                note == null ? 0 : note.schedule().every().toSeconds());
+        samples.gauge("bellwether_backup_age_seconds",
+                "Age of the last checked backup, or of a schedule that has none yet; 0 without a schedule.",
+                note == null ? 0 : note.age(store.clusterMillis()).toSeconds());
+        samples.gauge("bellwether_backup_failing",
+                "Whether scheduled backups or uploads of the log fail, or have stopped with a recovery.",
+                note != null && !(note.error().isEmpty() && note.belongsTo(store.cluster().id())));
+    }
+
     /// Events without a time happened before this node learned about them.
     private void count(ClusterEvent event) {
         if (event.time() != null) events.merge(event.kind(), 1L, Long::sum);
@@ -88,6 +103,7 @@ final class NodeSampler {
         // The others only know what the leader has told them.
         if (node.store().node().leads()) sampleCluster(samples, node.store().cluster());
         sampleQueues(samples);
+        sampleBackups(samples, node.store());
         if (redisClients != null) RedisSampler.sample(samples, redisClients, node.store());
         ports.forEach((protocol, port) -> samplePort(samples, protocol, port));
         refusedWrites.forEach((protocol, refused) -> samples.counter(

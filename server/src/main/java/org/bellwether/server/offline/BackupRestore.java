@@ -3,16 +3,21 @@ package org.bellwether.server.offline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Settings;
+import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.disk.Folders;
 import org.bellwether.log.Identity;
+import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.node.log.EntryReplay;
+import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
+import org.bellwether.redis.RedisCommands;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.BackupFile;
-import org.bellwether.server.folder.BackupFile.Summary;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
 import org.bellwether.server.folder.DataFolder;
@@ -20,10 +25,17 @@ import org.bellwether.server.folder.NewLogFolder;
 import org.bellwether.server.folder.Renames;
 import org.bellwether.server.folder.Tables;
 import org.bellwether.server.security.SecuritySettings;
+import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageException;
+import org.bellwether.transport.SnapshotHead;
+import org.jspecify.annotations.Nullable;
 
 /// Creates the data folder of a new cluster from a backup.
 public final class BackupRestore {
+    private static final int PROGRESS_ROWS = 10_000;
+    /// The text of the note that holds expiry.
+    private static final String HELD = "restored";
+
     private BackupRestore() {}
 
     /// The cluster that a restore creates.
@@ -31,35 +43,53 @@ public final class BackupRestore {
     /// @param name   of its first node
     /// @param voters target for the number of voters
     /// @param isOpen whether the users and the certificate authority of the backup are left out
-    public record NewCluster(String name, int voters, boolean isOpen) {
+    /// @param holdsExpiry whether it begins as during an [import][Settings#IMPORT]
+    public record NewCluster(String name, int voters, boolean isOpen, boolean holdsExpiry) {
+        public NewCluster(String name, int voters, boolean isOpen) {
+            this(name, voters, isOpen, false);
+        }
+
         public NewCluster(String name, int voters) {
             this(name, voters, false);
         }
     }
 
+    /// The result of a restore.
+    ///
+    /// @param founding the membership of the new cluster
+    /// @param isHeld   whether it refuses writes, as during an import
+    public record Restored(Membership founding, long revision, long keys, boolean isHeld) {}
+
+    /// Like [#restore(RestoreSource, ServerConfig, NewCluster, LongConsumer)], from a file.
+    public static Restored restore(Path file, ServerConfig config, NewCluster as,
+            LongConsumer progress) throws StartException {
+        return restore(new RestoreSource.OfFile(file), config, as, progress);
+    }
+
     /// Creates a new one-node cluster, with a new cluster ID, from a backup. A marker in the folder
     /// shows that an earlier restore was interrupted; this one replaces it.
     ///
+    /// @param progress receives the number of rows so far, now and then
     /// @throws StartException if the folder contains anything else, or the backup is damaged; a
     ///                        failed restore leaves nothing in the folder
-    public static Summary restore(Path file, ServerConfig config, NewCluster as,
+    public static Restored restore(RestoreSource source, ServerConfig config, NewCluster as,
             LongConsumer progress) throws StartException {
         var dir = config.dir();
-        var old = membershipOf(file);
-        var security = as.isOpen() ? SecurityRecord.NONE : OfflineSecurity.inherit(old.security());
-        var settings = SecuritySettings.of(security);
-        var addresses = (settings != null && settings.required() ? config.withAnyAddress() : config)
-                .newNodeAddresses();
+        var old = membershipOf(source);
+        // Refuses wrong options before the long part.
+        founding(old, config, as);
         refuseNode(dir);
         boolean isNew = !Files.exists(dir);
-        var founding = Bootstrap
-                .initialMembership(List.of(new Founder(dir, as.name(), addresses.http(),
-                        addresses.peer())), as.voters())
-                .withSecurity(security).withScripts(old.scripts());
         try {
             DataFolder.markRestore(dir);
             Folders.delete(dir.resolve(Tables.FOLDER));
-            var summary = fillTables(file, config, founding, progress);
+            Restored restored;
+            try (var tables = Tables.open(dir, config.storage())) {
+                installRows(source, tables.storage(), progress);
+                var last = replay(source, tables.storage(), as);
+                restored = adopt(founding(last == null ? old : last, config, as), tables.storage());
+            }
+            var founding = restored.founding();
             // The log comes last, because a folder with a log counts as a node.
             try (var log = NewLogFolder.afterTables(dir,
                     new Identity(founding.members().getFirst().id(),
@@ -68,12 +98,13 @@ public final class BackupRestore {
                 Renames.run(log::putInPlace);
             }
             deleteMarkers(dir);
-            OfflineSecurity.record(dir, security, "restore", "revision " + summary.revision()
-                    + " of cluster " + summary.cluster());
-            return summary;
+            OfflineSecurity.record(dir, founding.security(), "restore",
+                    "revision " + restored.revision() + " of cluster " + old.cluster());
+            return restored;
         } catch (IOException | StorageException failed) {
             removeFailedRestore(dir, isNew);
-            throw new StartException("cannot restore " + file + ": " + failed.getMessage(), failed);
+            throw new StartException("cannot restore " + source + ": " + failed.getMessage(),
+                    failed);
         } catch (StartException | RuntimeException refused) {
             removeFailedRestore(dir, isNew);
             throw refused;
@@ -84,15 +115,28 @@ public final class BackupRestore {
     ///
     /// @throws StartException if the file cannot be read, or is not a backup
     public static SecurityRecord securityOf(Path file) throws StartException {
-        return OfflineSecurity.inherit(membershipOf(file).security());
+        return OfflineSecurity.inherit(membershipOf(new RestoreSource.OfFile(file)).security());
     }
 
-    private static Membership membershipOf(Path file) throws StartException {
+    private static Membership membershipOf(RestoreSource source) throws StartException {
         try {
-            return BackupFile.membership(file);
+            return Membership
+                    .decode(SnapshotHead.decode(source.head().origin()).membership().payload());
         } catch (IOException | StorageException | IllegalArgumentException unfit) {
-            throw new StartException("cannot restore " + file + ": " + unfit.getMessage(), unfit);
+            throw new StartException("cannot restore " + source + ": " + unfit.getMessage(), unfit);
         }
+    }
+
+    private static Membership founding(Membership old, ServerConfig config, NewCluster as)
+            throws StartException {
+        var security = as.isOpen() ? SecurityRecord.NONE : OfflineSecurity.inherit(old.security());
+        var settings = SecuritySettings.of(security);
+        var addresses = (settings != null && settings.required() ? config.withAnyAddress() : config)
+                .newNodeAddresses();
+        return Bootstrap
+                .initialMembership(List.of(new Founder(config.dir(), as.name(), addresses.http(),
+                        addresses.peer())), as.voters())
+                .withSecurity(security).withScripts(old.scripts());
     }
 
     /// The markers mean nothing in a folder with a log. If they cannot be deleted, the next restore
@@ -135,13 +179,53 @@ public final class BackupRestore {
         }
     }
 
-    private static Summary fillTables(Path file, ServerConfig config, Membership founding,
-            LongConsumer progress) throws IOException, StartException {
-        try (var tables = Tables.open(config.dir(), config.storage());
-                var restore = tables.storage().restore()) {
-            var summary = BackupFile.readRows(file, restore::put, progress);
-            FoundedTables.install(founding, tables.storage(), restore, summary.metadata());
-            return summary;
+    private static void installRows(RestoreSource source, Storage storage, LongConsumer progress)
+            throws IOException {
+        var head = source.head();
+        long[] count = {0};
+        try (var rows = storage.restore()) {
+            source.readRows((key, row) -> {
+                rows.put(key, row);
+                if (++count[0] % PROGRESS_ROWS == 0) progress.accept(count[0]);
+            });
+            rows.finish(head.metadata(), head.origin());
+            storage.install(rows);
         }
+    }
+
+    /// Applies the entries after the backup, and sets the notes of the new cluster. It gets no schedule,
+    /// so that a trial does not upload beside the original.
+    ///
+    /// @return the last membership among the entries, which has the users of that moment; null if there is none
+    private static @Nullable Membership replay(RestoreSource source, Storage storage, NewCluster as)
+            throws IOException {
+        var replay = new EntryReplay(storage, RedisCommands.ALL);
+        var memberships = new ArrayDeque<Membership>();
+        try {
+            source.readEntries(replay::millisOf, entry -> {
+                replay.apply(entry);
+                if (entry.kind() != Entry.Kind.MEMBERSHIP) return;
+                memberships.clear();
+                memberships.add(Membership.decode(entry.payload()));
+            });
+            FoundedTables.raiseRules(storage);
+            replay.configure(
+                    settings -> settings.withNote(BackupNote.NAME, "").withNote(Settings.IMPORT,
+                            as.holdsExpiry() ? HELD : settings.note(Settings.IMPORT)));
+        } catch (IllegalStateException | IllegalArgumentException unfit) {
+            throw new IOException(
+                    "entry " + (storage.appliedIndex() + 1) + " cannot be applied: "
+                            + unfit.getMessage(),
+                    unfit);
+        }
+        return memberships.peek();
+    }
+
+    private static Restored adopt(Membership founding, Storage storage) {
+        FoundedTables.adopt(founding, storage);
+        var mark = storage.metadata();
+        var catalog = Catalog.read(mark.version(), storage::get);
+        return new Restored(founding, mark.revision().number(), catalog.allKeys(mark.keys()),
+                catalog.settings().isImporting());
     }
 }

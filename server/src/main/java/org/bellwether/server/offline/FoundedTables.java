@@ -5,7 +5,6 @@ import org.bellwether.raft.Membership;
 import org.bellwether.raft.Position;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
-import org.bellwether.storage.Restore;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.SnapshotHead;
 
@@ -25,16 +24,12 @@ final class FoundedTables {
         flush(storage);
     }
 
-    /// Replaces the content of the storage with these rows, durably. Like every new cluster, this one begins with the newest
-    /// rules.
-    ///
-    /// @param mark metadata of the tables that the rows come from
-    static void install(Membership founding, Storage storage, Restore rows, CommitMetadata mark) {
-        var begin = mark.withAppliedIndex(LOG_BASE.index()).withVersion(
-                Math.max(RulesVersion.NEWEST, mark.version()), System.currentTimeMillis());
-        rows.finish(begin, origin(founding, begin));
-        storage.install(rows);
-        flush(storage);
+    /// Puts the newest rules into effect, with which every new cluster begins.
+    static void raiseRules(Storage storage) {
+        var mark = storage.metadata();
+        if (mark.version() < RulesVersion.NEWEST)
+            storage.rebase(mark.withVersion(RulesVersion.NEWEST, System.currentTimeMillis()),
+                    storage.origin());
     }
 
     private static Bytes origin(Membership founding, CommitMetadata begin) {

@@ -98,12 +98,16 @@ public final class UserStore implements KeyValueStore {
     /// Changes settings of the cluster. The front end has checked that the client may.
     public void configure(SettingsEdit edit, Duration timeout, Consumer<? super Outcome> reply) {
         store.write(edit, timeout, outcome -> {
-            if (security.settings() != null) {
-                edit.values().forEach((setting, value) -> record("setting",
-                        setting.word() + " " + value, AuditRecord.resultOf(outcome)));
-            }
+            edit.values().forEach(
+                    (setting, value) -> recordChange("setting", setting.word() + " " + value,
+                            outcome));
             reply.accept(outcome);
         });
+    }
+
+    /// Notes in the audit log a change that the front end has made for this client.
+    public void recordChange(String action, String detail, Outcome outcome) {
+        if (security.settings() != null) record(action, detail, AuditRecord.resultOf(outcome));
     }
 
     /// Returns why the client may not make this request for keys; null if it may.

@@ -57,7 +57,7 @@ class BackupFileTest {
         }
     }
 
-    private BackupFile.Summary restore(Path into) throws StartException {
+    private BackupRestore.Restored restore(Path into) throws StartException {
         return BackupRestore.restore(backup, new ServerConfig(into, HTTP, PEER, false)
                 .withStorage(StorageKind.MEMORY), new BackupRestore.NewCluster("n1", 3), _ -> {
                 });
@@ -169,7 +169,7 @@ class BackupFileTest {
                 Files.delete(each);
         }
         Files.write(into.resolve("log").resolve("new-log"), new byte[512]);
-        assertEquals(done, restore(into));
+        assertEquals(done.revision(), restore(into).revision());
         // Killed after the last step.
         DataFolder.markRestore(into);
         var refused = assertThrows(StartException.class, () -> restore(into));

@@ -65,8 +65,9 @@ class CommandRightsTest extends FakeNodeFixture {
                     lpop k, move k 1, copy k k2 db 1""",
             Set.of(Right.CHANNEL),
             "psubscribe k*, publish k m, subscribe k, spublish k m, ssubscribe k",
-            Set.of(Right.ADMIN), """
-                    acl deluser x, acl dryrun admin ping, acl getuser admin, acl list, acl load,
+            Set.of(Right.ADMIN),
+            """
+                    bgsave, acl deluser x, acl dryrun admin ping, acl getuser admin, acl list, acl load,
                     acl log, acl save, acl setuser admin, acl users, client kill id 999999,
                     client unblock 999999,
                     client pause 0, client unpause, cluster failover, config rewrite, monitor,

@@ -74,9 +74,9 @@ class StatisticsTest extends CommandFixture {
 
     @Test
     void missingCommandSaysWhatToUseInstead() throws Exception {
-        var error = text("BGSAVE");
+        var error = text("SAVE");
         assertTrue(
-                error.startsWith("-ERR unknown command 'BGSAVE'") && error.contains("bell backup"),
+                error.startsWith("-ERR unknown command 'SAVE'") && error.contains("bell backup"),
                 error);
     }
 }

@@ -115,6 +115,7 @@ public final class ClusterRoutes {
                         view.members().stream().map(peer -> member(view.leader(), peer)).toList())
                 .with("rules", rules(view.rules())).with("warnings", warnings(view))
                 .with("security", securityMode()).with("write_limit", writeLimit())
+                .withPresent("backup", ScheduleRoutes.summary(store))
                 .withPresent("memory", memory()).reply());
     }
 
@@ -128,6 +129,8 @@ public final class ClusterRoutes {
             warnings.add("the data has " + usage.bytes() + " bytes, and maxmemory is " + limit
                     + "; unless keys can be evicted, writes that store more are refused");
         }
+        var ofBackups = ScheduleRoutes.warning(store);
+        if (ofBackups != null) warnings.add(ofBackups);
         var ofCertificate = security.tls().warning();
         if (ofCertificate != null) warnings.add(ofCertificate);
         var settings = security.cluster().settings();

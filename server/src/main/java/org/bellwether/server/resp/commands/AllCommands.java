@@ -1,8 +1,8 @@
 package org.bellwether.server.resp.commands;
 
-import org.bellwether.api.Limits;
 import java.util.List;
 import java.util.stream.Stream;
+import org.bellwether.api.Limits;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.server.resp.cluster.ClusterCommands;
 import org.bellwether.server.resp.cluster.LeadershipCommands;
@@ -31,7 +31,8 @@ public final class AllCommands {
                 ServerCommands.rows(), CommandCommand.rows(), ConfigCommand.rows(scripts),
                 InfoCommand.rows(scripts), LeadershipCommands.rows(), WaitCommands.rows(),
                 ClusterCommands.rows(), SentinelCommands.rows(), AclCommands.rows(),
-                ExportCommands.rows(scripts), ImportCommands.rows(), ScriptCommands.rows(scripts),
+                ExportCommands.rows(scripts), ImportCommands.rows(), SaveCommands.rows(),
+                ScriptCommands.rows(scripts),
                 FunctionCommands.rows(scripts))
                 .flatMap(List::stream).toList());
     }

@@ -1,7 +1,6 @@
 package org.bellwether.server.resp.commands;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +15,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Setting;
+import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.archive.exporting.Export;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandFlag;
@@ -251,9 +251,10 @@ final class InfoCommand {
         // ioredis sends no commands until this is 0.
         line("loading", server.store().node().notReady() == null ? 0 : 1);
         line("rdb_changes_since_last_save", 0);
-        line("rdb_bgsave_in_progress", 0);
-        line("rdb_last_save_time", Instant.now().getEpochSecond());
-        line("rdb_last_bgsave_status", "ok");
+        var backups = BackupNote.of(server.store().settings());
+        line("rdb_bgsave_in_progress", backups != null && backups.isInProgress() ? 1 : 0);
+        line("rdb_last_save_time", SaveCommands.lastSaveSeconds(backups));
+        line("rdb_last_bgsave_status", backups == null || backups.error().isEmpty() ? "ok" : "err");
         line("aof_enabled", 1);
         line("aof_rewrite_in_progress", 0);
         line("aof_last_write_status", "ok");

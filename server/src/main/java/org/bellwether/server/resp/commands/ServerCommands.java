@@ -1,16 +1,15 @@
 package org.bellwether.server.resp.commands;
 
-import java.time.Instant;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
 import static org.bellwether.redis.command.CommandFlag.FAST;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
 import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
 import static org.bellwether.redis.command.CommandFlag.STALE;
 
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.CommandContext;
@@ -21,7 +20,7 @@ import org.bellwether.server.resp.rights.Permission;
 import org.bellwether.server.resp.table.CommandRow.Group;
 import org.bellwether.server.security.Right;
 
-/// Small commands about the node: `TIME`, `LASTSAVE`, `MONITOR`, `MODULE` and `MEMORY STATS`.
+/// Small commands about the node: `TIME`, `MONITOR`, `MODULE` and `MEMORY STATS`.
 final class ServerCommands {
     private static final Group SERVER = new Group("server");
     private static final String NONDETERMINISTIC = "nondeterministic_output";
@@ -31,11 +30,6 @@ final class ServerCommands {
 
     static List<ServedCommand> rows() {
         return List.of(
-                SERVER.command("lastsave", 1, LOADING, STALE, FAST)
-                        .in(AclCategory.ADMIN, AclCategory.DANGEROUS).tips(NONDETERMINISTIC)
-                        .needs(Permission.LOGIN)
-                        .simple((_, _, out) -> out.integer(Instant.now().getEpochSecond()))
-                        .since("1.0.0", "Returns the time now, because every write is saved."),
                 SERVER.command("module", -2).subcommands(List.of(
                         SERVER.command("module|list", 2, ADMIN, NOSCRIPT)
                                 .tips("nondeterministic_output_order").needs(Permission.LOGIN)

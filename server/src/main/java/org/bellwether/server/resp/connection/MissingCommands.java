@@ -17,7 +17,7 @@ public final class MissingCommands {
     private static Map<String, String> adviceByName() {
         var all = new TreeMap<String, String>();
         add(all, "every write is saved already; `bell backup` makes a backup",
-                "bgrewriteaof bgsave save cluster|saveconfig");
+                "bgrewriteaof save cluster|saveconfig");
         add(all, "stop the node with SIGTERM, or remove it with `bell leave`", "shutdown");
         add(all, "`bell import` and `bell export` move data; DUMP and RESTORE copy a key",
                 "migrate restore-asking");

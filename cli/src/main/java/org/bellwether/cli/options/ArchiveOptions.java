@@ -1,0 +1,113 @@
+package org.bellwether.cli.options;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.UUID;
+import org.bellwether.api.ClusterId;
+import org.bellwether.archive.backups.BackupSchedule;
+import org.bellwether.archive.backups.RestorePoint;
+import org.bellwether.archive.backups.store.ArchiveLocation;
+import org.bellwether.archive.backups.store.ObjectStoreException;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// Options that choose a moment of the scheduled backups.
+public final class ArchiveOptions {
+    private static final String AGO = " ago";
+    private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()
+            .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME).optionalStart().appendOffsetId()
+            .toFormatter(Locale.ROOT).withResolverStyle(ResolverStyle.STRICT);
+
+    @Option(names = "--from", paramLabel = "LOCATION",
+            description = "Restore from the folder or the s3:// URL of `bell backups schedule`.")
+    private @Nullable String from;
+
+    @Option(names = "--at", paramLabel = "TIME",
+            description = "With --from: the moment, as in 2026-03-01T14:05:59Z, \"2026-03-01 15:05:59\" in this machine's zone, or \"10m ago\" (default: the newest).")
+    private @Nullable String at;
+
+    @Option(names = "--cluster", paramLabel = "ID",
+            description = "With --from: the cluster, if there are backups of several.")
+    private @Nullable UUID cluster;
+
+    @Option(names = "--key-file", paramLabel = "FILE",
+            description = "With --from: the key with which the backups are encrypted.")
+    private @Nullable Path keyFile;
+
+    @Option(names = "--hold-expiry",
+            description = "Let no key expire, and refuse writes, until `bell import cancel`.")
+    private boolean holdsExpiry;
+
+    /// Whether there is a `--from`.
+    ///
+    /// @throws Failure if other options lack it
+    public boolean isGiven() {
+        if (from == null && (at != null || cluster != null || keyFile != null))
+            throw new Failure(Exit.USAGE, "--at, --cluster and --key-file need --from");
+        return from != null;
+    }
+
+    public boolean holdsExpiry() {
+        return holdsExpiry;
+    }
+
+    /// Finds the moment. The caller closes it.
+    public RestorePoint find() {
+        var location = locationOf(Objects.requireNonNull(from));
+        try {
+            return RestorePoint.find(new RestorePoint.Wish(location,
+                    cluster == null ? null : new ClusterId(cluster), at == null ? null : timeOf(at),
+                    keyFile));
+        } catch (IOException failed) {
+            throw new Failure(exitCodeOf(failed),
+                    "cannot restore from " + location + ": " + failed.getMessage());
+        }
+    }
+
+    /// Tells a location that cannot be read from one with the wrong content.
+    public static int exitCodeOf(@Nullable Throwable failed) {
+        return failed instanceof ObjectStoreException ? Exit.UNAVAILABLE : Exit.USAGE;
+    }
+
+    /// Unlike a converter of picocli, this does not repeat a wrong URL, which could have a secret.
+    public static ArchiveLocation locationOf(String text) {
+        try {
+            return ArchiveLocation.parse(text);
+        } catch (IllegalArgumentException invalid) {
+            throw new Failure(Exit.USAGE, String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    static Instant timeOf(String text) {
+        try {
+            if (text.endsWith(AGO)) {
+                return Instant.now().minus(BackupSchedule.parseDuration("--at",
+                        text.substring(0, text.length() - AGO.length())));
+            }
+            var time = TIME.parseBest(text.replace(' ', 'T'), Instant::from, LocalDateTime::from);
+            var instant = time instanceof LocalDateTime local
+                    ? local.atZone(ZoneId.systemDefault()).toInstant()
+                    : Instant.from(time);
+            return Instant.ofEpochMilli(instant.toEpochMilli());
+        } catch (DateTimeException | IllegalArgumentException | ArithmeticException invalid) {
+            throw new Failure(Exit.USAGE, "--at expects a time such as 2026-03-01T14:05:59Z,"
+                    + " \"2026-03-01 15:05:59\" or \"10m ago\", got '" + text + "'");
+        }
+    }
+
+    /// Says how to end the hold on a restored cluster.
+    public static String adviceOnHold() {
+        return "no key expires, and writes are refused, until: bell import cancel";
+    }
+}
