@@ -119,7 +119,7 @@ class ArchitectureTest {
                     .uses("machine.call", "request", "node.loop", "transport", "machine",
                             "machine.keyspace", "api")
                     .outside(JDK),
-            module("node.log").uses("machine.call", "node.loop", "transport", "machine", "storage",
+            module("node.log").uses("machine.keyspace").uses("machine.call", "node.loop", "transport", "machine", "storage",
                     "log", "disk",
                     "raft", "api").outside(JDK, SLF4J),
             module("node.state")
@@ -159,6 +159,13 @@ class ArchitectureTest {
                             "node.config", "node.loop", "transport", "machine", "machine.keyspace",
                             "machine.tree", "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
+            module("archive.backups.store").uses("disk").outside(JDK, "software.amazon.awssdk.."),
+            module("archive.backups.format").uses("archive.backups.store", "storage", "raft", "api")
+                    .outside(JDK, JDK_SECURITY),
+            module("archive.backups")
+                    .uses("archive.backups.format", "archive.backups.store", "node.state",
+                            "storage", "log", "raft", "api")
+                    .outside(JDK, SLF4J),
             // A front end uses only the api.
             module("server.connections").uses("request", "api").outside(JDK, "com.sun.management",
                     "jdk.net",
@@ -175,7 +182,7 @@ class ArchitectureTest {
             module("server.client").uses("server.tls", "api").outside(JDK),
             module("server.http.exchange").uses("server.connections", "server.security", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
-            module("server.http.routes")
+            module("server.http.routes").uses("archive.backups")
                     .uses("server.http.exchange", "server.client", "server.tls", "server.security",
                             "server.connections", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
@@ -204,7 +211,7 @@ class ArchitectureTest {
                             "server.resp.pubsub", "server.resp.protocol", "server.connections",
                             "server.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
-            respPart("server.resp.commands")
+            respPart("server.resp.commands").uses("archive.backups")
                     .uses("server.resp.nodes", "server.resp.statistics", "fields")
                     .uses("server.resp.scripts", "server.resp.cluster", "server.resp.table",
                             "server.resp.connection", "server.resp.rights", "server.resp.pubsub",
@@ -220,7 +227,7 @@ class ArchitectureTest {
                     JDK,
                     SLF4J,
                     NETTY),
-            module("server.metrics")
+            module("server.metrics").uses("archive.backups")
                     .uses("server.resp.statistics", "server.connections", "storage.rocksdb", "node",
                             "api")
                     .outside(JDK, SLF4J, "io.micrometer..", "io.prometheus.."),
@@ -235,13 +242,13 @@ class ArchitectureTest {
                             "node.state", "node.config", "transport", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J, "com.fasterxml.uuid.."),
-            module("server.offline")
+            module("server.offline").uses("archive.backups", "archive.backups.format")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",
                             "server.transport", "server.security",
                             "node.log", "node.config", "transport", "machine", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("server")
+            module("server").uses("archive.backups")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",
                             "server.transport", "server.metrics",
                             "server.loop", "server.resp", "server.resp.connection", "server.http",
@@ -266,12 +273,14 @@ class ArchitectureTest {
                             "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J),
             module("cli.terminal").uses("server.config").outside(JDK),
-            cliPart("cli.options").uses("server.config", "server.tls", "server.security"),
+            cliPart("cli.options").uses("archive.backups", "archive.backups.store")
+                    .uses("server.config", "server.tls", "server.security"),
             cliPart("cli.client")
                     .uses("server.folder", "server.client", "server.tls", "server.json",
                             "server.security")
                     .outside(JDK_SECURITY, "io.avaje.."),
-            cliPart("cli.dev").uses("cli.client", "cli.options", "server.folder", "server.config",
+            cliPart("cli.dev").uses("archive.backups", "server.offline", "storage", "raft").uses(
+                    "cli.client", "cli.options", "server.folder", "server.config",
                     "server.client", "server.tls", "disk"),
             cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server.folder",
                     "server.tls"),
@@ -282,7 +291,10 @@ class ArchitectureTest {
             commands("cli.membership"),
             commands("cli.security").uses("cli.serve", "server.folder", "server.tls",
                     "server.security", "disk"),
-            commands("cli.backup").uses("server.offline", "server.folder", "server.config"),
+            commands("cli.backup")
+                    .uses("archive.backups", "archive.backups.format", "archive.backups.store",
+                            "storage", "raft")
+                    .uses("server.offline", "server.folder", "server.config"),
             cliPart("cli").uses("cli.backup", "cli.security", "cli.membership", "cli.monitoring",
                     "cli.keys", "cli.serve", "cli.dev", "cli.options", "simulation", "server",
                     "server.config"));

@@ -7,9 +7,15 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /// A `bell` process and its output, standard output and error together.
 public final class BellProcess implements AutoCloseable {
+    /// Replaces the machine's own credentials, so that no process looks for them anywhere.
+    public static final Map<String, String> S3_ENVIRONMENT = Map.of("AWS_ACCESS_KEY_ID",
+            "key-of-tests",
+            "AWS_SECRET_ACCESS_KEY", "secret-of-tests", "AWS_EC2_METADATA_DISABLED", "true");
+
     private final Process process;
     private final List<String> lines = new ArrayList<>();
     private final Thread reader;
@@ -64,6 +70,8 @@ public final class BellProcess implements AutoCloseable {
         var builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("BELLWETHER_NODE_FLAGS", flagsOfNodes);
         builder.environment().put("BELLWETHER_DRAIN", "0s");
+        builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
+        builder.environment().putAll(S3_ENVIRONMENT);
         // RocksDB's loader would start three programs to detect this.
         builder.environment().put("ROCKSDB_MUSL_LIBC", "false");
         try {

@@ -1,6 +1,5 @@
 package org.bellwether.tests.moving;
 
-import java.util.TreeSet;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Jedis;
@@ -17,7 +17,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 /// Reads all keys of a server with the commands of their types, so that the tests do not rely on the
 /// comparison that they test.
-final class Contents {
+public final class Contents {
     private Contents() {}
 
     /// Sends a command, and returns its reply with texts for all strings.
@@ -55,7 +55,7 @@ final class Contents {
             if (System.nanoTime() > end) assertSame(redis, cluster);
     }
 
-    static void assertSame(Map<String, String> expected, Map<String, String> found) {
+    public static void assertSame(Map<String, String> expected, Map<String, String> found) {
         var names = new TreeSet<>(expected.keySet());
         names.addAll(found.keySet());
         for (var name : names)
@@ -63,7 +63,7 @@ final class Contents {
     }
 
     /// @param like decides whether exact deadlines and those of fields are read
-    static Map<String, String> of(Jedis server, Jedis like) {
+    public static Map<String, String> of(Jedis server, Jedis like) {
         var all = new TreeMap<String, String>();
         boolean hasDates = knows(like, "pexpiretime");
         boolean hasFieldDates = knows(like, "hpexpiretime");

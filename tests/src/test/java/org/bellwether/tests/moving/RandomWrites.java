@@ -9,7 +9,7 @@ import org.bellwether.tests.harness.Await;
 import redis.clients.jedis.Jedis;
 
 /// Writes of all types, in several databases, with short times to live that are renewed.
-final class RandomWrites {
+public final class RandomWrites {
     private static final int SESSIONS = 20;
     private static final int SESSION_MILLIS = 400;
     /// `#` stands for a small number, `%` for a large one, and `@` for a value.
@@ -40,7 +40,7 @@ final class RandomWrites {
     private volatile long count;
     private CompletableFuture<Void> thread = CompletableFuture.completedFuture(null);
 
-    RandomWrites() {
+    public RandomWrites() {
         long seed = Long.getLong("seed", 1);
         System.out.println("RandomWrites has the seed " + seed);
         this.random = new SplittableRandom(seed);
@@ -69,7 +69,7 @@ final class RandomWrites {
         thread.join();
     }
 
-    void write(Jedis server, int writes) {
+    public void write(Jedis server, int writes) {
         for (int i = 0; i < writes; i++)
             writeNext(server);
         keepSessions(server);

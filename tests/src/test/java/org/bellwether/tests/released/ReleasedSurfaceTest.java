@@ -54,7 +54,11 @@ class ReleasedSurfaceTest {
 
     @Test
     void commandLine() throws Exception {
-        compare("cli.txt", CommandLineSurface.lines());
+        // What was required may become optional.
+        var listed = CommandLineSurface.lines();
+        var today = new TreeSet<>(listed);
+        listed.forEach(line -> today.add(line + " (required)"));
+        compare("cli.txt", today, listed);
     }
 
     @Test

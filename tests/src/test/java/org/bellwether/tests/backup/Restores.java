@@ -1,0 +1,87 @@
+package org.bellwether.tests.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.bellwether.api.Address;
+import org.bellwether.api.Consistency;
+import org.bellwether.archive.backups.format.ArchiveListing;
+import org.bellwether.archive.backups.format.ClusterArchive;
+import org.bellwether.archive.backups.store.ArchiveLocation;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.server.Server;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.transport.Ports;
+import redis.clients.jedis.Jedis;
+
+/// Restores moments of an archive, and runs each as a node in the process of the test.
+final class Restores {
+    /// The cluster's date follows the wall clock only within so many milliseconds.
+    private static final long CLOCK_MILLIS = 110;
+
+    private final Path dir;
+    private final String from;
+    private final List<String> options;
+    private int count;
+
+    Restores(Path dir, String from, String... options) {
+        this.dir = dir;
+        this.from = from;
+        this.options = List.of(options);
+    }
+
+    /// Returns a time after all earlier writes, and before all later ones.
+    static Instant now() {
+        long millis = System.currentTimeMillis() + CLOCK_MILLIS;
+        Await.until("the clock", () -> System.currentTimeMillis() > millis + CLOCK_MILLIS);
+        return Instant.ofEpochMilli(millis);
+    }
+
+    ArchiveListing listing() {
+        try (var store = ArchiveLocation.parse(from).open()) {
+            var clusters = ClusterArchive.clustersIn(store);
+            assertEquals(1, clusters.size(), clusters::toString);
+            return new ClusterArchive(store, clusters.getFirst(), null).list();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    void awaitArchived(Instant moment) {
+        Await.until(() -> moment + " in " + listing().spans(),
+                () -> listing().chainFor(moment.toEpochMilli()) != null);
+    }
+
+    /// Restores into both kinds of storage in turn, and gives a client of the new node to the check.
+    void check(Consumer<Jedis> check, String... more) throws StartException {
+        int port = Ports.row(3);
+        var folder = dir.resolve("restored" + ++count);
+        var storage = count % 2 == 0 ? StorageKind.ROCKSDB : StorageKind.MEMORY;
+        var config = new ServerConfig(folder, address(port), address(port + 1), false)
+                .withStorage(storage)
+                .withResp(address(port + 2), null, Consistency.LINEARIZABLE, null);
+        Typed.run(Exit.OK, Stream.of(List.of("restore", "--from", from, "--dir", folder.toString(),
+                "--storage", storage.label(), "--http", address(port).toString(), "--peer",
+                address(port + 1).toString()), options, List.of(more))
+                .flatMap(List::stream).toArray(String[]::new));
+        try (var _ = Server.start(config, Throwable::printStackTrace);
+                var client = new Jedis("127.0.0.1", port + 2, Await.TIMEOUT_MILLIS)) {
+            Typed.run(Exit.NO, "backups", "--node", address(port).toString());
+            check.accept(client);
+        }
+    }
+
+    static Address address(int port) {
+        return new Address("127.0.0.1", port);
+    }
+}

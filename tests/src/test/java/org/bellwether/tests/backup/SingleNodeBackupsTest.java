@@ -1,0 +1,203 @@
+package org.bellwether.tests.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.bellwether.api.Consistency;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.server.Server;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
+
+/// One node in the process of the test uploads to a folder.
+@Timeout(300)
+class SingleNodeBackupsTest {
+    private final int port = Ports.row(3);
+
+    @TempDir
+    Path dir;
+
+    private Server start(long logBytesMax) throws StartException {
+        var folder = dir.resolve("n1");
+        var http = Restores.address(port);
+        var peer = Restores.address(port + 1);
+        if (!Files.exists(folder))
+            Bootstrap.createCluster(List.of(new Bootstrap.Founder(folder, "n1", http, peer)));
+        var usual = new ServerConfig(folder, http, peer, false).withStorage(StorageKind.MEMORY)
+                .withResp(Restores.address(port + 2), null, Consistency.LINEARIZABLE, null)
+                .withRespFlush();
+        var eager = new MaintenanceConfig(1 << 20, Duration.ofMillis(200), 0, Duration.ZERO,
+                logBytesMax,
+                Duration.ofSeconds(1), 128 << 10, 0);
+        return Server.start(
+                new ServerConfig(folder, usual.endpoints(), usual.security(), usual.storage(),
+                        usual.memory(), usual.cluster(), eager, usual.limits()),
+                Throwable::printStackTrace);
+    }
+
+    private Jedis connect() {
+        return new Jedis("127.0.0.1", port + 2, Await.TIMEOUT_MILLIS);
+    }
+
+    private String bell(int exitCode, String command) {
+        return Typed.run(exitCode, (command + " --node " + Restores.address(port)).split(" ", -1));
+    }
+
+    private static void assertSays(String part, String text) {
+        assertTrue(text.contains(part), text);
+    }
+
+    private Path schedule(String options) throws IOException {
+        var folder = Files.createDirectories(dir.resolve("backups"));
+        assertSays("last checked backup",
+                bell(Exit.OK, "backups schedule " + folder + " --log-every 1s " + options));
+        return folder;
+    }
+
+    @Test
+    void momentBeforeAFlushIsRestored() throws Exception {
+        try (var _ = start(1 << 30); var client = connect()) {
+            assertSays("bell backups schedule",
+                    assertThrows(JedisDataException.class, client::bgsave).toString());
+            var restores = new Restores(dir, schedule("--keep 1d").toString());
+            client.hset("user", "name", "Ada");
+            var before = Restores.now();
+            client.flushAll();
+            restores.awaitArchived(before);
+            restores.check(restored -> {
+                assertEquals("Ada", restored.hget("user", "name"));
+                assertSays("READONLY",
+                        assertThrows(JedisDataException.class, () -> restored.del("user"))
+                                .toString());
+            }, "--at", before.toString(), "--hold-expiry");
+
+            assertEquals("Background saving started", client.bgsave());
+            Await.until("the backup",
+                    () -> client.info("persistence").contains("rdb_bgsave_in_progress:0"));
+            assertEquals(2, restores.listing().checked().size());
+            assertSays("rdb_last_save_time:" + client.lastsave(), client.info("persistence"));
+            assertSays("last checked backup: ", bell(Exit.OK, "status"));
+            assertSays("can be restored: ", bell(Exit.OK, "backups list"));
+            assertSays("only of",
+                    Typed.run(Exit.USAGE, "restore", "--from", dir + "/backups", "--at", "1d ago",
+                            "--dir", dir + "/never"));
+            bell(Exit.OK, "backups off");
+            bell(Exit.NO, "backups");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void heldKeyOutlivesItsDate() throws Exception {
+        try (var _ = start(1 << 30); var client = connect()) {
+            var restores = new Restores(dir, schedule("--keep 1d").toString());
+            client.set("brief", "value");
+            client.pexpire("brief", 2_000);
+            var before = Restores.now();
+            Await.until("the expiry", () -> !client.exists("brief"));
+            restores.awaitArchived(before);
+            restores.check(restored -> assertEquals("value", restored.get("brief")), "--at",
+                    before.toString(),
+                    "--hold-expiry");
+            restores.check(restored -> Await.until("the expiry", () -> !restored.exists("brief")),
+                    "--at",
+                    before.toString());
+        }
+    }
+
+    /// The log is held for up to 64 MiB here.
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource({"48, false", "160, true"})
+    void writesGoOnWithoutTheFolder(int mebibytes, boolean leavesGap) throws Exception {
+        try (var _ = start(64 << 20); var client = connect()) {
+            var folder = schedule("--keep 1d");
+            var restores = new Restores(dir, folder.toString());
+            var away = Files.move(folder, dir.resolve("away"));
+            client.set("count", "0");
+            Await.until("the warning",
+                    () -> bell(Exit.OK, "status").contains("warning: backups fail"));
+            assertSays("there is no folder " + folder, bell(Exit.NO, "backups"));
+            assertSays("rdb_last_bgsave_status:err", client.info("persistence"));
+            var during = Restores.now();
+            for (int i = 0; i < 2 * mebibytes; i++)
+                client.set("large", String.valueOf(i % 10).repeat(1 << 19));
+            client.incr("count");
+            if (leavesGap)
+                Await.until("the compaction", () -> Files.exists(dir.resolve("n1/log/base")));
+
+            Files.move(away, folder);
+            Await.until("the end of the warning",
+                    () -> !bell(Exit.OK, "status").contains("backups fail"));
+            var after = Restores.now();
+            client.incr("count");
+            restores.awaitArchived(after);
+            assertEquals(leavesGap, bell(Exit.OK, "backups").contains("last gap"));
+            assertEquals(leavesGap, restores.listing().chainFor(during.toEpochMilli()) == null);
+            restores.check(restored -> assertEquals("1", restored.get("count")), "--at",
+                    after.toString());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void oldBackupsGoAndTheirSuccessorsRestore() throws Exception {
+        try (var _ = start(1 << 30); var client = connect()) {
+            var restores = new Restores(dir, schedule("--every 2s --keep 3s").toString());
+            var first = restores.listing().checked().getFirst();
+            Await.until("the end of the first backup", () -> {
+                client.incr("count");
+                return restores.listing().parts().stream().findFirst()
+                        .filter(part -> part.first() > first.index() + 1).isPresent();
+            });
+            var count = client.get("count");
+            var moment = Restores.now();
+            restores.awaitArchived(moment);
+            bell(Exit.OK, "backups off");
+            assertFalse(restores.listing().checked().contains(first));
+            assertEquals(1, restores.listing().spans().size());
+            restores.check(restored -> assertEquals(count, restored.get("count")), "--at",
+                    moment.toString());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void recoveredClusterWarnsAndUploadsNothing() throws Exception {
+        Restores restores;
+        try (var _ = start(1 << 30)) {
+            restores = new Restores(dir, schedule("--keep 1d").toString());
+        }
+        Typed.run(Exit.OK, "recover", "--force", "--dir", dir + "/n1");
+        try (var _ = start(1 << 30)) {
+            bell(Exit.NO, "backups now");
+            assertSays("backups have stopped", bell(Exit.OK, "status"));
+            assertEquals(1, restores.listing().checked().size());
+            schedule("--keep 1d");
+            assertSays("choose one with --cluster",
+                    Typed.run(Exit.USAGE, "restore", "--from", dir + "/backups", "--dir",
+                            dir + "/never"));
+        }
+    }
+}
