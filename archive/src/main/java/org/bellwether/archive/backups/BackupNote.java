@@ -27,7 +27,7 @@ public final class BackupNote {
     private final BackupSchedule schedule;
     private final SortedMap<String, String> lines;
 
-    /// What the note has beside the schedule. Times are milliseconds since 1970.
+    /// The fields beside the schedule. Times are milliseconds since 1970.
     public enum Field {
         /// The cluster that may follow the schedule. A recovered cluster has the note, and another ID.
         CLUSTER,

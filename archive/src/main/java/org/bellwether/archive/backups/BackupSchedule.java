@@ -12,7 +12,7 @@ import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.store.ArchiveLocation;
 import org.jspecify.annotations.Nullable;
 
-/// What an operator has asked for. It has no secrets, because all nodes and all backups have it.
+/// Says where backups go, and when. It has no secrets, because all nodes and all backups have it.
 ///
 /// @param keyFile  where each node has the key; null for no encryption
 /// @param every    full backups are due at the multiples of this time since 1970, shifted by `at`

@@ -27,7 +27,7 @@ public final class RestorePoint implements AutoCloseable {
     private final long atMillis;
     private final TableFormat.Head head;
 
-    /// What an operator asks for.
+    /// The moment that an operator asks for.
     ///
     /// @param cluster null if the location has only one
     /// @param at      null for the newest state

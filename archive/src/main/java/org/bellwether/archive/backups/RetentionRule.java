@@ -8,7 +8,7 @@ import org.bellwether.archive.backups.format.ArchiveListing;
 import org.bellwether.archive.backups.format.FullBackup;
 import org.bellwether.archive.backups.format.LogPart;
 
-/// Which objects of an archive stay. The newest checked backup always does.
+/// Decides which objects of an archive stay. The newest checked backup always stays.
 ///
 /// @param keep   every moment of this time before now can be restored
 /// @param daily  the first backup of each of so many days stays too, without its log
@@ -18,7 +18,7 @@ public record RetentionRule(Duration keep, int daily, int weekly) {
     /// 1970 began on a Thursday.
     private static final long DAYS_AFTER_MONDAY = 3;
 
-    /// What the rule does not keep.
+    /// The objects that the rule does not keep.
     record Surplus(List<FullBackup> backups, List<LogPart> parts) {}
 
     Surplus surplusOf(ArchiveListing listing, long nowMillis) {
