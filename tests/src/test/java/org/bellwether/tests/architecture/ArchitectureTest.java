@@ -119,9 +119,11 @@ class ArchitectureTest {
                     .uses("machine.call", "request", "node.loop", "transport", "machine",
                             "machine.keyspace", "api")
                     .outside(JDK),
-            module("node.log").uses("machine.keyspace").uses("machine.call", "node.loop", "transport", "machine", "storage",
-                    "log", "disk",
-                    "raft", "api").outside(JDK, SLF4J),
+            module("node.log").uses("machine.keyspace")
+                    .uses("machine.call", "node.loop", "transport", "machine", "storage",
+                            "log", "disk",
+                            "raft", "api")
+                    .outside(JDK, SLF4J),
             module("node.state")
                     .uses("request",
                             "node.log", "node.requests", "node.context", "node.config", "node.loop",
