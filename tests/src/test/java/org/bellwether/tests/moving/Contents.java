@@ -18,7 +18,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 /// Reads all keys of a server with the commands of their types, so that the tests do not rely on the
 /// comparison that they test.
-final class Contents {
+public final class Contents {
     private Contents() {}
 
     /// Sends a command, and returns its reply with texts for all strings.
@@ -56,7 +56,7 @@ final class Contents {
             if (System.nanoTime() > end) assertSame(redis, cluster);
     }
 
-    static void assertSame(Map<String, String> expected, Map<String, String> found) {
+    public static void assertSame(Map<String, String> expected, Map<String, String> found) {
         var names = new TreeSet<>(expected.keySet());
         names.addAll(found.keySet());
         for (var name : names) {
@@ -72,7 +72,7 @@ final class Contents {
     }
 
     /// @param like decides whether exact deadlines and those of fields are read
-    static Map<String, String> of(Jedis server, Jedis like) {
+    public static Map<String, String> of(Jedis server, Jedis like) {
         var all = new TreeMap<String, String>();
         boolean hasDates = knows(like, "pexpiretime");
         boolean hasFieldDates = knows(like, "hpexpiretime");
