@@ -32,6 +32,7 @@ final class FullBackupTask extends UploadTask {
     @Override
     void forget() {
         isListed = false;
+        isThinnedOut = false;
     }
 
     @Override
@@ -45,6 +46,7 @@ final class FullBackupTask extends UploadTask {
         isListed = true;
         var backup = newest;
         if (backup == null || isDue(backup, node.current())) {
+            if (!isThinnedOut) makeRoom(archive);
             backup = upload(archive);
             newest = backup;
             isThinnedOut = false;
@@ -96,8 +98,19 @@ final class FullBackupTask extends UploadTask {
                         .with(Field.FULL_ERROR, ""));
     }
 
+    /// The last attempt may have failed for lack of space.
+    private void makeRoom(ClusterArchive archive) {
+        try {
+            thinOut(archive, node.current());
+        } catch (IOException failed) {
+            log.debug("nothing was deleted before the backup", failed);
+        }
+    }
+
     private void thinOut(ClusterArchive archive, UploaderNode.Current now) throws IOException {
-        var surplus = node.schedule().retention().surplusOf(archive.list(), now.millis());
+        var schedule = node.schedule();
+        var surplus = schedule.retention().surplusOf(archive.list(), now.millis(),
+                schedule.every());
         for (var backup : surplus.backups()) {
             requireRunning();
             archive.delete(backup);

@@ -3,6 +3,8 @@ package org.bellwether.archive.backups;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -93,20 +95,32 @@ public final class RestorePoint implements AutoCloseable {
         });
     }
 
-    /// Passes on the entries between that backup and the moment.
+    /// Passes on the entries between that backup and the moment. One without a time, such as a change of
+    /// the users, is passed on only if it is known to lie before the moment.
     ///
     /// @param millisOf returns the time of an entry, or 0
     public void readEntries(ToLongFunction<Entry> millisOf, LogPart.EntrySink sink)
             throws IOException {
         long[] next = {chain.base().index() + 1};
+        var undated = new ArrayList<Entry>();
         for (var part : chain.log()) {
             archive.read(part, entry -> {
-                if (entry.index() != next[0] || millisOf.applyAsLong(entry) > atMillis) return;
-                sink.accept(entry);
+                if (entry.index() != next[0]) return;
+                long millis = millisOf.applyAsLong(entry);
+                if (millis > atMillis) return;
                 next[0]++;
+                undated.add(entry);
+                if (millis != 0) passOn(undated, sink);
             });
             if (next[0] <= part.last()) return;
+            if (part.untilMillis() <= atMillis) passOn(undated, sink);
         }
+    }
+
+    private static void passOn(List<Entry> entries, LogPart.EntrySink sink) throws IOException {
+        for (var entry : entries)
+            sink.accept(entry);
+        entries.clear();
     }
 
     @Override

@@ -21,9 +21,15 @@ public record RetentionRule(Duration keep, int daily, int weekly) {
     /// The objects that the rule does not keep.
     record Surplus(List<FullBackup> backups, List<LogPart> parts) {}
 
-    Surplus surplusOf(ArchiveListing listing, long nowMillis) {
+    /// A clock that jumps ahead must not cost the history. So the time since the backup before the newest
+    /// counts as two intervals at most.
+    ///
+    /// @param every the time between full backups
+    Surplus surplusOf(ArchiveListing listing, long clockMillis, Duration every) {
         var checked = listing.checked();
         if (checked.isEmpty()) return new Surplus(List.of(), List.of());
+        long nowMillis = Math.min(clockMillis,
+                checked.get(Math.max(0, checked.size() - 2)).millis() + 2 * every.toMillis());
         int base = 0;
         while (base + 1 < checked.size()
                 && checked.get(base + 1).millis() <= nowMillis - keep.toMillis())

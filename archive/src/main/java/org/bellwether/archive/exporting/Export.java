@@ -28,6 +28,7 @@ public final class Export implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Export.class);
     private static final long ROUND_MILLIS = 50;
     private static final long PING_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final Duration LOADING_MAX = Duration.ofMinutes(30);
     private static final int ID_BYTES = 20;
 
     private final Request request;
@@ -91,8 +92,7 @@ public final class Export implements AutoCloseable {
             boolean lacksDates = sendSnapshot(last);
             if (!request.follows) return;
             // A replica looks for the mark only at the end of what it has received.
-            while (request.knowsMark && !isOnline())
-                pause(ROUND_MILLIS);
+            if (request.knowsMark) awaitLoaded();
             log.info("the Redis replica {} follows this node", request.client);
             var out = new RespOutput(client);
             var changes = new ChangeSender(request.format, out);
@@ -117,6 +117,18 @@ public final class Export implements AutoCloseable {
         } finally {
             if (last != null) last.close();
             close();
+        }
+    }
+
+    /// The snapshot's moment keeps old values meanwhile.
+    private void awaitLoaded() throws IOException {
+        long since = System.nanoTime();
+        while (!isOnline()) {
+            if (System.nanoTime() - since > LOADING_MAX.toNanos()) {
+                throw new IOException("the replica has not loaded the snapshot within "
+                        + LOADING_MAX.toMinutes() + " minutes");
+            }
+            pause(ROUND_MILLIS);
         }
     }
 

@@ -32,6 +32,7 @@ final class ImportWriter {
     private final Deque<Unit> queue = new ArrayDeque<>();
     private long queuedBytes;
     private long added;
+    private boolean isEnding;
     private final AtomicLong written = new AtomicLong();
 
     /// Commands that become visible together, unless they are too large for one write.
@@ -95,8 +96,10 @@ final class ImportWriter {
     }
 
     private synchronized void add(Unit unit) {
-        while (queuedBytes > QUEUED_BYTES_MAX)
+        while (!isEnding && queuedBytes > QUEUED_BYTES_MAX)
             waitFor(IDLE_MILLIS / 10);
+        if (isEnding) return;
+        isEnding = unit.equals(Unit.LAST);
         if (queue.isEmpty()) notifyAll();
         queue.addLast(unit);
         queuedBytes += unit.bytes();
@@ -124,6 +127,7 @@ final class ImportWriter {
     }
 
     /// Ends the import after all that was added. Keys then expire again, and clients can write.
+    /// Later commands are dropped: a source without writers still sends pings, and deletes expired keys.
     void end() {
         drain();
         add(Unit.LAST);
@@ -179,7 +183,8 @@ final class ImportWriter {
         var commands = unit.commands;
         if (commands.size() < 2 || unit.start == null) {
             throw ImportException.refused("the cluster refuses "
-                    + (commands.isEmpty() ? "the import" : commands.getFirst()) + ": " + refusal);
+                    + (commands.isEmpty() ? "the import" : commands.getFirst()) + ": " + refusal
+                    + (commands.isEmpty() ? "" : ". " + ImportException.BEGIN_AGAIN));
         }
         int half = commands.size() / 2;
         var middle = unit.start.withDone(unit.start.done() + half);

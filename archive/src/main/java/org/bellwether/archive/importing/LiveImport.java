@@ -111,7 +111,7 @@ public final class LiveImport implements AutoCloseable {
             switchover.perform(pauses);
         } catch (IOException failed) {
             throw ImportException.unavailable(
-                    "the import goes on unfinished, because of the source",
+                    "the import is unfinished, because of the source",
                     failed);
         }
     }

@@ -103,6 +103,18 @@ public final class RedisSource {
         return shards.stream().allMatch(shard -> state.positions().containsKey(shard.name()));
     }
 
+    /// Checks what [LiveImport#finish] needs of the source, and changes nothing.
+    ///
+    /// @param pauses false if the operator has stopped all that writes to the source
+    /// @throws ImportException if a switch would fail
+    public void requireSwitchable(boolean pauses) {
+        try {
+            SourceFence.check(this, pauses);
+        } catch (IOException failed) {
+            throw ImportException.unavailable("cannot use " + url, failed);
+        }
+    }
+
     List<Shard> shards() {
         return shards;
     }

@@ -32,6 +32,11 @@ record ServerVersion(boolean isValkey, int number, String text) {
         return number >= 700;
     }
 
+    /// Whether `min-replicas-to-write` also refuses the writes of scripts.
+    boolean fencesScripts() {
+        return !text.matches("Redis 6\\.2\\.[0-6]");
+    }
+
     /// Returns a version of the format that stands for its payloads.
     int payloadVersion() {
         return isValkey && number >= 900 ? RdbReader.VALKEY_VERSION : RdbWriter.VERSION;

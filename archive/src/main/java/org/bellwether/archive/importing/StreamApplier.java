@@ -68,6 +68,9 @@ final class StreamApplier {
         try {
             if (!isLoaded) loadSnapshot();
             applyCommands();
+        } catch (RespInput.TooLongException tooLong) {
+            throw ImportException
+                    .refused(tooLong.getMessage() + ". " + ImportException.BEGIN_AGAIN);
         } catch (IOException failed) {
             if (!commands.isClosed())
                 throw ImportException.unavailable("cannot follow " + shard, failed);

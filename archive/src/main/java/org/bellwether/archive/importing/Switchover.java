@@ -41,7 +41,6 @@ final class Switchover implements AutoCloseable {
             }));
         }
         var fence = new SourceFence(source, shards.stream().map(ShardComparison::source).toList());
-        fence.requirePrimaries();
         open.addAll();
         compareOpen(this::keepOpen);
         run.reporter.say("compared %,d keys".formatted(comparedKeys()));
@@ -59,10 +58,12 @@ final class Switchover implements AutoCloseable {
             fence.pause();
             compareRest();
             var howToUndo = fence.refuseWrites();
+            run.reporter.say("the source now refuses writes; `" + howToUndo + "` there undoes that."
+                    + " Should this command end early, `bell import cancel` completes the switch");
             endImport();
             run.reporter.say(
-                    "both sides are equal. The source was paused for %.2f s, and now refuses writes; `%s` there undoes that"
-                            .formatted(fence.pausedSeconds(), howToUndo));
+                    "both sides are equal. The source was paused for %.2f s"
+                            .formatted(fence.pausedSeconds()));
         }
     }
 
@@ -144,6 +145,8 @@ final class Switchover implements AutoCloseable {
                 cluster.require("a setting", it -> it.call("CONFIG", "SET",
                         Setting.RDB_FORMAT.word(), RdbFormat.REDIS_6_2));
             }
+            run.reporter.say("the setting " + Setting.RDB_FORMAT.word() + " is now "
+                    + RdbFormat.REDIS_6_2 + ", so that the source can follow the cluster");
         }
         run.writer.end();
     }

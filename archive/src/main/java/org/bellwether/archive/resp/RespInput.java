@@ -6,11 +6,13 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.Serial;
 import java.io.UncheckedIOException;
 import java.net.ProtocolException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.redis.rdb.RdbSource;
@@ -118,7 +120,7 @@ public final class RespInput {
 
     private byte[] readString(long length) throws IOException {
         if (length > Limits.WRITE_BYTES_MAX) {
-            throw new ProtocolException("a string has " + length + " bytes, and the limit is "
+            throw new TooLongException("a string has " + length + " bytes, and the limit is "
                     + Limits.STRING_BYTES_MAX);
         }
         var string = new byte[(int) length];
@@ -150,9 +152,25 @@ public final class RespInput {
         var line = readLine();
         if (line.charAt(0) != '*' || numberIn(line) < 1) throw unexpected(line);
         var words = new ArrayList<byte[]>();
-        for (long left = numberIn(line); left > 0; left--)
-            words.add(readString(Math.max(0, beginString())));
+        try {
+            for (long left = numberIn(line); left > 0; left--)
+                words.add(readString(Math.max(0, beginString())));
+        } catch (TooLongException tooLong) {
+            throw new TooLongException("in the source's command " + words.stream().limit(2)
+                    .map(Words::shown).collect(Collectors.joining(" ")) + ", "
+                    + tooLong.getMessage());
+        }
         return words;
+    }
+
+    /// A string is longer than a write can be.
+    public static final class TooLongException extends ProtocolException {
+        @Serial
+        private static final long serialVersionUID = 1;
+
+        private TooLongException(String message) {
+            super(message);
+        }
     }
 
     /// Reads the start of a snapshot, whose RDB file follows.

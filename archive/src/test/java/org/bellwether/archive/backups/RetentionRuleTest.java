@@ -23,13 +23,14 @@ class RetentionRuleTest {
 
     private final List<FullBackup> backups = new ArrayList<>();
     private final List<LogPart> parts = new ArrayList<>();
+    private Duration every = Duration.ofDays(30);
 
     private ArchiveListing listing() {
         return new ArchiveListing(backups, List.of(), parts);
     }
 
     private void thinOut(RetentionRule rule, long now) {
-        var surplus = rule.surplusOf(listing(), now);
+        var surplus = rule.surplusOf(listing(), now, every);
         backups.removeAll(surplus.backups());
         parts.removeAll(surplus.parts());
     }
@@ -69,6 +70,18 @@ class RetentionRuleTest {
                 List.of(24L * 7, 24L * 14, 24L * 21, 24L * 23, 24L * 24, 24L * 24 + 12,
                         24L * 24 + 18, 24L * 25),
                 backups.stream().map(FullBackup::index).toList());
+    }
+
+    @Test
+    void aClockThatJumpsAheadDeletesNoHistory() {
+        every = Duration.ofHours(6);
+        var rule = new RetentionRule(Duration.ofDays(2), 0, 0);
+        for (long hour = 0; hour <= 24; hour += 6)
+            backups.add(new FullBackup(hour, START + hour * HOUR, 0, 0));
+        long nextYear = START + 365 * 24 * HOUR;
+        backups.add(new FullBackup(30, nextYear, 0, 0));
+        thinOut(rule, nextYear);
+        assertEquals(6, backups.size());
     }
 
     @Test

@@ -125,11 +125,17 @@ public final class ImportCommand implements Runnable {
                     throw new Failure(Exit.NO, "the first copy is not complete; wait until `bell"
                             + " import` says that the cluster follows the source");
                 }
+                source.requireSwitchable(!writersAreStopped);
                 try (var live = new LiveImport(source,
                         new ImportOptions(ports, state.excluded(), false, false,
                                 sourceOptions.spool()),
                         output)) {
                     live.finish(!writersAreStopped);
+                } catch (ImportException failed) {
+                    if (failed.kind() != ImportException.Kind.REPLACED)
+                        output.say(
+                                "nothing follows the source now; `bell import URL` resumes that");
+                    throw failed;
                 }
                 output.say(
                         "move the clients to the cluster now: `bell connect` prints its addresses");

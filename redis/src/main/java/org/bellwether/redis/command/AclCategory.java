@@ -32,7 +32,7 @@ public enum AclCategory {
                     implied.add(DANGEROUS);
                 }
                 case DENYOOM, NOSCRIPT, LOADING, STALE, SKIP_SLOWLOG, NO_AUTH, NO_ASYNC_LOADING,
-                        ALLOW_BUSY, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS ->
+                        ALLOW_BUSY, SKIP_MONITOR, NO_MANDATORY_KEYS, MOVABLEKEYS, NO_MULTI ->
                     {
                     }
             }

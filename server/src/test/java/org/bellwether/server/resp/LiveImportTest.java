@@ -1,6 +1,7 @@
 package org.bellwether.server.resp;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.bellwether.archive.importing.FileImport;
+import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportOptions;
 import org.bellwether.archive.importing.ImportReporter;
 import org.bellwether.archive.importing.LiveImport;
@@ -79,6 +81,11 @@ class LiveImportTest {
         return new ImportOptions(List.of(port()), List.of(), false, false, dir);
     }
 
+    private RedisSource redisSource() throws Exception {
+        return new RedisSource(RedisUrl.parse("redis://" + redis.address),
+                new Endpoint.Tls(SSLContext.getDefault(), null));
+    }
+
     private void assertSameKeys() throws IOException {
         for (var line : READS)
             assertEquals(source.say(line), cluster.say(line), line);
@@ -86,9 +93,7 @@ class LiveImportTest {
 
     @Test
     void othersCannotWriteUntilTheSwitch_andThenTheSourceIsFenced() throws Exception {
-        var from = new RedisSource(RedisUrl.parse("redis://" + redis.address),
-                new Endpoint.Tls(SSLContext.getDefault(), null));
-        try (var live = new LiveImport(from, options(), QUIET)) {
+        try (var live = new LiveImport(redisSource(), options(), QUIET)) {
             assertTrue(cluster.say("SET other v").toString().startsWith("-READONLY"));
             source.say("RPUSH list c");
             live.finish(true);
@@ -96,6 +101,26 @@ class LiveImportTest {
         assertSameKeys();
         assertTrue(source.say("RPUSH list d").toString().startsWith("-READONLY"));
         assertEquals(4L, cluster.say("RPUSH list d"));
+    }
+
+    @Test
+    void keysThatExpireInTheSourceDoNotHoldUpTheEnd() throws Exception {
+        source.say("CONFIG SET hz 500");
+        source.call("EVAL", "for i = 1, 20000 do redis.call('SET', 'k' .. i, 1, 'PX', i) end", "0");
+        try (var live = new LiveImport(redisSource(), options(), QUIET)) {
+            live.finish(false);
+        }
+        assertEquals("", cluster.say("IMPORT STATE"));
+        assertEquals("+OK", cluster.say("SET other v"));
+    }
+
+    @Test
+    void aSourceThatForbidsThePauseIsRefusedBeforeTheSwitch() throws Exception {
+        source.say("ACL SETUSER default -client|pause");
+        var from = redisSource();
+        var refused = assertThrows(ImportException.class, () -> from.requireSwitchable(true));
+        assertTrue(String.valueOf(refused.getMessage()).contains("--writers-stopped"));
+        from.requireSwitchable(false);
     }
 
     @Test

@@ -337,12 +337,14 @@ final class InfoCommand {
             following(nodes, offset);
         }
         var exports = server.node().exports();
+        var staleness = nodes.node().staleness();
+        boolean isCurrent = staleness != null && staleness.toSeconds() < 1;
         int number = 0;
         for (var export : exports == null ? List.<Export>of() : exports.running()) {
             if (!export.request().follows()) continue;
             line("redis_replica" + number++, "addr=%s,state=%s,caught_up=%d".formatted(
                     export.request().client(), export.isOnline() ? "online" : "loading",
-                    export.isCaughtUp() ? 1 : 0));
+                    isCurrent && export.isCaughtUp() ? 1 : 0));
         }
         line("master_failover_state", "no-failover");
         line("master_replid", Replicas.redisId(nodes.cluster().id().uuid()));
