@@ -1,6 +1,5 @@
 package org.bellwether.server.rules;
 
-import java.util.regex.Pattern;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
@@ -27,9 +27,9 @@ import org.junit.jupiter.api.Test;
 /// A leader executes every command of the recorded log of version 4, and a replica replays its
 /// mutations. [#main] records those as the log of version 5.
 class RecordedMutationsTest {
-    /// Version 5 follows Redis 7.4 in these; the differential tests compare them.
+    /// Version 5 follows Redis 7.4 in these, and takes newer payloads; the differential tests compare them.
     private static final Pattern CORRECTED = Pattern
-            .compile("(?i)XREAD|XSETID|XINFO|CLAIM|NOVALUES");
+            .compile("(?i)XREAD|XSETID|XINFO|CLAIM|NOVALUES|RESTORE .*x0f.x00>");
     /// Entries that the leader has executed and not applied.
     private static final int LAYERS = 3;
     private static final WriteLimits LIMITS = new WriteLimits(

@@ -11,6 +11,7 @@ import java.util.List;
 import org.bellwether.api.Outcome;
 import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.OutcomeErrors;
@@ -31,7 +32,8 @@ final class SaveCommands {
 
     static List<ServedCommand> rows() {
         return List.of(
-                SERVER.command("bgsave", -1, ADMIN, NOSCRIPT).needs(Permission.ADMIN)
+                SERVER.command("bgsave", -1, ADMIN, NOSCRIPT, CommandFlag.NO_ASYNC_LOADING)
+                        .needs(Permission.ADMIN)
                         .with(ServedCommand.Trait.NOT_IN_TRANSACTION).exclusive(SaveCommands::save)
                         .since("1.0.0", "Asks for a full backup beside those of the schedule."),
                 SERVER.command("lastsave", 1, LOADING, STALE, FAST)
