@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,18 @@ record ConfiguredClient(KeyValueClient client, Consistency consistency,
         var update = new Update(key, Objects.requireNonNull(change, "change"));
         update.read();
         return update.done;
+    }
+
+    @Override
+    public CompletableFuture<KeyWatch> watch(KeyRange range, @Nullable HistoryPosition after,
+            Consumer<? super WatchEvent> listener) {
+        Objects.requireNonNull(listener, "listener");
+        return map(client.read(new ChangesRead(range, null), consistency, timeout), now -> {
+            var watch = new KeyWatch(client, range,
+                    after == null ? ((Result.Changes) now.result()).through() : after, listener);
+            watch.start();
+            return watch;
+        });
     }
 
     private CompletableFuture<Outcome> write(Command command) {

@@ -3,7 +3,9 @@ package org.bellwether.api;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and writes a replicated store, from any thread.
 ///
@@ -79,6 +81,31 @@ public interface KeyValueClient {
     default CompletableFuture<Revision> update(Bytes key,
             Function<Optional<Versioned>, Bytes> change) {
         return ConfiguredClient.withDefaults(this).update(key, change);
+    }
+
+    /// Passes each later change of a range to a listener, on a thread of the watch.
+    ///
+    /// @param after the place in the history behind which it begins; null for the present
+    /// @return the watch, once it has begun
+    default CompletableFuture<KeyWatch> watch(KeyRange range, @Nullable HistoryPosition after,
+            Consumer<? super WatchEvent> listener) {
+        return ConfiguredClient.withDefaults(this).watch(range, after, listener);
+    }
+
+    /// Waits until this process holds a lock. To cancel the future ends the wait.
+    ///
+    /// @param ttl after so long without a renewal, the lock is free for others
+    /// @return the lock, which the caller closes
+    default CompletableFuture<HeldLock> lock(Bytes name, Duration ttl) {
+        return elect(name, Bytes.EMPTY, ttl);
+    }
+
+    /// Like [#lock], for a leader. Others [#get] or [#watch] the key to learn who leads.
+    ///
+    /// @param value about this process, such as its address
+    /// @return the leadership, which the caller closes to resign
+    default CompletableFuture<HeldLock> elect(Bytes name, Bytes value, Duration ttl) {
+        return new ClientLockSteps(this, name, value).acquire(ttl);
     }
 
     /// Returns the cluster's security settings, which a new node needs. They contain secrets.

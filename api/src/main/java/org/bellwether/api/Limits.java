@@ -1,9 +1,9 @@
 package org.bellwether.api;
 
-import org.bellwether.api.Refusal.OverLimit.Subject;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.jspecify.annotations.Nullable;
 
 /// All limits of the product in one place: for requests, and for what is queued or held in memory because of them. Only a
@@ -66,6 +66,20 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int LISTING_KEYS_MAX = 10_000;
     /// One page of a listing as JSON. Only a page with a single key can be larger.
     public static final int LISTING_PAGE_BYTES_MAX = 1024 * 1024;
+    /// A longer value is left out of an [Item] in a range, a transaction or the history.
+    public static final int ITEM_BYTES_MAX = 2 * 1024 * 1024;
+    /// Counted for an [Item] beside its key and its value.
+    public static final int ITEM_OVERHEAD_BYTES = 64;
+    /// Leases of a cluster. Its leader keeps them in memory.
+    public static final int LEASES_MAX = 200_000;
+    /// Keys of one lease.
+    public static final int LEASE_KEYS_MAX = 32_768;
+    /// The size of the keys of one lease, without their values.
+    public static final int LEASE_KEY_BYTES_MAX = 4 * 1024 * 1024;
+    /// The longest time to live of a lease.
+    public static final long LEASE_MILLIS_MAX = 9_000_000_000_000L;
+    /// How long the cluster remembers the outcome of a [Once], at least.
+    public static final Duration ONCE_KEPT = Duration.ofMinutes(10);
     /// Arguments of one Redis command.
     public static final int RESP_ARGUMENTS_MAX = 65_536;
     /// One inline command of the Redis protocol; Redis's own limit.

@@ -1,6 +1,8 @@
 package org.bellwether.api;
 
 import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of one node that start with a prefix, and their values, at one moment, to read them in pages while writes continue.
@@ -16,6 +18,19 @@ public interface Listing extends AutoCloseable {
     ///
     /// @param from first key of the page, whether it exists or not; it starts with the prefix
     void read(Bytes from, Duration timeout, Reader reader);
+
+    /// Answers a read from the moment of this listing.
+    ///
+    /// @param read   of keys that start with the prefix
+    /// @param render called on a background thread with the page, perhaps even after `failed`
+    /// @param done   called on the event loop with what `render` has returned
+    /// @param failed called there instead
+    default <T> void read(RangeRead read, Duration timeout,
+            Function<Result.Range, ? extends T> render, Consumer<? super T> done,
+            Consumer<? super Outcome> failed) {
+        failed.accept(
+                new Outcome.Overloaded(Outcome.Busy.NOT_READY, "this listing reads no ranges"));
+    }
 
     /// Whether this listing can still be read.
     boolean isOpen();

@@ -6,7 +6,8 @@ public final class OutcomeException extends RuntimeException {
 
     private final transient Outcome outcome;
 
-    OutcomeException(Outcome outcome) {
+    /// Describes an outcome that is not applied.
+    public OutcomeException(Outcome outcome) {
         super(describe(outcome));
         this.outcome = outcome;
     }
@@ -48,6 +49,9 @@ public final class OutcomeException extends RuntimeException {
             case Refusal.Forgotten(var write, var base) ->
                 "it is unknown whether the write " + write + " survived: the log now begins at "
                         + base;
+            case Refusal.Compacted(var oldest) -> "the history begins after revision " + oldest;
+            case Refusal.NotYet(var newest) -> "the newest revision is " + newest;
+            case Refusal.NoLease _ -> "the lease has ended, or never existed";
             case Refusal.Arithmetic(var fault) -> "the value cannot be incremented: " + fault;
         };
     }

@@ -5,7 +5,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A request that changes nothing.
-public sealed interface Read extends StoreRequest {
+public sealed interface Read extends StoreRequest
+        permits Read.Plain, Read.Program, Read.Scan, Read.ScanDatabase, RangeRead, ChangesRead {
     /// A read that can also be a step of a [Command.Transaction].
     sealed interface Plain extends Read, Step {}
 
@@ -79,6 +80,25 @@ public sealed interface Read extends StoreRequest {
     /// Like [Get], but the response for a collection or a long value is [Result.Described].
     record Describe(Bytes key) implements Plain {
         public Describe {
+            Objects.requireNonNull(key, "key");
+        }
+
+        @Override
+        public List<Bytes> keys() {
+            return List.of(key);
+        }
+
+        @Override
+        public int valuesMax() {
+            return 1;
+        }
+    }
+
+    /// Reads a key of any type with its [Traits]. The response is a [Result.Range] with one item or none.
+    ///
+    /// @param withLongValue whether the item has a value above [Limits#valueBytesMax] too
+    record Fetch(Bytes key, boolean withLongValue) implements Plain {
+        public Fetch {
             Objects.requireNonNull(key, "key");
         }
 

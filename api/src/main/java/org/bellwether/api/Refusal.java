@@ -77,6 +77,17 @@ public sealed interface Refusal {
     /// @param base the first entry that could still be checked
     record Forgotten(Token write, long base) implements Refusal {}
 
+    /// The history lacks changes that the request needs.
+    ///
+    /// @param oldest the oldest revision that can be read, and after which a watch can begin
+    record Compacted(Revision oldest) implements Refusal {}
+
+    /// The request names a revision that the store has not reached.
+    record NotYet(Revision newest) implements Refusal {}
+
+    /// The lease has ended, or never existed.
+    record NoLease(long id) implements Refusal {}
+
     /// The user has no right to do this.
     record Forbidden(String what) implements Refusal {}
 

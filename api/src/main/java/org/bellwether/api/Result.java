@@ -176,6 +176,70 @@ public sealed interface Result {
         }
     }
 
+    /// Keys in the order of a read, or those that a write has replaced.
+    ///
+    /// @param groups see [RangeRead.Grouping]; each ends with the separator
+    /// @param count  the number of keys and groups in this page, also of those that are not returned
+    /// @param rest   the keys that further pages have; null for the last page
+    record Range(List<Item> items, List<Bytes> groups, long count,
+            @Nullable KeyRange rest) implements Result {
+        public Range {
+            items = List.copyOf(items);
+            groups = List.copyOf(groups);
+        }
+
+        @Override
+        public long valueBytes() {
+            long bytes = 0;
+            for (var item : items)
+                bytes += item.size();
+            for (var group : groups)
+                bytes += group.length();
+            return bytes;
+        }
+    }
+
+    /// The result of a [Txn].
+    ///
+    /// @param succeeded whether all comparisons held
+    /// @param results   one for each operation of the branch that was taken
+    record Branch(boolean succeeded, List<Result> results) implements Result {
+        public Branch {
+            results = List.copyOf(results);
+        }
+
+        @Override
+        public long valueBytes() {
+            return new Batch(results).valueBytes();
+        }
+    }
+
+    /// A lease.
+    ///
+    /// @param leftMillis until it ends without a renewal
+    /// @param keys       in their order; only a [LeaseEdit.Describe] returns them
+    record Leased(long id, long ttlMillis, long leftMillis, List<Bytes> keys) implements Result {
+        public Leased {
+            keys = List.copyOf(keys);
+        }
+
+        @Override
+        public long valueBytes() {
+            return new Page(keys).valueBytes();
+        }
+    }
+
+    /// The result of a [ChangesRead].
+    ///
+    /// @param events  in their order; may be empty
+    /// @param through where the next read begins. If it lies within a revision, more changes of that
+    ///                revision may follow
+    record Changes(List<WatchEvent> events, HistoryPosition through) implements Result {
+        public Changes {
+            events = List.copyOf(events);
+        }
+    }
+
     /// The output of the [ProgramRunner], or the reply to a [StoreCall].
     record Output(Bytes bytes) implements Result {
         @Override

@@ -14,6 +14,14 @@ import org.jspecify.annotations.Nullable;
 public enum Setting {
     /// Entries in each node's `ACL LOG`.
     ACLLOG_MAX_LEN("128", text -> number(text, 0, 10_000)),
+    /// Whether changes are kept for watches: `on`, `off`, or `auto` for the keys that a request needs.
+    HISTORY("auto", text -> oneOf(List.of("auto", "on", "off"), text)),
+    /// The prefixes of the keys whose changes may be kept; empty for all.
+    HISTORY_PREFIXES("", Setting::prefixes),
+    /// For how many seconds a change is kept.
+    HISTORY_SECONDS("300", text -> number(text, 1, Integer.MAX_VALUE)),
+    /// The limit for the bytes of all kept changes.
+    HISTORY_SIZE("67108864", text -> number(size(text), 1 << 20, Long.MAX_VALUE)),
     /// Milliseconds from which a command is an event for `LATENCY LATEST`; 0 for none.
     LATENCY_MONITOR_THRESHOLD("0", text -> number(text, 0, Integer.MAX_VALUE)),
     /// The limit for the stored bytes; 0 for none.

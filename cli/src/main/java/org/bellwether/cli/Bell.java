@@ -10,6 +10,9 @@ import org.bellwether.cli.backup.CheckCommand;
 import org.bellwether.cli.backup.RecoverCommand;
 import org.bellwether.cli.backup.RestoreCommand;
 import org.bellwether.cli.backup.VerifyCommand;
+import org.bellwether.cli.coordination.ElectCommand;
+import org.bellwether.cli.coordination.LockCommand;
+import org.bellwether.cli.coordination.WatchCommand;
 import org.bellwether.cli.dev.DevCommand;
 import org.bellwether.cli.keys.DeleteCommand;
 import org.bellwether.cli.keys.GetCommand;
@@ -68,6 +71,7 @@ import picocli.CommandLine.ScopeType;
 final class Bell {
     static final List<Class<?>> COMMANDS = List.of(ServeCommand.class, DevCommand.class,
             GetCommand.class, PutCommand.class, DeleteCommand.class, ListCommand.class,
+            WatchCommand.class, LockCommand.class, ElectCommand.class,
             KeysCommand.class, SettingsCommand.class,
             StatusCommand.class, TopCommand.class, EventsCommand.class, InitCommand.class,
             LeaveCommand.class, RemoveCommand.class, TransferCommand.class, UpgradeCommand.class,

@@ -10,7 +10,10 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
+import org.bellwether.api.KeepHistory;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Once;
 import org.bellwether.api.Read;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.ScriptEdit;
@@ -19,10 +22,12 @@ import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
+import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
 import org.bellwether.api.Watch;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.fields.ItemFields;
 import org.bellwether.fields.NamedCall;
 import org.bellwether.machine.call.CallTable;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +76,11 @@ public final class CommandCodec {
     private static final int QUERY = 37;
     private static final int UNCHANGED = 38;
     private static final int READ_IN_DATABASE = 39;
+    private static final int FETCH = 40;
+    private static final int TXN = 64;
+    private static final int EDIT_LEASE = 65;
+    private static final int ONCE = 66;
+    private static final int KEEP_HISTORY = 67;
 
     private static final int ALWAYS = 0;
     private static final int ABSENT = 1;
@@ -164,6 +174,10 @@ public final class CommandCodec {
                 for (var step : steps)
                     writePlain(step, into);
             }
+            case Txn txn -> TxnCodec.write(txn, into.u8(TXN));
+            case LeaseEdit edit -> TxnCodec.write(edit, into.u8(EDIT_LEASE));
+            case Once(var id, var inner) -> write(inner, into.u8(ONCE).bytes(id));
+            case KeepHistory(var range) -> ItemFields.write(into.u8(KEEP_HISTORY), range);
             case Command.Upgrade _ -> into.u8(UPGRADE);
             case Command.StopProgram _ -> into.u8(STOP_PROGRAM);
             case Command.SetSecurity(var next) -> into.u8(SET_SECURITY).i64(next.version())
@@ -234,6 +248,8 @@ public final class CommandCodec {
             }
             case Read.Size() -> into.u8(SIZE);
             case Read.Describe(var key) -> into.u8(DESCRIBE).bytes(key);
+            case Read.Fetch(var key, boolean withLongValue) ->
+                into.u8(FETCH).bytes(key).bool(withLongValue);
             case Read.AnyQuery query -> {
                 NamedCall.of(query.storeCall()).write(into.u8(QUERY));
                 into.i64(query.nowMillis()).i64(query.seed());
@@ -255,7 +271,7 @@ public final class CommandCodec {
         }
     }
 
-    private static void write(Expiry expiry, FieldWriter into) {
+    static void write(Expiry expiry, FieldWriter into) {
         switch (expiry) {
             case Expiry.Never _ -> into.u8(EXPIRES_NEVER);
             case Expiry.Keep _ -> into.u8(EXPIRES_AS_BEFORE);
@@ -293,7 +309,18 @@ public final class CommandCodec {
 
     static Command decode(FieldReader from, CallTable calls) {
         int code = from.u8();
-        var command = switch (code) {
+        var command = code == ONCE
+                ? new Once(from.bytes(), read(from.u8(), from, calls))
+                : read(code, from, calls);
+        from.end("a command");
+        return command;
+    }
+
+    private static Command read(int code, FieldReader from, CallTable calls) {
+        return switch (code) {
+            case TXN -> TxnCodec.readTxn(from);
+            case EDIT_LEASE -> TxnCodec.readLeaseEdit(from);
+            case KEEP_HISTORY -> new KeepHistory(ItemFields.readRange(from));
             case TRANSACTION -> new Command.Transaction(
                     from.list(12, "watched keys", () -> new Watch(from.bytes(), from.revision())),
                     from.list(1, "steps", () -> readStep(from.u8(), from, calls)));
@@ -310,8 +337,6 @@ public final class CommandCodec {
                 readChange(code, from);
             default -> readPlain(code, from, calls);
         };
-        from.end("a command");
-        return command;
     }
 
     private static void optional(FieldWriter into, @Nullable Address address) {
@@ -374,6 +399,7 @@ public final class CommandCodec {
             case COUNT -> new Read.Count(from.list(4, "keys", from::bytes));
             case SIZE -> new Read.Size();
             case DESCRIBE -> new Read.Describe(from.bytes());
+            case FETCH -> new Read.Fetch(from.bytes(), from.bool());
             case QUERY ->
                 new Read.DefinedQuery(calls.resolve(NamedCall.read(from)), from.i64(), from.i64());
             case UNCHANGED -> new Read.Unchanged(new Watch(from.bytes(), from.revision()));
@@ -441,7 +467,7 @@ public final class CommandCodec {
         };
     }
 
-    private static Expiry readExpiry(FieldReader from) {
+    static Expiry readExpiry(FieldReader from) {
         int code = from.u8();
         return switch (code) {
             case EXPIRES_NEVER -> Expiry.NEVER;

@@ -8,9 +8,13 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
+import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyChange.Kind;
+import org.bellwether.api.KeyRange;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
@@ -21,12 +25,14 @@ import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
+import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.HistoryExtent;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.ScriptPages;
 import org.bellwether.machine.keyspace.StagedBlocks;
@@ -50,6 +56,7 @@ final class EntryExecution {
     private final KeyMutator keys;
     /// Whether the leader executes the commands, with the limits of version 5.
     private final boolean isRecorded;
+    private final long answerBytesMax;
     private boolean returnsLongStrings;
 
     /// Executes commands as version 4 of the rules does.
@@ -65,6 +72,7 @@ final class EntryExecution {
         this.version = keyspace.rulesVersion();
         this.calls = calls;
         this.isRecorded = journal != null;
+        this.answerBytesMax = answerBytesMax;
         this.reader = new KeyReader(keyspace, calls, isRecorded, answerBytesMax);
         this.keys = new KeyMutator(keyspace, journal);
     }
@@ -78,6 +86,14 @@ final class EntryExecution {
     /// See [CallRunner#setHeldBytesMax].
     void setHeldBytesMax(long bytes) {
         calls.setHeldBytesMax(bytes);
+    }
+
+    KeyMutator keys() {
+        return keys;
+    }
+
+    long answerBytesMax() {
+        return answerBytesMax;
     }
 
     boolean hasCollections() {
@@ -138,7 +154,8 @@ final class EntryExecution {
                 yield reader.applied(Result.Done.DONE);
             }
             case NoteEdit edit -> edit(edit);
-            case Command.Change _, Command.Program _ ->
+            case KeepHistory(var range) -> keepHistory(range);
+            case Command.Change _, Command.Program _, Txn _, LeaseEdit _, Once _ ->
                 throw new IllegalArgumentException("not a command for the tables: " + command);
         };
     }
@@ -195,6 +212,16 @@ final class EntryExecution {
         boolean isEqual = length == value.length()
                 && LongStrings.read(keyspace, collection).equals(value);
         return isEqual == wantsEqual ? null : reader.failed(collection);
+    }
+
+    private Outcome keepHistory(KeyRange range) {
+        var catalog = keyspace.catalog();
+        var prefix = catalog.history().prefixFor(range, catalog.settings());
+        if (prefix == null)
+            return new Outcome.Refused(HistoryExtent.forbiddenBy(catalog.settings()));
+        if (catalog.history().completeAfter(range) == null)
+            keys.apply(new Mutation.BeginHistory(prefix));
+        return reader.applied(Result.Done.DONE);
     }
 
     /// Changes only the note. [WholeWrite] performs the steps.
@@ -280,13 +307,17 @@ final class EntryExecution {
     }
 
     private boolean change(int database, Command.Single command, @Nullable Versioned current) {
-        var key = new Location(database, command.key());
         return keys.apply(switch (command) {
-            case Command.Put put -> new Mutation.Put(key, put.value(),
-                    deadline(put.expiry(), current), !(put.expiry() instanceof Expiry.Keep),
-                    isRecorded && put.value().length() > limits.valueBytesMax());
-            case Command.Delete _ -> new Mutation.Delete(key);
+            case Command.Put put -> toMutation(database, put, current);
+            case Command.Delete delete -> new Mutation.Delete(new Location(database, delete.key()));
         });
+    }
+
+    /// @param current the stored row; null if the key is absent
+    Mutation.Put toMutation(int database, Command.Put put, @Nullable Versioned current) {
+        return new Mutation.Put(new Location(database, put.key()), put.value(),
+                deadline(put.expiry(), current), !(put.expiry() instanceof Expiry.Keep),
+                isRecorded && put.value().length() > limits.valueBytesMax());
     }
 
     private Outcome edit(int database, Command.Edit edit) {
@@ -477,7 +508,7 @@ final class EntryExecution {
             case Read.InDatabase(var _, var read) -> addedSteps(read);
             case Command.Single _, Command.Batch _, Command.Expire _, Command.Rename _ -> 0;
             case Command.Clear _, Read.Get _, Read.GetMany _, Read.Count _, Read.Size _ -> 0;
-            case Read.Describe _, Read.Unchanged _ -> 0;
+            case Read.Describe _, Read.Fetch _, Read.Unchanged _ -> 0;
         };
     }
 

@@ -1,6 +1,5 @@
 package org.bellwether.machine;
 
-import org.bellwether.api.Refusal.OverLimit.Subject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,11 +8,13 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
 import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.Items;
 import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ final class KeyReader {
             case Read.Count(var keys) -> applied(new Result.Amount(count(database, keys)));
             case Read.Size() -> applied(new Result.Amount(keyspace.size(database)));
             case Read.Describe(var key) -> applied(described(keyspace.stored(database, key)));
+            case Read.Fetch fetch -> fetch(database, fetch);
             case Read.AnyQuery query -> calls.read(keyspace, database, query);
             case Read.Unchanged(var watch) -> check(database, watch);
             case Read.InDatabase(int other, var inner) -> answer(other, inner);
@@ -62,6 +64,17 @@ final class KeyReader {
     Versioned get(int database, Bytes key) {
         var row = keyspace.stored(database, key);
         return CollectionRow.isIn(row) ? null : keyspace.shown(row);
+    }
+
+    private Outcome fetch(int database, Read.Fetch fetch) {
+        if (database != 0)
+            return new Outcome.Refused(new Refusal.Malformed("items are keys of database 0"));
+        var item = Items.find(keyspace, fetch.key(),
+                assembles && fetch.withLongValue() ? Integer.MAX_VALUE : 0);
+        if (item == null) return applied(new Result.Range(List.of(), List.of(), 0, null));
+        return fetch.withLongValue() && item.isString() && !item.hasValue()
+                ? notReturned(item.bytes())
+                : applied(new Result.Range(List.of(item), List.of(), 1, null));
     }
 
     private Outcome getLong(Versioned row) {

@@ -3,6 +3,7 @@ package org.bellwether.machine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
@@ -12,6 +13,7 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Messages;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
@@ -24,8 +26,11 @@ import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.AppliedKeyspace;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.HistoryPage;
+import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.machine.keyspace.ViewKeyspace;
 import org.bellwether.machine.keyspace.WrittenRows;
+import org.bellwether.machine.range.RangePage;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
@@ -67,6 +72,8 @@ public final class Machine implements ChangeFeed {
     private long expiredKeys;
     private long publishedThrough;
     private Messages.Listener subscriber = (_, _) -> {
+    };
+    private LongConsumer leaseListener = _ -> {
     };
     private final List<ChangeFeed.Follower> followers = new ArrayList<>();
 
@@ -201,6 +208,7 @@ public final class Machine implements ChangeFeed {
             writtenRows.get(i).add(entry.rows());
         entry.notifier().sendTo(List.copyOf(followers));
         reportSettings(entry.catalog().settings());
+        entry.notifier().changedLeases().forEach(leaseListener::accept);
         // A repair can install older tables, and apply entries a second time.
         if (storage.appliedIndex() <= publishedThrough) return;
         publishedThrough = storage.appliedIndex();
@@ -210,6 +218,25 @@ public final class Machine implements ChangeFeed {
     /// Sets the receiver of the messages in applied entries.
     public void onMessage(Messages.Listener listener) {
         subscriber = listener;
+    }
+
+    /// Sets the receiver of the ID of each lease that enters the tables, or leaves them.
+    public void onLease(LongConsumer listener) {
+        leaseListener = listener;
+    }
+
+    public @Nullable LeaseRow lease(long id) {
+        return LeaseRow.find(applied, id);
+    }
+
+    /// See [LeaseRow#idAt].
+    public long leaseIdAt(int slot) {
+        return LeaseRow.idAt(applied, slot);
+    }
+
+    /// See [HistoryPage#read].
+    public HistoryPage historyPage(long number) {
+        return HistoryPage.read(applied, number);
     }
 
     /// Starts the leader's next entry. The returned task can run on any thread.
@@ -344,14 +371,16 @@ public final class Machine implements ChangeFeed {
     /// Prepares a read from a view, with more work and a longer reply than the event loop can afford. The result may block, and
     /// can run on any thread.
     ///
+    /// @param read     a [Read.Plain] or a [RangeRead]
     /// @param stepsMax see [Limits#CALL_STEPS_MAX]
-    public Supplier<Outcome> prepareRead(View view, Read.Plain read, long stepsMax,
+    public Supplier<Outcome> prepareRead(View view, Read read, long stepsMax,
             int replyBytesMax) {
+        if (read instanceof RangeRead range) return () -> RangePage.of(view, range);
         var runner = new CallRunner(calls, limits, stepsMax, replyBytesMax, TurnBudget.unlimited());
         runner.setHeldBytesMax(heldBytesLeft());
         return () -> new KeyReader(new ViewKeyspace(view), runner, true,
                 Math.max(replyBytesMax, Limits.WRITE_BYTES_MIN))
-                .answer(0, read);
+                .answer(0, (Read.Plain) read);
     }
 
     /// Tables in memory share the heap with commands and with the replies that clients have not read, so a command gets less

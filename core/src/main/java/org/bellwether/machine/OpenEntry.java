@@ -212,7 +212,8 @@ public final class OpenEntry {
 
     /// Estimates the memory of the changed rows.
     public long rowBytes() {
-        return keyspace.changedBytes() + (long) OBJECT_BYTES * keyspace.changedRows();
+        return keyspace.changedBytes() + keyspace.historyBytes()
+                + (long) OBJECT_BYTES * keyspace.changedRows();
     }
 
     /// Estimates the memory of the changed rows, the events and the replies.

@@ -5,7 +5,10 @@ import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Draft;
+import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.Limits;
 import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.api.Read;
@@ -14,8 +17,11 @@ import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
+import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.OutcomeRows;
+import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.machine.tree.WorkLimitException;
@@ -86,20 +92,62 @@ final class WholeWrite implements Draft {
     /// @throws TurnOverException  if it has used up its budget
     Outcome perform(Command command, ProgramRunner runner) {
         boolean hasSteps = command instanceof Command.Transaction
-                || command instanceof Command.Program || command instanceof NoteEdit;
+                || command instanceof Command.Program || command instanceof NoteEdit
+                || command instanceof Once;
         execution.setReturnsLongStrings(hasSteps);
         keyspace.limitChanges(rowsBefore + limits.rowsMax(),
                 rowBytesBefore + limits.rowBytesMax());
         try {
-            return switch (command) {
-                case Command.Transaction transaction -> performAll(transaction);
-                case Command.Program(var code) -> run(runner, code);
-                case NoteEdit edit -> performNoted(edit);
-                default -> change(command);
-            };
+            return dispatch(command, runner);
         } finally {
             keyspace.limitChanges(Integer.MAX_VALUE, Long.MAX_VALUE);
         }
+    }
+
+    private Outcome dispatch(Command command, ProgramRunner runner) {
+        return switch (command) {
+            case Command.Transaction transaction -> performAll(transaction);
+            case Command.Program(var code) -> run(runner, code);
+            case NoteEdit edit -> performNoted(edit);
+            case Txn txn -> performTxn(txn);
+            case LeaseEdit edit -> performLeaseEdit(edit);
+            case Once once -> performOnce(once, runner);
+            default -> change(command);
+        };
+    }
+
+    private Outcome performTxn(Txn txn) {
+        long length = entry.bytes();
+        var running = new TxnExecution(keyspace, execution, host, work, limits.bytesMax());
+        var outcome = running.perform(txn);
+        if (entry.bytes() > length && keyspace.catalog().settings().isImporting())
+            outcome = IMPORTING;
+        isDiscarded = outcome instanceof Outcome.Refused;
+        hasOnlyRemoved = isDiscarded || !running.hasPut();
+        hasGrown = !hasOnlyRemoved;
+        entry.onStep(txn);
+        return outcome;
+    }
+
+    private Outcome performLeaseEdit(LeaseEdit edit) {
+        boolean deletes = edit instanceof LeaseEdit.Revoke || edit instanceof LeaseEdit.End;
+        if (deletes && keyspace.catalog().settings().isImporting()) return IMPORTING;
+        hasOnlyRemoved = edit.onlyRemoves();
+        return new LeaseExecution(keyspace, execution.keys(), work).perform(edit);
+    }
+
+    private Outcome performOnce(Once once, ProgramRunner runner) {
+        var digest = FirstOutcome.digestOf(once.command());
+        work.addBytes(once.bytes());
+        var stored = OutcomeRows.find(keyspace, once.id());
+        if (stored != null) return FirstOutcome.decode(stored).answerTo(digest);
+        var outcome = dispatch(once.command(), runner);
+        if (isDiscarded || !FirstOutcome.isKept(outcome)) return outcome;
+        execution.keys().apply(new Mutation.Remember(once.id(),
+                new FirstOutcome(digest, outcome).encode(),
+                keyspace.now().deadlineIn(Limits.ONCE_KEPT.toMillis())));
+        hasOnlyRemoved = false;
+        return outcome;
     }
 
     private Outcome performNoted(NoteEdit edit) {

@@ -230,6 +230,7 @@ final class EntryApplier {
                         + machine.catalog().allKeys(head.metadata().keys()) + " keys");
         time.tablesReplaced(head.position().term());
         machine.tablesReplaced();
+        reads.tablesReplaced();
         cluster.applyMembership(head.membership(), false);
         writes.snapshotInstalled(head.position());
     }

@@ -1,7 +1,7 @@
 package org.bellwether.node;
 
-import java.util.Deque;
 import java.time.Duration;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -38,6 +38,7 @@ import org.bellwether.node.state.RepairParts;
 import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.WaitParts;
 import org.bellwether.node.waits.Waits;
+import org.bellwether.node.watches.Watches;
 import org.bellwether.node.writes.GracefulShutdown;
 import org.bellwether.node.writes.LeaderReads;
 import org.bellwether.node.writes.LongWrites;
@@ -135,7 +136,10 @@ public final class Node {
         this.longWrites = new LongWrites(limits, loop, platform.random(), local, this::store,
                 writes);
         this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),
-                context, maintenance::scan, maintenance::readLong);
+                context, maintenance::scan, maintenance::readLong,
+                new Watches(local.machine(), loop, context,
+                        new Watches.Host(this::store, this::whyNotReady,
+                                limits.pendingReadsMax())));
         this.terms = new TermChanges(settings, platform, local, context, events, time, cluster,
                 writes);
         this.applier = new EntryApplier(local, loop, limits, replaceable.slicing(), context, events,
@@ -501,6 +505,7 @@ public final class Node {
         cluster.onTick(raft());
         driver().onTick();
         terms.onTick(raft());
+        writes.onTick(raft(), terms.leading());
         maintenance.eviction().onTick(raft());
         waits.onTick();
         assembler.acceptOffers();

@@ -8,6 +8,7 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Backup;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
+import org.bellwether.api.ChangesRead;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
@@ -42,6 +43,7 @@ import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.GracefulShutdown;
 import org.bellwether.node.writes.LongWrites;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +109,11 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public void read(Read read, Consistency consistency, Duration timeout,
             Consumer<? super Outcome> reply) {
-        read(read, writeLimits().check(read), consistency, timeout, reply);
+        var refusal = read instanceof ChangesRead && isRunning() && !executesOnLeader()
+                && !machine.isNew()
+                        ? Machine.needsNewerRules(RulesVersion.V5, machine.version())
+                        : writeLimits().check(read);
+        read(read, refusal, consistency, timeout, reply);
     }
 
     @Override

@@ -3,12 +3,16 @@ package org.bellwether.request;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Command;
+import org.bellwether.api.KeepHistory;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Once;
 import org.bellwether.api.Read;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreRequest;
+import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
 
 /// A request, taken apart: the commands and reads in it, each with its database and its keys. Rights,
@@ -44,6 +48,8 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
                 for (var step : edit.steps())
                     add(database, step, parts);
             }
+            case Once(var _, var command) -> add(database, command, parts);
+            case Txn _, LeaseEdit _, KeepHistory _ -> parts.add(new RequestPart(database, request));
             case Upload.Finish finish -> parts.add(new RequestPart(finish.database(), finish));
             case Read.ScanDatabase(int other, var scan) -> add(other, scan, parts);
             case Command.Rename _, Command.Copy _, Command.Clear _, Command.Change _, Command.Program _, Upload.Piece _, ScriptEdit _, SettingsEdit _, Read _ ->
@@ -65,6 +71,10 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
                 weight += step.parts();
         } else if (request instanceof NoteEdit edit) {
             weight += edit.steps().size();
+        } else if (request instanceof Txn txn) {
+            weight += txn.parts();
+        } else if (request instanceof Once once) {
+            weight += of(once.command()).weight();
         }
         return weight;
     }
@@ -77,6 +87,11 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
         if (request instanceof Command.Transaction transaction) {
             for (var step : transaction.steps())
                 values += step.valuesMax();
+        } else if (parts.size() == 1 && parts.getFirst().request() instanceof Txn txn) {
+            long[] returning = {0};
+            txn.forEach(_ -> {
+            }, op -> returning[0] += RequestPart.returnsItems(op) ? 1 : 0);
+            values = returning[0];
         } else if (parts.size() == 1 && parts.getFirst().returnsValue()) {
             values = 1;
         }

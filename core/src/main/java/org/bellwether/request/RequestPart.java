@@ -1,16 +1,24 @@
 package org.bellwether.request;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Amendment;
+import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
+import org.bellwether.api.KeepHistory;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.KeyUse;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Once;
+import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.StoreRequest;
+import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +39,7 @@ public record RequestPart(int database, StoreRequest request) {
     }
 
     /// Returns the keys that the part reads and writes. Those of a program show only when it runs.
+    /// Requests with ranges have [#rangeUses] instead.
     public KeyUse keyUse() {
         return switch (request) {
             case Command.Single single -> writing(returnsValue() || showsValue(single.condition()));
@@ -44,16 +53,48 @@ public record RequestPart(int database, StoreRequest request) {
             case Command.AnyCall any -> any.storeCall().keyUse();
             case Upload.Finish finish -> new RequestPart(database, finish.put()).keyUse();
             case Read.AnyQuery query -> query.storeCall().keyUse();
-            case Read.Get _, Read.GetMany _, Read.Count _, Read.Describe _, Read.Unchanged _ ->
+            case Read.Get _, Read.GetMany _, Read.Count _, Read.Describe _, Read.Fetch _, Read.Unchanged _ ->
                 KeyUse.reading(request.keys());
             // The number of all keys tells something about each.
             case Read.Size _, Read.Scan _, Read.ScanDatabase _ ->
                 KeyUse.NONE.with(KeyUse.Reach.READS_ANY);
             case Command.Change _, Command.Program _, Read.Program _, Upload.Piece _, ScriptEdit _, SettingsEdit _, NoteEdit _ ->
                 KeyUse.NONE;
-            case Command.Batch _, Command.Transaction _, Command.InDatabase _, Read.InDatabase _ ->
+            case Txn _, LeaseEdit _, KeepHistory _, RangeRead _, ChangesRead _ -> KeyUse.NONE;
+            case Command.Batch _, Command.Transaction _, Command.InDatabase _, Read.InDatabase _, Once _ ->
                 throw new IllegalStateException("a part contains other requests");
         };
+    }
+
+    /// A range that a request reads, or writes.
+    public record RangeUse(KeyRange range, boolean writes) {}
+
+    /// Returns the ranges that the part uses; for a transaction, those of both branches.
+    public List<RangeUse> rangeUses() {
+        if (request instanceof RangeRead read) return List.of(new RangeUse(read.range(), false));
+        if (request instanceof ChangesRead read) return List.of(new RangeUse(read.range(), false));
+        if (request instanceof KeepHistory keep) return List.of(new RangeUse(keep.range(), false));
+        if (!(request instanceof Txn txn)) return List.of();
+        var uses = new ArrayList<RangeUse>();
+        txn.forEach(compare -> {
+            if (compare.target() == Txn.Target.VALUE || !isWritten(compare.range(), txn))
+                uses.add(new RangeUse(compare.range(), false));
+        }, op -> {
+            if (returnsItems(op)) uses.add(new RangeUse(Txn.keysOf(op), false));
+            if (!(op instanceof Txn.Get)) uses.add(new RangeUse(Txn.keysOf(op), true));
+        });
+        return uses;
+    }
+
+    /// As for a [Condition], the right to write a key suffices to make that depend on its revision.
+    private static boolean isWritten(KeyRange range, Txn txn) {
+        return txn.then().size() == 1 && txn.then().getFirst() instanceof Txn.Put put
+                && range.equals(KeyRange.of(put.key()));
+    }
+
+    static boolean returnsItems(Txn.Op op) {
+        return op instanceof Txn.Get || op instanceof Txn.Put put && put.givesBack()
+                || op instanceof Txn.Delete delete && delete.givesBack();
     }
 
     private KeyUse writing(boolean showsValue) {

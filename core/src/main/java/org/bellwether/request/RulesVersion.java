@@ -1,14 +1,20 @@
 package org.bellwether.request;
 
 import java.util.List;
+import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Command;
 import org.bellwether.api.Expiry;
+import org.bellwether.api.KeepHistory;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Once;
+import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.StoreRequest;
+import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
 
 /// The versions of the rules by which commands change the state. Every program supports all versions
@@ -49,6 +55,8 @@ public final class RulesVersion {
             case Command.SetSecurity _, Command.SetScripts _, Command.Program _ -> V4;
             case Upload.Piece _, Upload.Finish _, Read.Describe _, Read.Unchanged _ -> V4;
             case Read.Program _, Read.ScanDatabase _ -> V4;
+            case Txn _, LeaseEdit _, Once _, KeepHistory _, Read.Fetch _ -> V5;
+            case RangeRead _, ChangesRead _ -> V5;
             case Command.StopProgram _, ScriptEdit _, SettingsEdit _, NoteEdit _ -> V5;
         };
     }

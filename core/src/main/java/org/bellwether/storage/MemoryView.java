@@ -3,6 +3,7 @@ package org.bellwether.storage;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,25 @@ final class MemoryView implements View {
         try {
             requireOpen();
             return scanOrdered(order(prefix), prefix, from, visitor);
+        } finally {
+            isRead = false;
+        }
+    }
+
+    @Override
+    public void scanBack(KeyRange range, Visitor visitor) {
+        isRead = true;
+        try {
+            requireOpen();
+            var ordered = order(range.prefix());
+            var to = range.to();
+            for (int rank = (to == null ? ordered.size() : ordered.rankOf(to))
+                    - 1; rank >= 0; rank--) {
+                requireOpen();
+                var key = rows.key(ordered.place(rank));
+                if (!range.contains(key) || !visitor.visit(key, rows.value(ordered.place(rank))))
+                    return;
+            }
         } finally {
             isRead = false;
         }

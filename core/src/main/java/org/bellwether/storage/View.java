@@ -6,6 +6,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,9 @@ public interface View extends AppliedState, AutoCloseable {
         });
         return isBehind[0] ? null : next;
     }
+
+    /// Passes the rows of a range to a visitor in descending order, until the visitor returns false.
+    void scanBack(KeyRange range, Visitor visitor);
 
     /// Returns one row, or null.
     ///

@@ -1,20 +1,21 @@
 package org.bellwether.transport;
 
-import java.util.Map;
-import java.util.TreeMap;
-import org.bellwether.api.NodeId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.bellwether.api.Ack;
 import org.bellwether.api.CatchUp;
 import org.bellwether.api.ClusterView.Trouble;
+import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.fields.OutcomeFields;
 import org.bellwether.raft.Entry;
 import org.bellwether.storage.TableChecksum;
 import org.jspecify.annotations.Nullable;

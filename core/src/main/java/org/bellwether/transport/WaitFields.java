@@ -3,6 +3,7 @@ package org.bellwether.transport;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.NamedCall;
+import org.bellwether.fields.OutcomeFields;
 
 /// Writes and reads the fields of [PeerMessage.OfWaits]; see `docs/formats.md`.
 final class WaitFields {

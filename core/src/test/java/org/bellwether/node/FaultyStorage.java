@@ -5,6 +5,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.ForwardingStorage;
@@ -131,6 +132,11 @@ public final class FaultyStorage extends ForwardingStorage {
             var failure = readFailure;
             if (failure != null) throw failure;
             return real.scan(from, visitor);
+        }
+
+        @Override
+        public void scanBack(KeyRange range, Visitor visitor) {
+            real.scanBack(range, visitor);
         }
 
         @Override

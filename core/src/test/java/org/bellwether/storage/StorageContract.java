@@ -23,6 +23,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +130,26 @@ public abstract class StorageContract extends RowStorageContract {
             }
             assertEquals(View.after(Bytes.utf8("b1")), view.scanPrefix(Bytes.utf8("b"),
                     Bytes.utf8("b1"), (_, _) -> false));
+        }
+    }
+
+    @Test
+    void reverseScanReturnsTheKeysOfARange() {
+        var keys = Stream.of("c", "b2", "b1", "b", "a").map(Bytes::utf8).toList();
+        commit(1, keys.stream().map(key -> TestCommits.change(key, value(1))).toList());
+        try (var _ = storage.view()) {
+            commit(2, List.of(TestCommits.change(keys.get(2), null)));
+        }
+        try (var view = storage.view()) {
+            for (var range : List.of(KeyRange.ALL, KeyRange.withPrefix(keys.get(3)),
+                    new KeyRange(keys.get(3), keys.get(1)), KeyRange.of(keys.get(2)))) {
+                var seen = new ArrayList<Bytes>();
+                view.scanBack(range, (key, _) -> seen.add(key));
+                assertEquals(
+                        keys.stream().filter(key -> range.contains(key) && !key.equals(keys.get(2)))
+                                .toList(),
+                        seen);
+            }
         }
     }
 

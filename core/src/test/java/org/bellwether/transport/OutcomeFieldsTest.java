@@ -16,6 +16,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.fields.OutcomeFields;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.machine.keyspace.KeyView;
@@ -128,6 +129,11 @@ class KeyViewTest {
         @Override
         public @Nullable Bytes scan(Bytes from, Visitor visitor) {
             return real.scan(from, (key, row) -> visited.add(key) && visitor.visit(key, row));
+        }
+
+        @Override
+        public void scanBack(KeyRange range, Visitor visitor) {
+            real.scanBack(range, visitor);
         }
 
         @Override

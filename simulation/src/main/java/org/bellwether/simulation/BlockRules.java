@@ -20,6 +20,7 @@ final class BlockRules {
     private static final byte BLOCK_ROW = 'b';
     private static final byte UPLOAD_ROW = 'u';
     private static final byte ENTRY_PIECE_ROW = 'p';
+    static final byte OUTCOME_ROW = 'o';
     private static final int KIND_AT = RowKeys.PREFIX.length();
 
     private BlockRules() {}
@@ -40,7 +41,7 @@ final class BlockRules {
         return isKind(rowKey, ENTRY_PIECE_ROW);
     }
 
-    private static boolean isKind(Bytes rowKey, byte kind) {
+    static boolean isKind(Bytes rowKey, byte kind) {
         return rowKey.startsWith(RowKeys.PREFIX) && rowKey.array()[KIND_AT] == kind;
     }
 

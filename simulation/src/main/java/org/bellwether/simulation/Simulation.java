@@ -39,6 +39,8 @@ public final class Simulation {
     /// One of this many such runs goes on until the pieces of abandoned uploads have expired.
     /// One in this many seeds has a cache, unless it has collections.
     private static final int CACHE_SEEDS = 7;
+    /// One in this many seeds has transactions, watches and leases, unless it has collections or a cache.
+    private static final int TXN_SEEDS = 5;
     private static final int UPLOAD_SEEDS = 5;
     private static final long UPLOAD_LIFETIME = 30 * World.SECOND;
 
@@ -57,6 +59,8 @@ public final class Simulation {
     private final @Nullable ProgramClients programClients;
     private final @Nullable CollectionClients collectionClients;
     private final @Nullable CacheClients cacheClients;
+    private final @Nullable TxnClients txnClients;
+    private final @Nullable LeaseClients leaseClients;
 
     /// Runs one seed with the real parts.
     public static Report run(long seed) {
@@ -131,6 +135,11 @@ public final class Simulation {
         this.cacheClients = collectionClients == null && Math.floorMod(seed, CACHE_SEEDS) == 3
                 ? new CacheClients(world, chance.split(), nodes)
                 : null;
+        boolean hasTxns = collectionClients == null && cacheClients == null
+                && plan.versions().equals(ProgramVersions.NEWEST)
+                && Math.floorMod(seed, TXN_SEEDS) == 2;
+        this.txnClients = hasTxns ? new TxnClients(world, chance.split(), nodes) : null;
+        this.leaseClients = hasTxns ? new LeaseClients(world, chance.split(), nodes) : null;
     }
 
     private static boolean usesCollections(long seed) {
@@ -162,6 +171,8 @@ public final class Simulation {
         pipelines.stop();
         if (programClients != null) programClients.stop();
         if (cacheClients != null) cacheClients.stop();
+        if (txnClients != null) txnClients.stop();
+        if (leaseClients != null) leaseClients.stop();
         if (collectionClients != null) collectionClients.stop();
         if (world.violation() == null) requireProgress();
         if (collectionClients != null) checkCollections(collectionClients);
@@ -181,6 +192,8 @@ public final class Simulation {
         }
         if (programClients != null) programClients.start();
         if (cacheClients != null) cacheClients.start();
+        if (txnClients != null) txnClients.start();
+        if (leaseClients != null) leaseClients.start();
     }
 
     private void play(Scenario.Kind kind) {
@@ -202,6 +215,11 @@ public final class Simulation {
                 () -> workload.isIdle() && accounts.isIdle() && pipelines.isIdle());
         if (programClients != null)
             await(deadline, "all programs are answered", programClients::isIdle);
+        if (txnClients != null) {
+            await(deadline, "all transactions are answered and watched", txnClients::isIdle);
+            if (world.violation() == null) txnClients.judge();
+        }
+        if (leaseClients != null) await(deadline, "all leases have ended", leaseClients::isIdle);
         await(deadline, "all expired keys are gone",
                 () -> !invariants.tables().isAnythingExpiring());
         await(deadline, "all nodes have applied all committed entries, and have equal tables",

@@ -242,7 +242,8 @@ final class TableRules {
     boolean isAnythingExpiring() {
         return tables.entrySet().stream()
                 .anyMatch(row -> row.getValue().expires() != Versioned.NEVER
-                        && !BlockRules.isUpload(row.getKey()));
+                        && !BlockRules.isUpload(row.getKey())
+                        && !BlockRules.isKind(row.getKey(), BlockRules.OUTCOME_ROW));
     }
 
     /// The entry that created this revision; the one after the last applied entry if there is none.

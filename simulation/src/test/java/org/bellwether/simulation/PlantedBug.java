@@ -8,6 +8,7 @@ import org.bellwether.node.LateLease;
 import org.bellwether.node.MovingWrites;
 import org.bellwether.node.SurvivingLayers;
 import org.bellwether.node.UnconfirmedLeader;
+import org.bellwether.node.writes.WriteSafeguards;
 import org.bellwether.raft.BuggyCore;
 
 /// A bug that the simulation must find, with a seed that finds it. `mvn -P convict verify` searches
@@ -132,6 +133,20 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "after it was replaced",
                         Wiring.REAL.withSafeguards(UnconfirmedLeader::new)
                                 .withScenario(Scenario.Kind.RETURNING_LEADER)),
+                new PlantedBug("leases of an earlier leader end at once", 2, "ms early",
+                        Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
+                            @Override
+                            public long inheritedMillis(long ttlMillis) {
+                                return 0;
+                            }
+                        })),
+                new PlantedBug("first outcome forgotten", 2, "is not linearizable|has a gap",
+                        Wiring.REAL.withStorages(Wiring.PerNode.each(MisreadingStorage::ofOutcomes))
+                                .withBlindInvariants()),
+                new PlantedBug("page of the history skipped", 2,
+                        "has a gap|range is not linearizable",
+                        Wiring.REAL
+                                .withStorages(Wiring.PerNode.each(MisreadingStorage::ofHistory))),
                 new PlantedBug("half of a large write after a crash", 1,
                         "elsewhere it was|reports wrong tables",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))),

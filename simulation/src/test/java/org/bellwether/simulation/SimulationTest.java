@@ -61,7 +61,8 @@ class SimulationTest {
             FaultCounts.Kind.CONGESTED_COMMITS, FaultCounts.Kind.SLOW_COMMITS,
             FaultCounts.Kind.SLOW_PROCESSORS,
             FaultCounts.Kind.LATE_REPORTS, FaultCounts.Kind.SCENARIOS, FaultCounts.Kind.EVICTED,
-            FaultCounts.Kind.PIPELINED);
+            FaultCounts.Kind.PIPELINED, FaultCounts.Kind.TXNS_REPEATED, FaultCounts.Kind.OLD_RANGES,
+            FaultCounts.Kind.WATCHED_CHANGES, FaultCounts.Kind.LEASES_ENDED);
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.HOURS)

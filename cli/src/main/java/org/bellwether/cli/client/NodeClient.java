@@ -256,6 +256,12 @@ public final class NodeClient {
                     var answer = new Answer(node, response.statusCode(), response.headers(),
                             body.readNBytes(REFUSAL_BYTES_MAX));
                     if (needsTls(answer) || ServerProblem.isAboutLogin(answer)) code = Exit.USAGE;
+                    // No other node would answer a watch differently.
+                    if (isOfNode && call.target().startsWith("/v1/watch")
+                            && answer.status() != NOTHING_HAPPENED)
+                        throw new Failure(answer.status() == 410 || answer.status() == 409
+                                ? Exit.NO
+                                : Exit.USAGE, ServerProblem.of(answer));
                     tried.add(answer.isOfNode()
                             ? node + ": " + ServerProblem.of(answer)
                             : describeStranger(answer));

@@ -48,8 +48,13 @@ public final class NodeOptions {
 
     /// Returns a client that asks this node first.
     public NodeClient clientOf(Address first) {
+        return clientOf(List.of(first));
+    }
+
+    /// Like [#clientOf(Address)], with several nodes before the given ones.
+    public NodeClient clientOf(List<Address> first) {
         return new NodeClient(
-                Stream.concat(Stream.of(first), NodeUrl.addresses(nodes).stream()).distinct()
+                Stream.concat(first.stream(), NodeUrl.addresses(nodes).stream()).distinct()
                         .toList(),
                 timeout, login().credentials());
     }

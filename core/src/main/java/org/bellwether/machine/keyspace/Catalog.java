@@ -38,6 +38,8 @@ public final class Catalog {
     long garbage;
     ScriptPages scripts = ScriptPages.NONE;
     Settings settings = Settings.DEFAULT;
+    SideRows side = SideRows.NONE;
+    HistoryExtent history = HistoryExtent.NONE;
 
     private Catalog() {
         Arrays.setAll(spaces, database -> database);
@@ -66,6 +68,9 @@ public final class Catalog {
         if (row.length() > BYTES_WITHOUT_SCRIPTS)
             catalog.scripts = new ScriptPages(in.i64(), in.i64(), in.i32());
         if (!in.isAtEnd()) catalog.settings = SettingsFields.decode(in.bytes());
+        if (in.isAtEnd()) return catalog;
+        catalog.side = SideRows.read(in);
+        catalog.history = HistoryExtent.read(in);
         return catalog;
     }
 
@@ -76,7 +81,11 @@ public final class Catalog {
             out.i32(spaces[i]).i64(keys[i]);
         if (hasLastingParts())
             out.i64(scripts.version()).i64(scripts.replacedAt()).i32(scripts.length());
-        if (hasSettings()) out.bytes(SettingsFields.encode(settings));
+        if (hasSettings() || hasCoordinated()) out.bytes(SettingsFields.encode(settings));
+        if (hasCoordinated()) {
+            side.write(out);
+            history.write(out);
+        }
         return Bytes.wrap(out.toBytes());
     }
 
@@ -91,6 +100,8 @@ public final class Catalog {
         copy.garbage = garbage;
         copy.scripts = scripts;
         copy.settings = settings;
+        copy.side = side;
+        copy.history = history;
         return copy;
     }
 
@@ -98,9 +109,27 @@ public final class Catalog {
         return !settings.values().isEmpty();
     }
 
-    /// Whether there are scripts or settings, which stay when all keys are deleted.
+    private boolean hasCoordinated() {
+        return !side.equals(SideRows.NONE) || !history.equals(HistoryExtent.NONE);
+    }
+
+    public SideRows side() {
+        return side;
+    }
+
+    public HistoryExtent history() {
+        return history;
+    }
+
+    /// Whether the tables have rows that must stay when all keys are deleted, and are too many to be
+    /// written again.
+    boolean hasLastingRows(Stamp now) {
+        return side.outliveKeys(now) || !history.kept().isEmpty();
+    }
+
+    /// Whether there are scripts, settings or counters, which stay when all keys are deleted.
     boolean hasLastingParts() {
-        return scripts.version() > 0 || hasSettings();
+        return scripts.version() > 0 || hasSettings() || hasCoordinated();
     }
 
     public Settings settings() {

@@ -27,6 +27,8 @@ public final class ChangeNotifier {
 
     private long valueBytes;
     private int evictedKeys;
+    private final List<Long> changedLeases = new ArrayList<>(0);
+    private @Nullable HistoryWriter history;
 
     private record Message(Bytes channel, Bytes content) {}
 
@@ -46,11 +48,29 @@ public final class ChangeNotifier {
         return isCollecting;
     }
 
+    void nameCausesIn(HistoryWriter writer) {
+        history = writer;
+    }
+
+    /// Whether a follower or the history needs the events of the running command.
+    public boolean wantsEvents() {
+        return isCollecting || history != null && history.awaitsCause();
+    }
+
+    void leaseChanged(long id) {
+        changedLeases.add(id);
+    }
+
+    /// Returns the IDs of the leases that were added or removed, also if there is no follower.
+    public List<Long> changedLeases() {
+        return changedLeases;
+    }
+
     /// Reports a change as a [KeyChange] and as a [KeyEvent].
     ///
     /// @param after the stored row; null if the key is absent
     public void add(Kind kind, Location key, Revision at, @Nullable Versioned after) {
-        if (!isCollecting) return;
+        if (!wantsEvents()) return;
         addChange(kind, key, at, after);
         addEvent(new KeyEvent(key.database(), key.key(), groupOf(kind), nameOf(kind), at));
     }
@@ -73,6 +93,7 @@ public final class ChangeNotifier {
     }
 
     public void addEvent(KeyEvent event) {
+        if (history != null && history.awaitsCause()) history.name(event);
         if (isCollecting) notifications.add(follower -> follower.happened(event));
     }
 

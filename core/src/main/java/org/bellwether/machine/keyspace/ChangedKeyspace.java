@@ -4,10 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Expiry;
+import org.bellwether.api.Item;
 import org.bellwether.api.KeyChange.Kind;
+import org.bellwether.api.KeyRange;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Settings;
+import org.bellwether.api.Traits;
 import org.bellwether.api.Versioned;
+import org.bellwether.api.WatchEvent;
 import org.bellwether.machine.tree.Block;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.request.RulesVersion;
@@ -33,6 +38,8 @@ public final class ChangedKeyspace implements Keyspace {
     /// The clocks of the entry before.
     private final Stamp before;
     private final ChangeNotifier notifier;
+    private final HistoryWriter history = new HistoryWriter();
+    private boolean hasOpenRevision;
     private Revision revision;
     private int expiredKeys;
     private boolean hasSeenTime;
@@ -81,6 +88,7 @@ public final class ChangedKeyspace implements Keyspace {
         this.before = storage.metadata().stamp();
         this.now = catalog.expiryClocks(now);
         this.notifier = notifier;
+        notifier.nameCausesIn(history);
         this.revision = storage.revision();
     }
 
@@ -89,6 +97,7 @@ public final class ChangedKeyspace implements Keyspace {
     /// @param nextVersion version of the rules for the next entry
     /// @param isTick      whether the entry only sets the clocks and removes expired keys
     public RowChanges finish(long applied, int nextVersion, boolean isTick) {
+        history.finish(this, isTick);
         if (catalog().hasGarbage()) {
             long added = rows.addedBlocks();
             Garbage.remove(this, rows, added + (isTick ? GARBAGE_PER_TICK : GARBAGE_PER_ENTRY));
@@ -184,10 +193,31 @@ public final class ChangedKeyspace implements Keyspace {
         return isPast(row.expires());
     }
 
-    private boolean isPast(long deadline) {
+    @Override
+    public boolean isPast(long deadline) {
         if (!now.isPast(deadline)) return false;
         hasSeenTime |= !before.isPast(deadline);
         return true;
+    }
+
+    @Override
+    public @Nullable Revision oldestRevisionOf(KeyRange range) {
+        return history.isOverfull() ? null : catalog().history.completeAfter(range);
+    }
+
+    @Override
+    public List<WatchEvent> unstoredHistory() {
+        return history.events();
+    }
+
+    @Override
+    public boolean hasOpenRevision() {
+        return hasOpenRevision;
+    }
+
+    /// Returns the memory of the changes that this entry adds to the history.
+    public long historyBytes() {
+        return history.bytes();
     }
 
     /// Returns a number that rises whenever a row changes.
@@ -256,12 +286,24 @@ public final class ChangedKeyspace implements Keyspace {
     /// Ends a command that has changed something.
     public void advance() {
         revision = revision.next();
+        hasOpenRevision = false;
+        history.endRevision();
     }
 
     /// Sets the value of a key. If the key holds another collection, [#release] it first.
     ///
     /// @return whether anything has changed; false if the deadline has passed and the key was absent
     public boolean write(int database, Bytes key, RowValue value, long deadline) {
+        return write(database, key, value, deadline, null);
+    }
+
+    /// Like [#write(int, Bytes, RowValue, long)], but replaces the traits, which a string keeps otherwise.
+    public boolean write(Location key, RowValue value, long deadline, Traits traits) {
+        return write(key.database(), key.key(), value, deadline, traits);
+    }
+
+    private boolean write(int database, Bytes key, RowValue value, long deadline,
+            @Nullable Traits traits) {
         if (isPast(deadline)) {
             if (value.isCollection) release(value.bytes);
             return unlink(database, key);
@@ -273,8 +315,8 @@ public final class ChangedKeyspace implements Keyspace {
         if (current == null) notifier.created(database, key);
         var at = revision.next();
         long version = current == null ? 1 : Math.abs(current.version()) + 1;
-        put(rowKey, new Versioned(value.bytes, current == null ? at : current.created(), at,
-                value.isCollection ? -version : version, deadline));
+        change(rowKey, new Versioned(value.bytes, current == null ? at : current.created(), at,
+                value.isCollection ? -version : version, deadline), traits);
         return true;
     }
 
@@ -292,7 +334,7 @@ public final class ChangedKeyspace implements Keyspace {
     /// @return whether the key existed
     public boolean unlink(int database, Bytes key) {
         if (stored(database, key) == null) return false;
-        put(catalog().rowKey(database, key), null);
+        change(catalog().rowKey(database, key), null, null);
         return true;
     }
 
@@ -303,6 +345,30 @@ public final class ChangedKeyspace implements Keyspace {
 
     private void release(Bytes collection) {
         Garbage.add(rows, Garbage.childrenOf(new Block(collection.array())));
+    }
+
+    /// Changes the row of a key, with its traits and its history.
+    ///
+    /// @param traits null to keep those of a string
+    private void change(Bytes rowKey, @Nullable Versioned after, @Nullable Traits traits) {
+        var catalog = catalog();
+        var current = rows.get(rowKey);
+        var key = catalog.history.kept().isEmpty() || catalog.databaseOf(rowKey) != 0
+                ? Bytes.EMPTY
+                : catalog.keyOf(rowKey);
+        boolean isRecorded = !key.isEmpty() && catalog.history.keeps(key) && !history.isOverfull();
+        var replaced = isRecorded ? itemOf(key, current) : null;
+        put(rowKey, after);
+        hasOpenRevision |= current != null || after != null;
+        if (current != null && catalog.side.traits() > 0 && Items.isString(current)
+                && (traits != null || after == null || !Items.isString(after)))
+            TraitsRow.remove(this, rowKey);
+        if (traits != null && !traits.equals(Traits.NONE)) TraitsRow.add(this, rowKey, traits);
+        if (isRecorded) history.add(revision.next(), key, replaced, itemOf(key, after));
+    }
+
+    private @Nullable Item itemOf(Bytes key, @Nullable Versioned row) {
+        return row == null ? null : Items.of(this, key, row, Limits.ITEM_BYTES_MAX);
     }
 
     private void put(Bytes rowKey, @Nullable Versioned after) {
@@ -353,16 +419,25 @@ public final class ChangedKeyspace implements Keyspace {
 
     private void remove(Bytes rowKey) {
         release(rows.get(rowKey));
-        put(rowKey, null);
+        if (catalog().hasSpaces() && RowKeys.spaceOf(rowKey) == RowKeys.NO_SPACE)
+            put(rowKey, null);
+        else
+            change(rowKey, null, null);
     }
 
     // Whole databases. These methods take a revision themselves.
 
     /// Deletes all keys of all databases.
     public void clear() {
-        int lastingRows = catalog().hasLastingParts() ? catalog().scripts.pages() + 1 : 0;
-        boolean changes = rows.count() > lastingRows || catalog().allKeys(rows.count()) > 0;
-        if (changes || lastingRows == 0) clearKeys();
+        boolean changes = catalog().allKeys(rows.count()) > 0;
+        if (catalog().hasLastingRows(now)) {
+            for (int database = 0; database < Limits.DATABASES; database++)
+                if (catalog().keys(database, rows.count()) > 0) abandonKeys(database);
+        } else {
+            int lastingRows = catalog().hasLastingParts() ? catalog().scripts.pages() + 1 : 0;
+            changes |= rows.count() > lastingRows;
+            if (changes || lastingRows == 0) clearKeys();
+        }
         if (!changes) return;
         advance();
         notifier.cleared(revision);
@@ -376,22 +451,45 @@ public final class ChangedKeyspace implements Keyspace {
         rows.clear();
         if (!kept.hasLastingParts()) return;
         kept.scripts.write(pages, rows);
-        rows.editCatalog().settings = kept.settings;
+        var catalog = rows.editCatalog();
+        catalog.settings = kept.settings;
+        catalog.side = kept.side.cleared();
+        catalog.history = kept.history.cleared();
+    }
+
+    /// The rows stay until the leader names them.
+    private void abandonKeys(int database) {
+        rows.editCatalog().flush(database);
+        if (database == 0) loseHistory();
+    }
+
+    /// Called before the revision that replaces all keys of database 0. No change is recorded for each.
+    private void loseHistory() {
+        var extent = catalog().history;
+        if (!extent.kept().isEmpty()) rows.editCatalog().history = extent.losing(revision.next());
+    }
+
+    /// Keeps the changes of the keys with a prefix from now on. That takes no revision.
+    public void beginHistory(Bytes prefix) {
+        var catalog = rows.editCatalog();
+        catalog.history = catalog.history.keeping(prefix, revision);
     }
 
     /// Replaces the cluster's settings. That takes no revision.
     public void configure(Settings settings) {
-        rows.editCatalog().settings = settings;
+        var catalog = rows.editCatalog();
+        catalog.settings = settings;
+        catalog.history = catalog.history.under(settings, revision);
     }
 
     /// Deletes all keys of one database. If others have keys too, its rows stay until the leader names them.
     public void flush(int database) {
         long keys = catalog().keys(database, rows.count());
         if (keys == 0) return;
-        if (keys == catalog().allKeys(rows.count())) {
+        if (keys == catalog().allKeys(rows.count()) && !catalog().hasLastingRows(now)) {
             clearKeys();
         } else {
-            rows.editCatalog().flush(database);
+            abandonKeys(database);
         }
         advance();
         notifier.replaced(database, revision, true);
@@ -400,6 +498,7 @@ public final class ChangedKeyspace implements Keyspace {
     public void swap(int one, int other) {
         if (one == other) return;
         rows.editCatalog().swap(one, other);
+        if (one == 0 || other == 0) loseHistory();
         advance();
         notifier.replaced(one, revision, false);
         notifier.replaced(other, revision, false);

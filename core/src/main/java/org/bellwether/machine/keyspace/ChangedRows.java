@@ -11,6 +11,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
+import org.bellwether.fields.FieldWriter;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.storage.CommitMetadata;
@@ -164,6 +165,17 @@ final class ChangedRows {
                 sorted.put(row.key, row.now);
         }
         return new OverlayView(cleared ? null : below, sorted, metadata);
+    }
+
+    /// Writes a row that is no key, and does not expire.
+    void putOwn(Bytes key, FieldWriter value) {
+        put(key, ownRow(Bytes.wrap(value.toBytes()), Versioned.NEVER));
+    }
+
+    /// Like [#putOwn], for a row that is known to be absent, which needs no lookup.
+    void addOwn(Bytes key, FieldWriter value) {
+        lastRow = new Row(key, null);
+        putOwn(key, value);
     }
 
     /// @param bytes null to delete the block

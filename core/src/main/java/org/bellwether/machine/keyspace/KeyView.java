@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
@@ -74,6 +75,41 @@ public record KeyView(View rows, Catalog catalog) implements AutoCloseable {
             if (next != null) return next;
         }
         return rows.scanPrefix(prefix, later(from, RowKeys.AFTER_PREFIX), visitor);
+    }
+
+    /// Passes on the keys of database 0 in a range, without the empty key, until the visitor returns
+    /// false. The visitor gets the rows as they are stored, expired ones too.
+    ///
+    /// @return whether the scan has reached its end
+    public boolean scanRange(KeyRange range, boolean isReverse, View.Visitor visitor) {
+        boolean[] goesOn = {true};
+        var parts = rowsOf(range.intersect(new KeyRange(View.after(Bytes.EMPTY), null)));
+        for (var part : isReverse ? parts.reversed() : parts) {
+            if (part.isEmpty() || !goesOn[0]) continue;
+            View.Visitor within = (rowKey, row) -> part.contains(rowKey)
+                    && (goesOn[0] = visitor.visit(catalog.keyOf(rowKey), row));
+            if (isReverse)
+                rows.scanBack(part, within);
+            else
+                rows.scanPrefix(part.prefix(), part.from(), within);
+        }
+        return goesOn[0];
+    }
+
+    private List<KeyRange> rowsOf(KeyRange keys) {
+        if (!catalog.hasSpaces()) return List.of(keys);
+        if (catalog.space(0) != 0) return List.of(withSpace(catalog.space(0), keys));
+        return List.of(keys.intersect(new KeyRange(Bytes.EMPTY, RowKeys.PREFIX)),
+                withSpace(0, keys.intersect(new KeyRange(RowKeys.PREFIX, RowKeys.AFTER_PREFIX))),
+                keys.intersect(new KeyRange(RowKeys.AFTER_PREFIX, null)));
+    }
+
+    private static KeyRange withSpace(int space, KeyRange keys) {
+        var to = keys.to();
+        return new KeyRange(RowKeys.withSpace(space, keys.from()),
+                to == null
+                        ? RowKeys.withSpace(space + 1, Bytes.EMPTY)
+                        : RowKeys.withSpace(space, to));
     }
 
     private static Bytes later(Bytes one, Bytes other) {

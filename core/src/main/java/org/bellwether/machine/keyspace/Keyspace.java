@@ -1,8 +1,11 @@
 package org.bellwether.machine.keyspace;
 
+import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
+import org.bellwether.api.WatchEvent;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.StorageDamagedException;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +50,33 @@ public interface Keyspace {
     /// this key; otherwise null.
     default @Nullable Object takeNote(ChangedKeyspace.Location key, Versioned row) {
         return null;
+    }
+
+    /// Whether a row with this deadline has expired.
+    default boolean isPast(long deadline) {
+        return now().isPast(deadline);
+    }
+
+    /// Returns the oldest revision at which a range can be read; null if its history is not kept.
+    default @Nullable Revision oldestRevisionOf(KeyRange range) {
+        return catalog().history().completeAfter(range);
+    }
+
+    /// Returns the changes that the history has, and that are in no [HistoryPage] yet.
+    default List<WatchEvent> unstoredHistory() {
+        return List.of();
+    }
+
+    /// Whether keys have changed since [#revision], because a command is under way.
+    default boolean hasOpenRevision() {
+        return false;
+    }
+
+    /// Returns the value of a row that another row refers to.
+    default Bytes required(Bytes rowKey) {
+        var row = row(rowKey);
+        if (row == null) throw new StorageDamagedException("the row " + rowKey + " is missing");
+        return row.value();
     }
 
     /// Returns the bytes of a block, or of a row of [Garbage].

@@ -1,9 +1,12 @@
 package org.bellwether.machine.keyspace;
 
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.View;
@@ -22,10 +25,19 @@ public record OverlayView(@Nullable View below, NavigableMap<Bytes, @Nullable Ve
 
     @Override
     public @Nullable Bytes scanPrefix(Bytes prefix, Bytes from, Visitor visitor) {
-        var merge = new Merge(prefix, changed.tailMap(from, true).entrySet().iterator(), visitor);
+        var merge = new Merge(KeyRange.withPrefix(prefix), changed.tailMap(from, true), visitor);
         if (below != null) below.scanPrefix(prefix, from, merge);
         merge.visitChangedBefore(null);
         return merge.stoppedAt == null ? null : View.after(merge.stoppedAt);
+    }
+
+    @Override
+    public void scanBack(KeyRange range, Visitor visitor) {
+        var to = range.to();
+        var merge = new Merge(range,
+                (to == null ? changed : changed.headMap(to, false)).descendingMap(), visitor);
+        if (below != null) below.scanBack(range, merge);
+        merge.visitChangedBefore(null);
     }
 
     @Override
@@ -35,16 +47,19 @@ public record OverlayView(@Nullable View below, NavigableMap<Bytes, @Nullable Ve
 
     /// Receives the rows below, and passes them on with the changed ones in between.
     private static final class Merge implements Visitor {
-        private final Bytes prefix;
+        private final KeyRange range;
+        private final Comparator<? super Bytes> order;
         private final Iterator<Map.Entry<Bytes, @Nullable Versioned>> changed;
         private final Visitor visitor;
         private Map.@Nullable Entry<Bytes, @Nullable Versioned> next;
         private @Nullable Bytes stoppedAt;
 
-        Merge(Bytes prefix, Iterator<Map.Entry<Bytes, @Nullable Versioned>> changed,
-                Visitor visitor) {
-            this.prefix = prefix;
-            this.changed = changed;
+        /// @param changed in the order of the scan, from its start on
+        Merge(KeyRange range, NavigableMap<Bytes, @Nullable Versioned> changed, Visitor visitor) {
+            this.range = range;
+            this.order = Objects.requireNonNullElse(changed.comparator(),
+                    Comparator.<Bytes>naturalOrder());
+            this.changed = changed.entrySet().iterator();
             this.visitor = visitor;
             advance();
         }
@@ -59,7 +74,7 @@ public record OverlayView(@Nullable View below, NavigableMap<Bytes, @Nullable Ve
         /// @param end null for all
         void visitChangedBefore(@Nullable Bytes end) {
             for (; stoppedAt == null && next != null
-                    && (end == null || next.getKey().compareTo(end) < 0); advance())
+                    && (end == null || order.compare(next.getKey(), end) < 0); advance())
                 pass(next.getKey(), next.getValue());
         }
 
@@ -69,7 +84,7 @@ public record OverlayView(@Nullable View below, NavigableMap<Bytes, @Nullable Ve
 
         private void advance() {
             next = changed.hasNext() ? changed.next() : null;
-            if (next != null && !next.getKey().startsWith(prefix)) next = null;
+            if (next != null && !range.contains(next.getKey())) next = null;
         }
     }
 }

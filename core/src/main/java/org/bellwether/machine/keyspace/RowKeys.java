@@ -26,6 +26,12 @@ public final class RowKeys {
     private static final byte SCRIPT_PAGE = 's';
     private static final byte TIMER = 't';
     private static final byte UPLOAD = 'u';
+    private static final byte TRAITS = 'a';
+    private static final byte LEASE_SLOT = 'd';
+    private static final byte HISTORY_PAGE = 'h';
+    private static final byte LEASE = 'l';
+    private static final byte LEASED_KEY = 'm';
+    private static final byte OUTCOME = 'o';
 
     public static final Bytes CATALOG = Bytes.wrap(begin((byte) 'c', 0).array());
 
@@ -87,6 +93,31 @@ public final class RowKeys {
     static Bytes ofUpload(UUID id) {
         return Bytes.wrap(begin(UPLOAD, 2 * Long.BYTES).putLong(id.getMostSignificantBits())
                 .putLong(id.getLeastSignificantBits()).array());
+    }
+
+    static Bytes ofTraits(Bytes rowKey) {
+        return Bytes.wrap(begin(TRAITS, rowKey.length()).put(rowKey.array()).array());
+    }
+
+    static Bytes ofLease(long id) {
+        return Bytes.wrap(begin(LEASE, Long.BYTES).putLong(id).array());
+    }
+
+    static Bytes ofLeaseSlot(int slot) {
+        return Bytes.wrap(begin(LEASE_SLOT, Integer.BYTES).putInt(slot).array());
+    }
+
+    static Bytes ofLeasedKey(long serial, int number) {
+        return Bytes.wrap(begin(LEASED_KEY, Long.BYTES + Integer.BYTES).putLong(serial)
+                .putInt(number).array());
+    }
+
+    static Bytes ofHistoryPage(long number) {
+        return Bytes.wrap(begin(HISTORY_PAGE, Long.BYTES).putLong(number).array());
+    }
+
+    static Bytes ofOutcome(Bytes id) {
+        return Bytes.wrap(begin(OUTCOME, id.length()).put(id.array()).array());
     }
 
     /// Returns the key of the row that expires when the timer of a collection is due.

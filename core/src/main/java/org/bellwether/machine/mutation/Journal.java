@@ -76,10 +76,19 @@ public final class Journal {
 
     private void writeDirect(Mutation.Direct mutation) {
         switch (mutation) {
-            case Mutation.Put put -> out.u8(MutationCodes.PUT)
-                    .u8((put.setsExpiry() ? MutationCodes.SETS_EXPIRY : 0)
-                            | (put.inPieces() ? MutationCodes.IN_PIECES : 0))
-                    .number(put.deadline()).bytes(put.value());
+            case Mutation.Put put -> write(put, out.u8(MutationCodes.PUT));
+            case Mutation.PutWithTraits(var put, var traits) ->
+                write(put, out.u8(MutationCodes.PUT_WITH_TRAITS)).number(traits.lease())
+                        .bytes(Bytes.utf8(traits.contentType()))
+                        .bytes(Bytes.utf8(traits.contentEncoding()));
+            case Mutation.Lapse _ -> out.u8(MutationCodes.LAPSE);
+            case Mutation.GrantLease(var grant) -> out.u8(MutationCodes.GRANT_LEASE)
+                    .number(grant.id()).number(grant.ttlMillis()).bytes(Bytes.utf8(grant.owner()));
+            case Mutation.DropLease(long id) -> out.u8(MutationCodes.DROP_LEASE).number(id);
+            case Mutation.Remember(var id, var content, long deadline) ->
+                out.u8(MutationCodes.REMEMBER).bytes(id).bytes(content).number(deadline);
+            case Mutation.BeginHistory(var prefix) ->
+                out.u8(MutationCodes.BEGIN_HISTORY).bytes(prefix);
             case Mutation.Advance _ -> out.u8(MutationCodes.ADVANCE);
             case Mutation.Edit edit ->
                 write(edit.patch(),
@@ -160,6 +169,12 @@ public final class Journal {
             case Mutation.StoreNothing _ -> out.u8(MutationCodes.STORE_NOTHING);
             case Mutation.OfCollection ofCollection -> writeElements(ofCollection);
         }
+    }
+
+    private static PieceWriter write(Mutation.Put put, PieceWriter to) {
+        return to.u8((put.setsExpiry() ? MutationCodes.SETS_EXPIRY : 0)
+                | (put.inPieces() ? MutationCodes.IN_PIECES : 0))
+                .number(put.deadline()).bytes(put.value());
     }
 
     private static void write(Location key, PieceWriter to) {

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Traits;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.SettingsFields;
@@ -35,13 +37,16 @@ public final class JournalReader {
             code = in.u8();
         }
         return switch (code) {
-            case MutationCodes.PUT -> {
-                long flags = in.upTo(MutationCodes.SETS_EXPIRY | MutationCodes.IN_PIECES);
-                long deadline = in.number();
-                yield new Mutation.Put(key(), string(), deadline,
-                        (flags & MutationCodes.SETS_EXPIRY) != 0,
-                        (flags & MutationCodes.IN_PIECES) != 0);
-            }
+            case MutationCodes.PUT -> put();
+            case MutationCodes.PUT_WITH_TRAITS -> new Mutation.PutWithTraits(put(),
+                    new Traits(in.number(), in.bytes().toUtf8(), in.bytes().toUtf8()));
+            case MutationCodes.LAPSE -> new Mutation.Lapse(key());
+            case MutationCodes.GRANT_LEASE -> new Mutation.GrantLease(new LeaseEdit.Grant(
+                    in.number(), in.upTo(Limits.LEASE_MILLIS_MAX), in.bytes().toUtf8()));
+            case MutationCodes.DROP_LEASE -> new Mutation.DropLease(in.number());
+            case MutationCodes.REMEMBER ->
+                new Mutation.Remember(in.bytes(), in.bytes(), position());
+            case MutationCodes.BEGIN_HISTORY -> new Mutation.BeginHistory(in.bytes());
             case MutationCodes.EDIT ->
                 new Mutation.Edit(key(), oneOf(MutationCodes.EDITS), patch());
             case MutationCodes.DELETE -> new Mutation.Delete(key());
@@ -68,6 +73,13 @@ public final class JournalReader {
             case MutationCodes.EDIT_SCRIPTS -> new Mutation.EditScripts(bool(), in.bytes());
             default -> staged(code);
         };
+    }
+
+    private Mutation.Put put() {
+        long flags = in.upTo(MutationCodes.SETS_EXPIRY | MutationCodes.IN_PIECES);
+        long deadline = in.number();
+        return new Mutation.Put(key(), string(), deadline, (flags & MutationCodes.SETS_EXPIRY) != 0,
+                (flags & MutationCodes.IN_PIECES) != 0);
     }
 
     private Mutation staged(int code) {

@@ -4,13 +4,16 @@ import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.Revision;
+import org.bellwether.api.Traits;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.OutcomeRows;
 import org.bellwether.machine.keyspace.ScriptPages;
 import org.bellwether.machine.keyspace.UploadedPieces;
 import org.jspecify.annotations.Nullable;
@@ -54,12 +57,23 @@ public final class KeyMutator {
     private boolean perform(Mutation.Direct mutation) {
         switch (mutation) {
             case Mutation.Put put -> {
-                return put(put);
+                return put(put, Traits.NONE);
             }
+            case Mutation.PutWithTraits(var put, var traits) -> {
+                return put(put, traits);
+            }
+            case Mutation.Lapse(var key) -> {
+                return delete(key, Kind.EXPIRED);
+            }
+            case Mutation.GrantLease(var grant) -> LeaseRow.grant(keyspace, grant);
+            case Mutation.DropLease(long id) -> LeaseRow.drop(keyspace, id);
+            case Mutation.Remember(var id, var content, long deadline) ->
+                OutcomeRows.add(keyspace, id, content, deadline);
+            case Mutation.BeginHistory(var prefix) -> keyspace.beginHistory(prefix);
             case Mutation.Advance _ -> keyspace.advance();
             case Mutation.Edit edit -> edit(edit);
             case Mutation.Delete(var key) -> {
-                return delete(key);
+                return delete(key, Kind.DELETED);
             }
             case Mutation.Evict(var key) -> {
                 return evict(key);
@@ -80,7 +94,7 @@ public final class KeyMutator {
             case Mutation.FinishUpload finish -> {
                 var pieces = UploadedPieces.take(keyspace, finish.id());
                 return pieces != null && set(finish.key(), new RowValue(pieces, true),
-                        finish.deadline(), finish.setsExpiry());
+                        finish.deadline(), finish.setsExpiry(), Traits.NONE);
             }
             case Mutation.DropUpload(var id) -> {
                 UploadedPieces.discard(keyspace, id);
@@ -106,17 +120,18 @@ public final class KeyMutator {
         return true;
     }
 
-    private boolean put(Mutation.Put put) {
+    private boolean put(Mutation.Put put, Traits traits) {
         var value = put.inPieces() && !keyspace.now().isPast(put.deadline())
                 ? new RowValue(LongStrings.store(keyspace, put.value()), true)
                 : new RowValue(put.value(), false);
-        return set(put.key(), value, put.deadline(), put.setsExpiry());
+        return set(put.key(), value, put.deadline(), put.setsExpiry(), traits);
     }
 
-    private boolean set(Location key, RowValue value, long deadline, boolean setsExpiry) {
+    private boolean set(Location key, RowValue value, long deadline, boolean setsExpiry,
+            Traits traits) {
         keyspace.release(stored(key));
-        boolean isChanged = write(key, value, deadline);
-        if (isChanged && notifier.isCollecting())
+        boolean isChanged = keyspace.write(key, value, deadline, traits);
+        if (isChanged && notifier.wantsEvents())
             notifier.set(key, next(), stored(key), setsExpiry);
         return isChanged;
     }
@@ -130,9 +145,9 @@ public final class KeyMutator {
         notifier.add(edit.kind(), key, next(), stored(key));
     }
 
-    private boolean delete(Location key) {
+    private boolean delete(Location key, Kind kind) {
         boolean existed = remove(key);
-        if (existed) notifier.add(Kind.DELETED, key, next(), null);
+        if (existed) notifier.add(kind, key, next(), null);
         return existed;
     }
 
@@ -175,7 +190,7 @@ public final class KeyMutator {
         var source = stored(from);
         if (source == null || from.equals(to)) return false;
         keyspace.release(stored(to));
-        return write(to, RowValue.of(source), source.expires());
+        return keyspace.write(to, RowValue.of(source), source.expires(), Traits.NONE);
     }
 
     private @Nullable Versioned stored(Location key) {

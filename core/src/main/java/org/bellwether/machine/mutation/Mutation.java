@@ -5,7 +5,9 @@ import java.util.UUID;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyChange;
 import org.bellwether.api.KeyEvent;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Settings;
+import org.bellwether.api.Traits;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
@@ -45,6 +47,14 @@ public sealed interface Mutation {
     record Put(Location key, Bytes value, long deadline, boolean setsExpiry,
             boolean inPieces) implements Direct, OfKey {}
 
+    /// Like its put, and gives the key traits. A lease that does not exist is left out.
+    record PutWithTraits(Put put, Traits traits) implements Direct, OfKey {
+        @Override
+        public Location key() {
+            return put.key();
+        }
+    }
+
     /// Changes a string, and keeps its deadline.
     ///
     /// @param kind one of [MutationCodes#EDITS]
@@ -54,6 +64,9 @@ public sealed interface Mutation {
 
     /// Like [Delete], with another event.
     record Evict(Location key) implements Direct, OfKey {}
+
+    /// Like [Delete], for a key whose lease has run out.
+    record Lapse(Location key) implements Direct, OfKey {}
 
     record Expire(Location key, long deadline) implements Direct, OfKey {}
 
@@ -91,6 +104,18 @@ public sealed interface Mutation {
 
     /// Replaces all settings.
     record Configure(Settings settings) implements Direct {}
+
+    /// Adds a lease, unless it exists.
+    record GrantLease(LeaseEdit.Grant grant) implements Direct {}
+
+    /// Removes a lease. Its keys stay.
+    record DropLease(long id) implements Direct {}
+
+    /// Stores the outcome of a [Once].
+    record Remember(Bytes id, Bytes content, long deadline) implements Direct {}
+
+    /// Begins the history of the keys with a prefix.
+    record BeginHistory(Bytes prefix) implements Direct {}
 
     // Collections as a whole.
 

@@ -41,6 +41,12 @@ final class MutationCodes {
     static final int EDIT_SCRIPTS = 31;
     static final int CONFIGURE = 32;
     static final int EVICT = 33;
+    static final int PUT_WITH_TRAITS = 34;
+    static final int LAPSE = 35;
+    static final int GRANT_LEASE = 36;
+    static final int DROP_LEASE = 37;
+    static final int REMEMBER = 38;
+    static final int BEGIN_HISTORY = 39;
 
     /// Flags of a put.
     static final int SETS_EXPIRY = 1;

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
@@ -62,9 +64,9 @@ final class ReadScheduler {
     private long usedBytes;
     private boolean scheduled;
 
-    /// Takes the reads that run on another thread.
+    /// Takes the reads that run on another thread, or wait for changes.
     record Background(BiConsumer<Read, PendingRead> scan,
-            BiConsumer<Read.Plain, PendingRead> readLong) {}
+            BiConsumer<Read, PendingRead> readLong, BiConsumer<ChangesRead, PendingRead> watch) {}
 
     ReadScheduler(LocalState state, Loop loop, Limits limits, Slicing slicing, ReadAhead readAhead,
             NodeContext context,
@@ -239,6 +241,8 @@ final class ReadScheduler {
         switch (read.read) {
             case Read.Plain plain -> answer(read, plain);
             case Read.Scan _, Read.ScanDatabase _ -> background.scan.accept(read.read, read);
+            case RangeRead range -> background.readLong.accept(range, read);
+            case ChangesRead changes -> background.watch.accept(changes, read);
             case Read.Program(var code) -> run(read, code);
         }
     }

@@ -20,6 +20,7 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
+import org.bellwether.node.watches.Watches;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
@@ -41,6 +42,7 @@ public final class Reads {
     private final ReadsAfterWrite afterWrite;
     private final ReadAhead readAhead;
     private final ReadScheduler scheduler;
+    private final Watches watches;
     /// The last such read of each connection; it may be answered.
     private final LinkedHashMap<Object, ReadWithoutLease> withoutLease = new LinkedHashMap<>();
 
@@ -48,7 +50,8 @@ public final class Reads {
     /// @param readLong answers a read in the background
     public Reads(NodeSettings settings, Loop loop, LocalState state, Lease lease, Slicing slicing,
             NodeContext context, BiConsumer<Read, PendingRead> scan,
-            BiConsumer<Read.Plain, PendingRead> readLong) {
+            BiConsumer<Read, PendingRead> readLong, Watches watches) {
+        this.watches = watches;
         var limits = settings.limits();
         this.deadlines = new Deadlines(loop, limits);
         this.electionTimeout = settings.cluster().electionTimeout();
@@ -60,7 +63,7 @@ public final class Reads {
         this.linearizable = new LinearizableReads(limits);
         this.readAhead = new ReadAhead(state, loop, limits, context, this::answerFirst);
         this.scheduler = new ReadScheduler(state, loop, limits, slicing, readAhead, context,
-                new ReadScheduler.Background(scan, readLong));
+                new ReadScheduler.Background(scan, readLong, watches::add));
         this.afterWrite = new ReadsAfterWrite(limits, storage, scheduler::add);
     }
 
@@ -183,9 +186,14 @@ public final class Reads {
         linearizable.release(ticket, scheduler::addAll);
     }
 
+    public void tablesReplaced() {
+        watches.tablesReplaced();
+    }
+
     public void entriesApplied() {
         var core = context.core();
         if (core != null) afterWrite.entriesApplied(core);
+        watches.entriesApplied();
     }
 
     /// Asks the core to confirm how fresh this node is, unless a confirmation is under way. Returns whether the end of
@@ -223,6 +231,7 @@ public final class Reads {
         afterWrite.expire(nowNanos);
         readAhead.expire(nowNanos);
         scheduler.expire(nowNanos);
+        watches.onHeartbeat(nowNanos);
         PendingCall.expire(behindReadsWithoutLease(), nowNanos, new Outcome.Overloaded(
                 Busy.NO_LEADER, "no leader confirmed an earlier read in time"));
         withoutLease.values().removeIf(PendingCall::isAnswered);
@@ -238,5 +247,6 @@ public final class Reads {
         afterWrite.answerAll(outcome);
         readAhead.answerAll(outcome);
         scheduler.answerAll(outcome);
+        watches.answerAll(outcome);
     }
 }

@@ -131,7 +131,8 @@ public final class ClusterTime {
             expired.addAll(flushedKeys.take(Limits.DUE_KEYS_MAX - expired.size()));
         }
         boolean isDue = !expired.isEmpty() || now.differsInDate(applied)
-                || machine.catalog().hasGarbage();
+                || machine.catalog().hasGarbage()
+                || machine.catalog().history().isTrimDue(now, machine.catalog().settings());
         if (isDue && context.proposeRemoval(now, fittingInEntry(expired)))
             pace.removed(core.last().index(), expired.size() == Limits.DUE_KEYS_MAX, keys);
     }

@@ -7,15 +7,20 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Item;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.RangeRead;
+import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
-import org.bellwether.api.Versioned;
-import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.KeyView;
-import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.range.RangePage;
 import org.bellwether.node.loop.Loop;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +33,6 @@ final class Listings {
     /// The values that an unused listing keeps must not cause the node to refuse writes.
     private static final Duration IDLE_MAX_IF_CONGESTED = Duration.ofSeconds(2);
     private static final int PAGES_WAITING_MAX = 64;
-    /// Limit for the rows that are read for one page, including expired ones, collections and values that the client did not
-    /// request.
-    private static final int PAGE_READ_BYTES_MAX = 8 * 1024 * 1024;
-    private static final int ROW_BYTES = 64;
 
     private final Supplier<KeyView> views;
     private final BooleanSupplier isCongested;
@@ -86,21 +87,21 @@ final class Listings {
     private final class Page {
         final Open listing;
         final long deadlineNanos;
-        final Listing.Reader reader;
+        final Consumer<? super Outcome> failed;
 
-        Page(Open listing, Duration timeout, Listing.Reader reader) {
+        Page(Open listing, Duration timeout, Consumer<? super Outcome> failed) {
             this.listing = listing;
             this.deadlineNanos = loop.nanoTime() + timeout.toNanos();
-            this.reader = reader;
+            this.failed = failed;
         }
 
         void fail(String why) {
-            if (waiting.remove(this)) reader.failed(why);
+            if (waiting.remove(this)) failed.accept(notReady(why));
         }
+    }
 
-        void succeed(@Nullable Bytes next) {
-            if (waiting.remove(this)) reader.done(next);
-        }
+    private static Outcome notReady(String why) {
+        return new Outcome.Overloaded(Outcome.Busy.NOT_READY, why);
     }
 
     private final class Open implements Listing {
@@ -123,21 +124,40 @@ final class Listings {
 
         @Override
         public void read(Bytes from, Duration timeout, Reader reader) {
+            read(new RangeRead(new KeyRange(from, null)), timeout, page -> pass(page, reader),
+                    next -> reader.done(next.orElse(null)),
+                    outcome -> reader.failed(outcome instanceof Outcome.Overloaded busy
+                            ? busy.what()
+                            : outcome.toString()));
+        }
+
+        @Override
+        public <T> void read(RangeRead read, Duration timeout,
+                Function<Result.Range, ? extends T> render, Consumer<? super T> done,
+                Consumer<? super Outcome> failed) {
             if (closed) {
-                reader.failed("the listing has ended");
+                failed.accept(notReady("the listing has ended"));
                 return;
             }
             if (reading == PAGES_WAITING_MAX) {
-                reader.failed(reading + " pages of keys are being read, which is the limit");
+                failed.accept(
+                        notReady(reading + " pages of keys are being read, which is the limit"));
                 return;
             }
-            var page = new Page(this, timeout, reader);
+            var page = new Page(this, timeout, failed);
             waiting.add(page);
             reading++;
             pages++;
-            background.read(() -> Optional.ofNullable(scan(from, reader)), next -> {
+            var within = read.of(read.range().intersect(KeyRange.withPrefix(prefix)));
+            background.<Runnable>read(() -> {
+                var outcome = RangePage.of(view.rows(), within);
+                if (!(outcome instanceof Outcome.Applied(Result.Range range, var _)))
+                    return () -> failed.accept(outcome);
+                T rendered = render.apply(range);
+                return () -> done.accept(rendered);
+            }, answer -> {
                 pageEnded();
-                page.succeed(next.orElse(null));
+                if (waiting.remove(page)) answer.run();
             }, why -> {
                 pageEnded();
                 page.fail(why);
@@ -151,22 +171,16 @@ final class Listings {
             if (open.remove(this)) open.addLast(this);
         }
 
-        private @Nullable Bytes scan(Bytes from, Reader reader) {
-            var now = view.now();
-            long[] bytes = {0};
-            return view.scan(0, prefix, from, (key, value) -> {
-                bytes[0] += ROW_BYTES + key.length() + value.value().length();
-                return (now.isPast(value.expires()) || pass(key, now.shown(value), reader))
-                        && bytes[0] < PAGE_READ_BYTES_MAX;
-            });
-        }
-
-        /// Leaves collections out.
-        private static boolean pass(Bytes key, Versioned row, Reader reader) {
-            if (!CollectionRow.isIn(row)) return reader.accept(key, row);
-            if (LongStrings.length(row) == LongStrings.NONE) return true;
-            return reader.acceptLong(key, CollectionRow.decode(row.value()).describe(new Versioned(
-                    Bytes.EMPTY, row.created(), row.modified(), -row.version(), row.expires())));
+        /// Returns where the next page starts.
+        private static Optional<Bytes> pass(Result.Range page, Reader reader) {
+            for (var item : page.items()) {
+                boolean goesOn = item.bytes() <= Limits.DEFAULT.valueBytesMax() && item.hasValue()
+                        ? reader.accept(item.key(), item.value())
+                        : reader.acceptLong(item.key(), new Result.Described(
+                                item.withoutValue().value(), Item.STRING, "raw", item.bytes()));
+                if (!goesOn) return Optional.of(KeyRange.after(item.key()));
+            }
+            return Optional.ofNullable(page.rest()).map(KeyRange::from);
         }
 
         @Override

@@ -44,7 +44,7 @@ final class LongReads {
     /// One read runs at a time, so that only one reply is in the making.
     private @Nullable Waiting running;
 
-    private record Waiting(Read.Plain read, PendingRead caller) {}
+    private record Waiting(Read read, PendingRead caller) {}
 
     /// Reads that were due in the same state, as those of a pipeline are.
     private record SharedView(View view, Deque<Waiting> reads) {}
@@ -60,7 +60,7 @@ final class LongReads {
                 Limits.LONG_READ_BYTES_MAX);
     }
 
-    void add(Read.Plain read, PendingRead caller) {
+    void add(Read read, PendingRead caller) {
         var last = views.peekLast();
         boolean needsView = last == null || !last.view.metadata().equals(storage.metadata());
         if (waiting == WAITING_MAX || needsView && views.size() > VIEWS_MAX) {

@@ -229,7 +229,7 @@ public final class StateMaintenance {
     }
 
     /// Answers a read in the background, from the current state.
-    public void readLong(Read.Plain read, PendingRead caller) {
+    public void readLong(Read read, PendingRead caller) {
         longReads.add(read, caller);
     }
 

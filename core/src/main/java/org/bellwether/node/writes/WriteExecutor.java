@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
@@ -47,6 +48,8 @@ final class WriteExecutor {
     private static final int TURN_PIECES_MAX = 4;
     private static final Outcome KILLED = new Outcome.Refused(
             new Refusal.Rejected("ERR Script killed by user with SCRIPT KILL..."));
+    private static final Outcome LEASE_LASTS = new Outcome.Refused(
+            new Refusal.Conflict("the time of the lease is not over"));
     private static final Outcome LATE = new Outcome.Overloaded(Busy.FULL,
             "the leader did not finish the write in time; it has changed nothing");
 
@@ -58,6 +61,7 @@ final class WriteExecutor {
     private final LeaderTerm leading;
     private final LayeredLog log;
     private final SpaceCheck space;
+    private final LeaseClock leases;
     private final DeferredEntries deferred = new DeferredEntries();
     private @Nullable LongExecution running;
     private @Nullable PiecedEntry pieces;
@@ -82,7 +86,12 @@ final class WriteExecutor {
         this.leading = leading;
         this.log = new LayeredLog(parts.state, context, core, parts.safeguards);
         this.space = new SpaceCheck(context, storage);
+        this.leases = new LeaseClock(machine, loop, parts.safeguards);
         this.busySinceNanos = loop.nanoTime();
+    }
+
+    LeaseClock leases() {
+        return leases;
     }
 
     /// Whether a long or a large write is under way.
@@ -112,7 +121,7 @@ final class WriteExecutor {
         if (taken.isEmpty()) return false;
         long began = loop.nanoTime();
         var callers = new ArrayList<PendingWrite>();
-        if (isLong(taken.getFirst())) {
+        if (isLong(taken.getFirst()) && !isEarlyEnd(taken.getFirst())) {
             boolean starts = !context.awaitsLongWork();
             if (starts) start(taken.removeFirst());
             parts.inbox.putFirst(taken);
@@ -164,6 +173,10 @@ final class WriteExecutor {
                 || expectsLong && write.isProgram;
     }
 
+    private boolean isEarlyEnd(PendingWrite write) {
+        return write.ifSmall() instanceof LeaseEdit.End end && !leases.allows(end);
+    }
+
     private OpenEntry openOnLoop(Stamp stamp, TurnBudget budget) {
         return machine.open(log.layers(), stamp, limits(), new LoopHost(log.layers(), budget))
                 .get();
@@ -177,6 +190,10 @@ final class WriteExecutor {
     /// @return false if the write must wait for the next entry
     private boolean perform(OpenEntry entry, PendingWrite write, List<PendingWrite> callers,
             boolean hasRoom) {
+        if (isEarlyEnd(write)) {
+            write.answer(LEASE_LASTS);
+            return true;
+        }
         if (isLong(write)) return false;
         Outcome outcome;
         try {
@@ -206,7 +223,9 @@ final class WriteExecutor {
         if (isNotAccepted || !parts.safeguards.awaitsCommit(outcome)) {
             write.answer(outcome);
         } else {
-            write.outcome = outcome;
+            write.outcome = write.ifSmall() instanceof LeaseEdit.Describe
+                    ? leases.withTimeLeft(outcome)
+                    : outcome;
             callers.add(write);
         }
     }
@@ -477,5 +496,6 @@ final class WriteExecutor {
     void dropLayers(Raft core) {
         putBack();
         log.dropLayers(core.last().index());
+        leases.restart();
     }
 }

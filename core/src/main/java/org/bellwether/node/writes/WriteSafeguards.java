@@ -6,7 +6,8 @@ import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
 import org.bellwether.storage.Storage;
 
-/// The rules that keep clients from seeing a leader's [Layers] unless they are committed. It is not
+/// The rules that keep clients from seeing a leader's [Layers] unless they are committed, and leases
+/// from ending early. It is not
 /// final, so that the simulation can plant a bug in each.
 public class WriteSafeguards {
     /// Returns the layers with which a leader begins its term. Those of an earlier term may belong
@@ -19,6 +20,12 @@ public class WriteSafeguards {
     /// refusal shows the layers too.
     public boolean awaitsCommit(Outcome outcome) {
         return true;
+    }
+
+    /// Returns the time that a new leader gives a lease: all of it, because it does not know when the
+    /// last renewal was.
+    public long inheritedMillis(long ttlMillis) {
+        return ttlMillis;
     }
 
     /// Proves that this node still led after it executed writes that have changed nothing.

@@ -8,6 +8,7 @@ import java.util.function.Function;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -103,6 +104,9 @@ public final class Writes {
         this.commandEntries = new CommandEntries(state, limits, context);
         this.executorParts = new WriteExecutor.Parts(settings, slicing, loop, state, context, inbox,
                 appended, unchanged, safeguards);
+        machine.onLease(id -> {
+            if (executor != null) executor.leases().changed(id);
+        });
         this.forwarded = new ForwardedWrites(limits,
                 platform.firstRequestId(), order, context::send);
     }
@@ -161,6 +165,8 @@ public final class Writes {
     private void add(PendingWrite write) {
         inbox.add(write);
         var command = write.ifSmall();
+        if (executor != null && command instanceof LeaseEdit.Renew renewal)
+            executor.leases().arrived(renewal);
         if (executor == null || !storage.isSlow() || command == null || write.isAnswered()) return;
         var parts = RequestDescription.of(command).parts();
         // The caller is a front end, which must not get the failure of a read.
@@ -503,6 +509,19 @@ public final class Writes {
         appended.postpone(nanos);
         unchanged.postpone(nanos);
         forwarded.postpone(nanos);
+    }
+
+    /// Ends the leases whose time is over.
+    ///
+    /// @param leading null if this node does not lead
+    public void onTick(Raft core, @Nullable LeaderTerm leading) {
+        var executing = leading == null || !context.tablesAreTrusted()
+                ? null
+                : executorOf(core, leading);
+        if (executing == null) return;
+        executing.leases().onTick((end, answered) -> add(end, Ack.QUORUM,
+                deadlines.nanosAfter(Duration.ofMillis(limits.timeoutMillisMax())),
+                _ -> answered.run()));
     }
 
     public void onHeartbeat(Raft core, long nowNanos) {

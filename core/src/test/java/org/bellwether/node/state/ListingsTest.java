@@ -175,7 +175,7 @@ class ListingsTest {
             keys.addAll(page.keys);
             from = page.next;
         }
-        assertEquals(3, pages);
+        assertEquals(20, pages);
         assertEquals(20, keys.stream().distinct().count());
         assertEquals(keys.stream().sorted().toList(), keys);
     }

@@ -49,7 +49,9 @@ public final class ObjectCommands {
                         object("idletime", ObjectCommands::idletime)
                                 .since("2.2.3", "Returns 0; the last access is not stored."),
                         object("refcount", ObjectCommands::refcount)
-                                .since("2.2.3", "Returns 1 for every value.")))
+                                .since("2.2.3", "Returns 1 for every value."),
+                        object("revision", ObjectCommands::revision)
+                                .since("7.4.0", "Returns the revision that last changed a key.")))
                         .since("2.2.3", "Commands about the storage of values."));
     }
 
@@ -65,6 +67,11 @@ public final class ObjectCommands {
     private static String encoding(Bytes value) {
         if (value.length() > EMBEDDED_BYTES_MAX) return "raw";
         return Integers.parse(value.array()) == null ? "embstr" : "int";
+    }
+
+    /// Redis has no such command. Revisions only rise, so that of a lock is a fencing number.
+    private static CommandPlan revision(PlanContext context, Arguments arguments) {
+        return about(arguments, (value, out) -> out.integer(value.history().modified().number()));
     }
 
     private static CommandPlan refcount(PlanContext context, Arguments arguments) {

@@ -38,6 +38,8 @@ public final class OutcomeErrors {
             case Refusal.Conflict conflict ->
                 (conflict.equals(Refusal.IMPORTING) ? "READONLY " : "ERR ") + conflict.what();
             case Refusal.Lost(var write) -> "ERR the write " + write + " was lost in a failover";
+            case Refusal.Compacted _, Refusal.NotYet _, Refusal.NoLease _ ->
+                "ERR no Redis command has such a refusal";
             case Refusal.Forgotten(var write, var _) -> "ERR whether the write " + write
                     + " was kept cannot be told any more";
             case Refusal.Arithmetic(var fault) -> switch (fault) {

@@ -1,6 +1,5 @@
 package org.bellwether.server.http;
 
-import org.bellwether.api.Refusal.OverLimit.Subject;
 import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -19,10 +18,12 @@ import org.bellwether.api.AsciiNumbers;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.server.http.exchange.BadRequest;
 import org.bellwether.server.http.exchange.ProblemResponse;
 import org.bellwether.server.http.exchange.Reply;
 import org.bellwether.server.http.routes.KeyValueRoutes;
+import org.bellwether.server.http.routes.TxnRoutes;
 import org.jspecify.annotations.Nullable;
 
 /// Refuses requests whose end is ambiguous, and closes the connection.
@@ -143,10 +144,14 @@ final class Framing {
         return '0' <= c && c <= '9';
     }
 
-    /// Returns an error if the body is too large, else null. Only the value of a key can be long.
+    /// Returns an error if the body is too large, else null. Only the value of a key and a transaction can be long.
     static @Nullable Reply refusalOfBody(HttpRequest request, long bodyBytes, Limits limits) {
         if (bodyBytes <= limits.valueBytesMax()) return null;
-        int bytesMax = isPutOfValue(request) ? Limits.STRING_BYTES_MAX : limits.valueBytesMax();
+        int bytesMax = isPutOfValue(request)
+                ? Limits.STRING_BYTES_MAX
+                : TxnRoutes.isItsPath(request.uri())
+                        ? TxnRoutes.BODY_BYTES_MAX
+                        : limits.valueBytesMax();
         return bodyBytes <= bytesMax
                 ? null
                 : ProblemResponse.overLimit(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,

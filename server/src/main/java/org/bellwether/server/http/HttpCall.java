@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import java.util.Locale;
 import org.bellwether.api.Bytes;
 import org.bellwether.server.connections.LongValueQuota;
 import org.bellwether.server.connections.LongValueQuota.Reservation;
@@ -12,6 +13,7 @@ import org.bellwether.server.connections.RequestStatistics.Ending;
 import org.bellwether.server.connections.RequestStatistics.Operation;
 import org.bellwether.server.http.exchange.Reply;
 import org.bellwether.server.http.routes.KeyValueRoutes;
+import org.bellwether.server.http.routes.TxnRoutes;
 import org.jspecify.annotations.Nullable;
 
 /// A request from its arrival to its reply.
@@ -26,6 +28,7 @@ final class HttpCall {
     /// Size of the request in memory.
     final int bytes;
     private final long arrivedNanos = System.nanoTime();
+    long startedNanos = arrivedNanos;
     @Nullable
     Reply reply;
     /// Size of the reply's body, until it is written.
@@ -83,7 +86,14 @@ final class HttpCall {
         statistics.record(operation(), ending(with), System.nanoTime() - arrivedNanos);
     }
 
+    /// Returns the value of `Server-Timing`: the wait behind earlier requests of the connection, and the rest.
+    String timing() {
+        return String.format(Locale.ROOT, "queue;dur=%.3f, node;dur=%.3f",
+                (startedNanos - arrivedNanos) / 1e6, (System.nanoTime() - startedNanos) / 1e6);
+    }
+
     private Operation operation() {
+        if (TxnRoutes.isItsPath(head.uri()) && isWrite()) return Operation.WRITE;
         if (!KeyValueRoutes.isPathOfKeys(head.uri()) || head.method().equals(HttpMethod.OPTIONS))
             return Operation.OTHER;
         return isWrite() ? Operation.WRITE : Operation.READ;

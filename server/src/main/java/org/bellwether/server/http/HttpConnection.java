@@ -96,7 +96,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         this.writes = new ClientWrites(server.writes(), this::startLater);
         this.longValues = new LongValueQuota(server.port().memory(), this);
         this.body = new BodyBuffer(server.limits(), longValues);
-        this.responses = new ResponseWriter(server, this::closeGracefully, this::onStreamEnd);
+        this.responses = new ResponseWriter(server, this::closeGracefully, this::onStreamEnd,
+                this::onBackedUp);
         this.unreadReplies = new UnreadReplies(server.port().memory(), this,
                 () -> resumeReading(channel()));
     }
@@ -200,10 +201,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         }
         writes.received(body.isLong() ? 0 : body.length());
         if (body.isLong() ? isFull() : writes.stopsReading()) channel().config().setAutoRead(false);
-        if (!channel().isWritable()) {
-            recount();
-            server.port().memory().evictIfOverLimit();
-        }
+        if (!channel().isWritable()) onBackedUp();
+    }
+
+    private void onBackedUp() {
+        recount();
+        server.port().memory().evictIfOverLimit();
     }
 
     /// A client that has not logged in cannot make the node hold more of a body than one read of the
@@ -239,6 +242,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (!(event instanceof ChannelInputShutdownEvent)) return;
+        responses.endStreams();
         if (!closing.onInputEnd(ctx.channel())) drain(Framing.incompleteRequest());
     }
 
@@ -246,6 +250,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     ///
     /// @param refusal the reply to a request that is incomplete
     void drain(Reply refusal) {
+        responses.endStreams();
         if (draining) return;
         if (decoder.isReceivingRequest()) {
             refuse(refusal);
@@ -296,6 +301,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             started.addLast(next);
             runningRequests++;
             runningAreWrites = next.isWrite();
+            if (Target.asksForTiming(next.head.uri())) next.startedNanos = System.nanoTime();
             run(next);
         }
         isStarting = false;
@@ -431,8 +437,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public long recount() {
         var unsent = channel().unsafe().outboundBuffer();
-        return quota.count(decoder.heldBytes() + body.length() + requestBytes
-                + (unsent == null ? 0 : unsent.totalPendingWriteBytes()));
+        return quota
+                .count(decoder.heldBytes() + responses.heldBytes() + body.length() + requestBytes
+                        + (unsent == null ? 0 : unsent.totalPendingWriteBytes()));
     }
 
     @Override

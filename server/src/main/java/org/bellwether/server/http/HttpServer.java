@@ -38,6 +38,7 @@ import org.bellwether.server.http.exchange.ProblemResponse;
 import org.bellwether.server.http.exchange.Reply;
 import org.bellwether.server.http.exchange.RouteAccess;
 import org.bellwether.server.http.exchange.Routes;
+import org.bellwether.server.http.exchange.Target;
 import org.bellwether.server.http.routes.BackupRoutes;
 import org.bellwether.server.http.routes.ClusterFounder;
 import org.bellwether.server.http.routes.ClusterRoutes;
@@ -45,17 +46,22 @@ import org.bellwether.server.http.routes.InvitationRoutes;
 import org.bellwether.server.http.routes.JoinRoute;
 import org.bellwether.server.http.routes.KeyStatisticsRoutes;
 import org.bellwether.server.http.routes.KeyValueRoutes;
+import org.bellwether.server.http.routes.KeyWriteRoutes;
+import org.bellwether.server.http.routes.LeaseRoutes;
 import org.bellwether.server.http.routes.ListingRoute;
 import org.bellwether.server.http.routes.MembershipRoutes;
 import org.bellwether.server.http.routes.NodeSecurity;
+import org.bellwether.server.http.routes.OpenApiRoute;
 import org.bellwether.server.http.routes.PageForwarder;
 import org.bellwether.server.http.routes.RoleRoutes;
 import org.bellwether.server.http.routes.ScheduleRoutes;
 import org.bellwether.server.http.routes.SecurityRoutes;
 import org.bellwether.server.http.routes.SettingsRoutes;
+import org.bellwether.server.http.routes.TxnRoutes;
 import org.bellwether.server.http.routes.UserRoutes;
 import org.bellwether.server.http.routes.VerifyRoutes;
 import org.bellwether.server.http.routes.WaitingRoutes;
+import org.bellwether.server.http.routes.WatchRoute;
 import org.bellwether.server.tls.TlsDetector;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +76,7 @@ public final class HttpServer implements AutoCloseable {
     private static final AsciiString KV_NODE = AsciiString.cached("KV-Node");
     private static final AsciiString KV_LEADER = AsciiString.cached("KV-Leader");
     private static final AsciiString KV_STALENESS = AsciiString.cached("KV-Staleness");
+    private static final AsciiString SERVER_TIMING = AsciiString.cached("Server-Timing");
     private static final AsciiString LEADER_ROLE = AsciiString.cached("leader");
     private static final AsciiString REPLICA_ROLE = AsciiString.cached("replica");
     /// The only format in which a server may write a date (RFC 9110 §5.6.7).
@@ -133,6 +140,11 @@ public final class HttpServer implements AutoCloseable {
         this.browsers = new BrowserGuard(BrowserAccess.DEFAULT, () -> store.node().self());
         new KeyValueRoutes(store, new ListingRoute(store,
                 new PageForwarder(limits, loop, security))).addTo(routes);
+        new KeyWriteRoutes(store).addTo(routes);
+        new TxnRoutes(store).addTo(routes);
+        new LeaseRoutes(store).addTo(routes);
+        new WatchRoute(store, loop).addTo(routes);
+        OpenApiRoute.addTo(routes);
         this.clusterRoutes = new ClusterRoutes(store, version, security);
         clusterRoutes.addTo(routes);
         new RoleRoutes(store, clusterRoutes::notReady).addTo(routes);
@@ -244,6 +256,7 @@ public final class HttpServer implements AutoCloseable {
         boolean lacksLogin = response.status().equals(HttpResponseStatus.UNAUTHORIZED);
         if (!lacksLogin || mayBeReleasedBell(request)) headers.set(KV_NODE, node.self().name());
         if (lacksLogin) return;
+        if (Target.asksForTiming(request.head.uri())) headers.set(SERVER_TIMING, request.timing());
         headers.set(KV_REVISION, node.revision().toString());
         headers.set(KV_APPLIED, Long.toString(node.appliedIndex()));
         headers.set(KV_ROLE, node.leads() ? LEADER_ROLE : REPLICA_ROLE);

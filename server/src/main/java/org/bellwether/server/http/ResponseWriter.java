@@ -16,6 +16,8 @@ final class ResponseWriter {
     private final HttpServer server;
     private final GenericFutureListener<Future<? super Void>> onLastSent;
     private final Runnable onStreamEnd;
+    private final Runnable onBackedUp;
+    private boolean endsStreams;
 
     /// True from the first read of a loop turn to the last. The responses are flushed together
     /// after it.
@@ -25,8 +27,10 @@ final class ResponseWriter {
 
     /// @param onLastSent  called when the last response has left, unless it is a stream
     /// @param onStreamEnd called after the last piece of a stream was written
+    /// @param onBackedUp  called if the client does not take a piece of a stream at once
     ResponseWriter(HttpServer server, GenericFutureListener<Future<? super Void>> onLastSent,
-            Runnable onStreamEnd) {
+            Runnable onStreamEnd, Runnable onBackedUp) {
+        this.onBackedUp = onBackedUp;
         this.server = server;
         this.onLastSent = onLastSent;
         this.onStreamEnd = onStreamEnd;
@@ -46,7 +50,8 @@ final class ResponseWriter {
             streamedBody = new StreamedBody(ctx, reply.stream, () -> {
                 streamedBody = null;
                 onStreamEnd.run();
-            });
+            }, onBackedUp);
+            if (endsStreams) reply.stream.endSoon();
             streamedBody.sendNext();
             return;
         }
@@ -103,6 +108,17 @@ final class ResponseWriter {
     /// Continues a stream, because the client has read.
     void onWritable() {
         if (streamedBody != null) streamedBody.sendNext();
+    }
+
+    /// Returns the memory of the stream that is not in the channel.
+    int heldBytes() {
+        return streamedBody == null ? 0 : streamedBody.heldBytes();
+    }
+
+    /// See [Reply.Stream#endSoon]; also for the streams that follow.
+    void endStreams() {
+        endsStreams = true;
+        if (streamedBody != null) streamedBody.endSoon();
     }
 
     /// Ends a stream, because the channel has closed.

@@ -10,14 +10,23 @@ import org.jspecify.annotations.Nullable;
 /// Sends a body in pieces, no faster than the client reads it. If the stream fails, the connection
 /// closes without the last chunk, so the client knows that the body is incomplete.
 final class StreamedBody {
+    private static final int SLICE_BYTES = 64 * 1024;
+
     private final ChannelHandlerContext context;
     private final Stream stream;
     private final Runnable onEnd;
+    private final Runnable onBackedUp;
+    /// The piece of which only a part is written. Many watchers may share it, and the channel copies.
+    private byte @Nullable [] piece;
+    private int written;
     private boolean isWaitingForPiece;
     private boolean isClosed;
 
     /// @param onEnd called after the last piece was written
-    StreamedBody(ChannelHandlerContext context, Stream stream, Runnable onEnd) {
+    /// @param onBackedUp called if the client does not take a piece at once
+    StreamedBody(ChannelHandlerContext context, Stream stream, Runnable onEnd,
+            Runnable onBackedUp) {
+        this.onBackedUp = onBackedUp;
         this.context = context;
         this.stream = stream;
         this.onEnd = onEnd;
@@ -26,6 +35,10 @@ final class StreamedBody {
     /// Called whenever the channel becomes writable.
     void sendNext() {
         if (isWaitingForPiece || isClosed || !context.channel().isWritable()) return;
+        if (piece != null) {
+            send(piece);
+            return;
+        }
         isWaitingForPiece = true;
         stream.next(this::send, why -> {
             close();
@@ -42,11 +55,23 @@ final class StreamedBody {
             context.flush();
             onEnd.run();
         } else {
-            var _ = context.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes)),
-                    context.voidPromise());
+            int length = Math.min(SLICE_BYTES, bytes.length - written);
+            var slice = Unpooled.wrappedBuffer(bytes, written, length);
+            piece = written + length < bytes.length ? bytes : null;
+            written = piece == null ? 0 : written + length;
+            var _ = context.writeAndFlush(new DefaultHttpContent(slice), context.voidPromise());
+            if (!context.channel().isWritable()) onBackedUp.run();
             // Runs later, because a stream that answers at once would recurse with every piece.
             context.executor().execute(this::sendNext);
         }
+    }
+
+    int heldBytes() {
+        return piece == null ? 0 : piece.length;
+    }
+
+    void endSoon() {
+        if (!isClosed) stream.endSoon();
     }
 
     void close() {

@@ -74,7 +74,8 @@ public final class JsonValues {
     ///
     /// @throws IllegalArgumentException if the next value is not a valid string
     public static String readString(JsonReader in) {
-        var json = in.readRaw();
+        // The library includes the white space behind a value.
+        var json = in.readRaw().strip();
         int end = json.length() - 1;
         if (end < 1 || json.charAt(0) != '"' || json.charAt(end) != '"')
             throw new IllegalArgumentException("a JSON string is expected");

@@ -7,6 +7,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.KeyRange;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
@@ -150,6 +152,14 @@ public final class Access {
             return forbidden("change the cluster");
         if (request instanceof SettingsEdit || request instanceof NoteEdit)
             return forbidden("change the settings");
+        if (request instanceof LeaseEdit edit)
+            return edit instanceof LeaseEdit.End || !mayWriteAnyKey()
+                    ? forbidden("use leases")
+                    : null;
+        for (var use : part.rangeUses()) {
+            var refusal = check(use.writes() ? Right.WRITE : Right.READ, use.range());
+            if (refusal != null) return refusal;
+        }
         if (request instanceof Upload) return forbidden("store pieces of values");
         if (request instanceof Read.Scan scan) return checkListing(scan.prefix());
         // Only Redis clients send calls, and the row of the command has checked its `CommandKind`. So
@@ -178,6 +188,12 @@ public final class Access {
     /// @param patternSuffices whether a key pattern gives the right, whatever commands the user may run
     private Refusal.@Nullable Forbidden check(Right right, Bytes key, boolean patternSuffices) {
         return patternSuffices && acl.matches(right, key) ? null : check(right, key);
+    }
+
+    private Refusal.@Nullable Forbidden check(Right right, KeyRange range) {
+        if (range.isOneKey()) return check(right, range.from());
+        if (right == Right.READ) return checkListing(range.prefix());
+        return allowsAll(right, range.prefix()) ? null : forbidden("change all keys of this range");
     }
 
     /// Returns null if the client may read all these keys.

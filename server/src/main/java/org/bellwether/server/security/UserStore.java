@@ -13,6 +13,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Comparison;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
 import org.bellwether.api.NodeView;
@@ -66,6 +67,11 @@ public final class UserStore implements KeyValueStore {
 
     public Login login() {
         return login;
+    }
+
+    /// Returns the name under which the client uses leases: its own, or [LeaseEdit#ANY_USER].
+    public String leaseUser() {
+        return access().isAdmin() ? LeaseEdit.ANY_USER : login.user();
     }
 
     public Access access() {

@@ -78,9 +78,9 @@ class BadInputTest {
 
     @Test
     void aWrongMethodIs405AndListsTheAllowedOnes() throws Exception {
-        var answer = node.send("POST", "/v1/kv/x", new byte[1]);
+        var answer = node.send("PATCH", "/v1/kv/x", new byte[1]);
         assertEquals(405, answer.statusCode());
-        assertEquals("GET, HEAD, PUT, DELETE", header(answer, "Allow"));
+        assertEquals("GET, HEAD, PUT, DELETE, POST", header(answer, "Allow"));
         assertEquals("GET, HEAD", header(node.send("DELETE", "/v1/cluster", null), "Allow"));
     }
 

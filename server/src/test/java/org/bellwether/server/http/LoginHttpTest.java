@@ -124,7 +124,7 @@ class LoginHttpTest {
         }
         var ofKey = ask("OPTIONS", "/v1/kv/app:1");
         assertEquals(204, ofKey.status());
-        assertEquals("GET, HEAD, PUT, DELETE", ofKey.header("Allow"));
+        assertEquals("GET, HEAD, PUT, DELETE, POST", ofKey.header("Allow"));
         assertEquals(404, ask("OPTIONS", "/unknown").status());
         assertEquals(400, ask("GET", "*").status());
     }

@@ -36,6 +36,7 @@ class RouteRightsTest {
     private static final Set<String> ADMIN = Set.of("admin");
     private static final Set<String> READERS = Set.of("read", "admin");
     private static final Set<String> WRITERS = Set.of("write", "admin");
+    private static final Set<String> ANY_WRITERS = Set.of("write", "admin", NEIGHBOUR);
 
     /// @param rest of the request after the route's path. An administrator's request changes nothing that matters
     private record Expected(Set<String> allowed, String rest) {}
@@ -45,7 +46,15 @@ class RouteRightsTest {
     static {
         allow(ALL, "", "GET /livez", "GET /readyz", "GET /healthz", "GET /role/leader",
                 "GET /role/replica", "GET /v1/ca.pem");
-        allow(USERS, "", "GET /v1/cluster", "GET /version");
+        allow(USERS, "", "GET /v1/cluster", "GET /version", "GET /openapi.json");
+        // A transaction without a body is malformed; CoordinationHttpTest tries its rights.
+        allow(USERS, "", "POST /v1/txn", "POST /v1/batch");
+        allow(READERS, "?prefix=app:&from=1", "GET /v1/watch");
+        allow(WRITERS, "app:n?op=append", "POST /v1/kv/");
+        allow(WRITERS, "?key=app:n&op=append", "POST /v1/kv");
+        allow(ANY_WRITERS, "?ttl=60s", "POST /v1/leases");
+        allow(ANY_WRITERS, "1/renew", "POST /v1/leases/");
+        allow(ANY_WRITERS, "1", "GET /v1/leases/", "DELETE /v1/leases/");
         allow(Set.of("metrics", "admin"), "", "GET /metrics");
         allow(READERS, "app:k", "GET /v1/kv/");
         allow(READERS, "?prefix=app:", "GET /v1/kv");
@@ -90,6 +99,8 @@ class RouteRightsTest {
     @Test
     void eachRouteServesOnlyTheClientsWithItsRight(@TempDir Path folder) throws Exception {
         try (var server = new TestServer(folder)) {
+            // The watch then begins too early, and so has an end.
+            server.put("/v1/kv/first", "");
             server.secure(settings());
             var asked = new TreeSet<String>();
             for (var route : server.routes()) {

@@ -195,7 +195,7 @@ final class TestServer implements AutoCloseable {
     /// Sets the cluster's users.
     void secure(SecuritySettings settings) {
         assertInstanceOf(Outcome.Applied.class, store.write(new Command.SetSecurity(
-                SecurityRecord.NONE.next(settings.encode())), HANG).join());
+                store.security().join().next(settings.encode())), HANG).join());
     }
 
     List<Routes.Route> routes() {

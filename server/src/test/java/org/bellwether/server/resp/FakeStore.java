@@ -15,9 +15,9 @@ import java.util.function.Function;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
 import org.bellwether.api.Backup;
-import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
+import org.bellwether.api.ChangesRead;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.ClusterView;
@@ -33,6 +33,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.NodeView;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
+import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
@@ -42,6 +43,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Wait;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
@@ -227,6 +229,8 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
             case Read.Scan scan -> page(view -> view.page(
                     security.version() == 0 ? new Read.Scan(scan.after(), scan.count()) : scan));
             case Read.ScanDatabase scan -> page(view -> view.page(scan));
+            case RangeRead _, ChangesRead _ ->
+                throw new AssertionError("no Redis command reads " + read);
         };
     }
 

@@ -9,6 +9,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowIndex;
+import org.bellwether.storage.RowOrder;
 import org.bellwether.storage.RowStorage.Change;
 import org.jspecify.annotations.Nullable;
 
@@ -106,12 +107,24 @@ final class CommitBuffer {
 
     Merged.Source<Bytes, Versioned> rowsFrom(Bytes key) {
         var order = rows.order();
+        return rowsFrom(order, order.rankOf(key), 1);
+    }
+
+    /// Returns the rows in descending order.
+    ///
+    /// @param end null to begin with the last row
+    Merged.Source<Bytes, Versioned> rowsBefore(@Nullable Bytes end) {
+        var order = rows.order();
+        return rowsFrom(order, (end == null ? order.size() : order.rankOf(end)) - 1, -1);
+    }
+
+    private Merged.Source<Bytes, Versioned> rowsFrom(RowOrder order, int rank, int step) {
         return new Merged.Source<>() {
-            private int next = order.rankOf(key);
+            private int next = rank;
             private @Nullable Bytes at = read();
 
             private @Nullable Bytes read() {
-                return next < order.size() ? rows.key(order.place(next)) : null;
+                return next >= 0 && next < order.size() ? rows.key(order.place(next)) : null;
             }
 
             @Override
@@ -126,7 +139,7 @@ final class CommitBuffer {
 
             @Override
             public void next() {
-                next++;
+                next += step;
                 at = read();
             }
         };

@@ -1,7 +1,6 @@
 package org.bellwether.storage.rocksdb;
 
 import java.util.function.Function;
-import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -13,15 +12,26 @@ final class Cursor<K, V> implements Merged.Source<K, V> {
     private final RocksIterator rows;
     private final Function<byte[], K> keys;
     private final Function<byte[], V> values;
+    private final boolean isReverse;
     private @Nullable K key;
 
     /// @param rows positioned at its first row, with an upper bound
     /// @throws StorageException here and in [#next], if the row cannot be read
     Cursor(RocksIterator rows, Function<byte[], K> keys, Function<byte[], V> values) {
+        this(rows, keys, values, false);
+    }
+
+    Cursor(RocksIterator rows, Function<byte[], K> keys, Function<byte[], V> values,
+            boolean isReverse) {
+        this.isReverse = isReverse;
         this.rows = rows;
         this.keys = keys;
         this.values = values;
         read();
+    }
+
+    boolean isReverse() {
+        return isReverse;
     }
 
     private void read() {
@@ -49,7 +59,10 @@ final class Cursor<K, V> implements Merged.Source<K, V> {
 
     @Override
     public void next() {
-        rows.next();
+        if (isReverse)
+            rows.prev();
+        else
+            rows.next();
         read();
     }
 }

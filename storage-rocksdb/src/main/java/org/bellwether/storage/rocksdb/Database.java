@@ -2,6 +2,7 @@ package org.bellwether.storage.rocksdb;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -10,7 +11,6 @@ import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowIndex;
 import org.bellwether.storage.RowStorage.Change;
-import org.bellwether.storage.StorageCongestedException;
 import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -325,12 +325,13 @@ final class Database {
 
     /// @param seen newest first
     static <K extends Comparable<K>, V> Merged<K, V> merged(List<CommitBuffer> seen,
-            Function<CommitBuffer, Merged.Source<K, V>> from, Merged.Source<K, V> ours) {
+            Function<CommitBuffer, Merged.Source<K, V>> from, Cursor<K, V> ours) {
         var sources = new ArrayList<Merged.Source<K, V>>();
         for (var generation : seen)
             sources.add(from.apply(generation));
         if (seen.isEmpty() || !seen.getLast().replacesAll()) sources.add(ours);
-        return new Merged<>(sources);
+        return new Merged<>(sources,
+                ours.isReverse() ? Comparator.<K>reverseOrder() : Comparator.<K>naturalOrder());
     }
 
     /// Adds an expiry time, for a restore, which writes only keys in order.

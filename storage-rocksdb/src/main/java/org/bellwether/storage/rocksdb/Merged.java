@@ -1,5 +1,6 @@
 package org.bellwether.storage.rocksdb;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// Merges sorted rows from several sources. If several sources have the same key, the newest one counts.
 final class Merged<K extends Comparable<K>, V> {
     private final List<Source<K, V>> sources;
+    private final Comparator<K> order;
     private @Nullable K key;
     private @Nullable V value;
 
@@ -24,7 +26,9 @@ final class Merged<K extends Comparable<K>, V> {
     }
 
     /// @param sources newest first, each at its first row
-    Merged(List<Source<K, V>> sources) {
+    /// @param order of each source
+    Merged(List<Source<K, V>> sources, Comparator<K> order) {
+        this.order = order;
         this.sources = sources;
     }
 
@@ -54,7 +58,7 @@ final class Merged<K extends Comparable<K>, V> {
         K least = null;
         for (var source : sources) {
             var its = source.key();
-            if (its != null && (least == null || its.compareTo(least) < 0)) {
+            if (its != null && (least == null || order.compare(its, least) < 0)) {
                 first = source;
                 least = its;
             }

@@ -3,6 +3,7 @@ package org.bellwether.storage.rocksdb;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.View;
@@ -38,20 +39,48 @@ final class RocksView implements View {
 
     @Override
     public @Nullable Bytes scan(Bytes from, Visitor visitor) {
+        return scanPrefix(Bytes.EMPTY, from, visitor);
+    }
+
+    /// The bound keeps RocksDB from passing over the deleted rows behind the prefix.
+    @Override
+    public @Nullable Bytes scanPrefix(Bytes prefix, Bytes from, Visitor visitor) {
         references.acquire("the view");
+        var to = KeyRange.withPrefix(prefix).to();
         // A scan must not evict rows from the block cache that reads need.
-        try (var end = new Slice(Rows.endOfKeys());
+        try (var end = new Slice(to == null ? Rows.endOfKeys() : Rows.key(to));
                 var reading = new ReadOptions().setSnapshot(snapshot).setFillCache(false)
                         .setIterateUpperBound(end);
                 var rows = database.db().newIterator(reading)) {
             rows.seek(Rows.key(from));
             var seen = Database.merged(backlog, generation -> generation.rowsFrom(from),
                     new Cursor<Bytes, Versioned>(rows, Rows::key, Rows::value));
-            while (seen.next()) {
+            while (seen.next() && seen.key().startsWith(prefix)) {
                 if (closed.get()) throw new IllegalStateException("the view is closed");
                 if (!visitor.visit(seen.key(), seen.value())) return View.after(seen.key());
             }
             return null;
+        } finally {
+            references.release();
+        }
+    }
+
+    @Override
+    public void scanBack(KeyRange range, Visitor visitor) {
+        references.acquire("the view");
+        var to = range.to();
+        try (var first = new Slice(Rows.key(range.from()));
+                var end = new Slice(to == null ? Rows.endOfKeys() : Rows.key(to));
+                var reading = new ReadOptions().setSnapshot(snapshot).setFillCache(false)
+                        .setIterateLowerBound(first).setIterateUpperBound(end);
+                var rows = database.db().newIterator(reading)) {
+            rows.seekToLast();
+            var seen = Database.merged(backlog, generation -> generation.rowsBefore(to),
+                    new Cursor<Bytes, Versioned>(rows, Rows::key, Rows::value, true));
+            while (seen.next() && range.contains(seen.key())) {
+                if (closed.get()) throw new IllegalStateException("the view is closed");
+                if (!visitor.visit(seen.key(), seen.value())) return;
+            }
         } finally {
             references.release();
         }

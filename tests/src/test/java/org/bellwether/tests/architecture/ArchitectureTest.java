@@ -80,7 +80,8 @@ class ArchitectureTest {
                     .outside(JDK),
             module("machine.call").uses("machine.scope", "machine.keyspace", "fields", "api")
                     .outside(JDK),
-            module("machine")
+            module("machine.range").uses("machine.keyspace", "storage", "api").outside(JDK),
+            module("machine").uses("machine.range")
                     .uses("machine.call", "machine.scope", "machine.keyspace", "machine.tree",
                             "machine.mutation", "machine.number", "request", "fields", "storage",
                             "api")
@@ -124,7 +125,7 @@ class ArchitectureTest {
                             "log", "disk",
                             "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.state")
+            module("node.state").uses("machine.range")
                     .uses("request",
                             "node.log", "node.requests", "node.context", "node.config", "node.loop",
                             "transport", "machine", "machine.keyspace", "machine.tree", "storage",
@@ -134,7 +135,11 @@ class ArchitectureTest {
                     .uses("node.state", "node.log", "node.requests", "node.context", "node.config",
                             "node.loop", "transport", "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.reads")
+            module("node.watches")
+                    .uses("node.requests", "node.context", "node.loop", "machine",
+                            "machine.keyspace", "api")
+                    .outside(JDK),
+            module("node.reads").uses("node.watches")
                     .uses("request", "machine.call", "node.requests", "node.context", "node.config",
                             "node.loop", "machine",
                             "machine.keyspace", "machine.tree", "storage", "raft", "api")
@@ -155,7 +160,7 @@ class ArchitectureTest {
                             "transport", "machine",
                             "machine.call", "machine.keyspace", "machine.tree", "api")
                     .outside(JDK),
-            module("node")
+            module("node").uses("node.watches")
                     .uses("request", "node.waits", "node.writes", "node.reads", "node.membership",
                             "node.state", "node.log", "node.requests", "node.context",
                             "node.config", "node.loop", "transport", "machine", "machine.keyspace",
@@ -196,7 +201,7 @@ class ArchitectureTest {
             module("server.client").uses("server.tls", "api").outside(JDK),
             module("server.http.exchange").uses("server.connections", "server.security", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
-            module("server.http.routes").uses("archive.backups")
+            module("server.http.routes").uses("server.json").uses("archive.backups")
                     .uses("server.http.exchange", "server.client", "server.tls", "server.security",
                             "server.connections", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
@@ -304,6 +309,7 @@ class ArchitectureTest {
                     "server.security").outside(SLF4J),
             commands("cli.keys").uses("server.json").outside("io.avaje.."),
             commands("cli.monitoring"),
+            commands("cli.coordination"),
             commands("cli.membership"),
             commands("cli.security").uses("cli.serve", "server.folder", "server.tls",
                     "server.security", "disk"),
@@ -315,7 +321,8 @@ class ArchitectureTest {
                     .uses("archive.importing", "archive.resp", "redis.dump", "redis.rdb",
                             "server.folder", "server.tls")
                     .outside(JDK_SECURITY),
-            cliPart("cli").uses("cli.moving", "cli.backup", "cli.security", "cli.membership",
+            cliPart("cli").uses("cli.coordination", "cli.moving", "cli.backup", "cli.security",
+                    "cli.membership",
                     "cli.monitoring",
                     "cli.keys", "cli.serve", "cli.dev", "cli.options", "simulation", "server",
                     "server.config"));

@@ -25,7 +25,7 @@ class ManualTest {
     /// With the cluster that the README starts.
     private static final String[] FIRST_HOUR = {"README.md", "docs/command-line.md", "docs/http.md",
             "docs/redis-compatibility.md", "docs/scripts.md", "docs/monitoring.md",
-            "docs/cache.md"};
+            "docs/coordination.md", "docs/cache.md"};
     /// With nodes of their own.
     private static final String[] OPERATION = {"docs/running-nodes.md", "docs/membership.md",
             "docs/backup-and-repair.md"};

@@ -5,9 +5,13 @@ import java.util.List;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.KeepHistory;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Once;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.SettingsEdit;
+import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.request.RequestDescription;
@@ -54,9 +58,9 @@ record ValueUse(Location key, @Nullable Location source, long added, long reache
                 uses.add(copied(database, rename.from(), rename.to()));
                 uses.add(deleted(database, rename.from()));
             }
-            case Command.Batch _, Command.Transaction _, Command.InDatabase _ ->
+            case Command.Batch _, Command.Transaction _, Command.InDatabase _, Once _ ->
                 throw new IllegalStateException("a part contains other requests");
-            case Command.AnyCall _, Command.Clear _, Command.Change _, Command.Program _, Upload _, ScriptEdit _, SettingsEdit _, NoteEdit _ ->
+            case Command.AnyCall _, Command.Clear _, Command.Change _, Command.Program _, Upload _, ScriptEdit _, SettingsEdit _, NoteEdit _, Txn _, LeaseEdit _, KeepHistory _ ->
                 {
                 }
         }

@@ -13,8 +13,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Item;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
-import org.bellwether.api.Result;
+import org.bellwether.api.Traits;
 import org.bellwether.api.Versioned;
 import org.jspecify.annotations.Nullable;
 
@@ -38,19 +40,28 @@ public final class JsonObject {
 
     /// Returns the fields of one key.
     ///
-    /// @param withValue whether to include the value itself
-    public static JsonObject of(Bytes key, Versioned found, boolean withValue) {
-        var object = new JsonObject().withBytes("key", key);
-        if (withValue) object.withBytes("value", found.value());
-        return object.with("revision", found.modified().number())
-                .with("create_revision", found.created().number()).with("version", found.version())
-                .withPresent("expires",
-                        found.expires() == Versioned.NEVER ? null : found.expires());
+    /// @param withValue whether to include the value, or else the length of a long one
+    public static JsonObject of(Item item, boolean withValue) {
+        return new JsonObject().withItem(item, withValue);
     }
 
-    /// Returns the fields of a key whose value is too long for JSON.
-    public static JsonObject ofLongValue(Bytes key, Result.Described value) {
-        return of(key, value.history(), false).with("value_bytes", value.bytes());
+    /// Adds the fields of [#of(Item, boolean)].
+    public JsonObject withItem(Item item, boolean withValue) {
+        var found = item.value();
+        var traits = item.traits();
+        boolean isShown = item.hasValue() && item.bytes() <= Limits.DEFAULT.valueBytesMax();
+        withBytes("key", item.key());
+        if (withValue && isShown) withBytes("value", found.value());
+        with("revision", found.modified().number())
+                .with("create_revision", found.created().number())
+                .with("version", found.version());
+        if (found.expires() != Versioned.NEVER) with("expires", found.expires());
+        if (withValue && !isShown && item.isString()) with("value_bytes", item.bytes());
+        if (!item.isString()) with("type", item.type());
+        if (traits.lease() != Traits.NO_LEASE) with("lease", LeaseIds.format(traits.lease()));
+        if (!traits.contentType().isEmpty()) with("content_type", traits.contentType());
+        if (!traits.contentEncoding().isEmpty()) with("content_encoding", traits.contentEncoding());
+        return this;
     }
 
     /// Adds the field as text if the bytes are UTF-8, else as `<name>_b64`.

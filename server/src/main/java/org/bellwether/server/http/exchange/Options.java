@@ -36,8 +36,9 @@ public record Options(Consistency consistency, Ack ack, Duration timeout, @Nulla
         }
     }
 
-    public static Options ofGet(Exchange exchange, Limits limits) {
-        return ofRead(exchange, exchange.target().parameters(), limits, Use.GET);
+    /// @param parameters those that the route has not taken
+    public static Options ofGet(Exchange exchange, Parameters parameters, Limits limits) {
+        return ofRead(exchange, parameters.remaining(), limits, Use.GET);
     }
 
     /// @param parameters those of the request that are options
@@ -47,6 +48,8 @@ public record Options(Consistency consistency, Ack ack, Duration timeout, @Nulla
 
     private static Options ofRead(Exchange exchange, Map<String, Bytes> parameters, Limits limits,
             Use use) {
+        var bound = parameters.remove("max_staleness");
+        if (bound != null) parameters.put("consistency", levelWithin(bound, exchange, parameters));
         var options = parse(parameters, limits, use);
         if (!exchange.headers().contains(MIN_REVISION)) return options;
         var floors = exchange.headers().getAll(MIN_REVISION);
@@ -58,8 +61,18 @@ public record Options(Consistency consistency, Ack ack, Duration timeout, @Nulla
                 options.timeout, options.key, null, options.raw);
     }
 
-    public static Options ofPut(Exchange exchange, Limits limits) {
-        var options = ofWrite(exchange, limits, Use.PUT);
+    /// A node that may be staler than the bound asks the leader.
+    private static Bytes levelWithin(Bytes bound, Exchange exchange, Map<String, Bytes> others) {
+        if (others.containsKey("consistency"))
+            throw BadRequest.of("consistency and max_staleness cannot be combined");
+        var allowed = duration("max_staleness", bound.toUtf8(), Limits.EXPIRY_MILLIS_MAX);
+        var staleness = exchange.store().node().staleness();
+        return Bytes.utf8(
+                staleness != null && staleness.compareTo(allowed) <= 0 ? "local" : "linearizable");
+    }
+
+    public static Options ofPut(Exchange exchange, Parameters parameters, Limits limits) {
+        var options = ofWrite(exchange, parameters, limits, Use.PUT);
         return exchange.body().length() <= limits.valueBytesMax()
                 || exchange.target().hasParameter("timeout")
                         ? options
@@ -67,14 +80,16 @@ public record Options(Consistency consistency, Ack ack, Duration timeout, @Nulla
                                 options.key, options.ttl, options.raw);
     }
 
-    public static Options ofDelete(Exchange exchange, Limits limits) {
-        return ofWrite(exchange, limits, Use.DELETE);
+    /// For the writes that take no `ttl`.
+    public static Options ofWrite(Exchange exchange, Parameters parameters, Limits limits) {
+        return ofWrite(exchange, parameters, limits, Use.DELETE);
     }
 
-    private static Options ofWrite(Exchange exchange, Limits limits, Use use) {
+    private static Options ofWrite(Exchange exchange, Parameters parameters, Limits limits,
+            Use use) {
         if (exchange.headers().contains(MIN_REVISION))
             throw BadRequest.of(MIN_REVISION + " is for reads");
-        return parse(exchange.target().parameters(), limits, use);
+        return parse(parameters.remaining(), limits, use);
     }
 
     /// Parses the parameters of a request that is neither a read nor a write of a key.

@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Revision;
 import org.jspecify.annotations.Nullable;
 
 /// The query parameters of one request. The route takes those that it knows; any other is an error.
@@ -37,6 +39,31 @@ public final class Parameters {
             case String other ->
                 throw BadRequest.of(name + " is true or false, got '" + Bytes.utf8(other) + "'");
         };
+    }
+
+    /// Returns a number that is not negative, or null if the parameter is missing.
+    public @Nullable Revision revision(String name) {
+        var text = optional(name);
+        if (text == null) return null;
+        if (text.matches("[0-9]{1,18}")) return new Revision(Long.parseLong(text));
+        throw BadRequest.of(name + " is a revision like 17, got '" + Bytes.utf8(text) + "'");
+    }
+
+    /// Returns the keys that `prefix`, `start` and `end` leave; null if all three are missing.
+    public @Nullable KeyRange range() {
+        return rangeOf(bytes("prefix"), bytes("start"), bytes("end"));
+    }
+
+    /// See [#range].
+    public static @Nullable KeyRange rangeOf(@Nullable Bytes prefix, @Nullable Bytes start,
+            @Nullable Bytes end) {
+        if (prefix == null && start == null && end == null) return null;
+        return KeyRange.withPrefix(prefix == null ? Bytes.EMPTY : prefix)
+                .intersect(new KeyRange(start == null ? Bytes.EMPTY : start, end));
+    }
+
+    Map<String, Bytes> remaining() {
+        return remaining;
     }
 
     public String required(String name) {

@@ -1,11 +1,11 @@
 package org.bellwether.server.http.exchange;
 
-import org.bellwether.api.Refusal.OverLimit.Subject;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AsciiString;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Versioned;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +35,9 @@ public final class ProblemResponse {
     }
 
     public static Reply overLimit(HttpResponseStatus status, Refusal.OverLimit over) {
-        var reply = reply(status, fields(status, over.what() + "_too_large", over.toString())
-                .with("limit", over.limit()).with("unit", over.unit()));
+        var reply = reply(status,
+                fields(status, over.what().replace(' ', '_') + "_too_large", over.toString())
+                        .with("limit", over.limit()).with("unit", over.unit()));
         reply.excess = over;
         return reply;
     }
@@ -134,6 +135,14 @@ public final class ProblemResponse {
             case Refusal.Forgotten(var write, long base) -> of(HttpResponseStatus.GONE,
                     "token_too_old", "it is unknown whether the write " + write
                             + " survived: the log now begins at " + base);
+            case Refusal.Compacted(var oldest) -> reply(HttpResponseStatus.GONE,
+                    fields(HttpResponseStatus.GONE, "compacted",
+                            "the history of these keys begins after revision " + oldest)
+                            .with("compact_revision", oldest.number()));
+            case Refusal.NotYet(var newest) -> of(HttpResponseStatus.CONFLICT, "future_revision",
+                    "the newest revision is " + newest);
+            case Refusal.NoLease _ -> of(HttpResponseStatus.NOT_FOUND, "no_such_lease",
+                    "the lease has ended, never existed, or belongs to another user");
             case Refusal.Arithmetic(var fault) -> of(HttpResponseStatus.CONFLICT, "conflict",
                     "the value cannot be incremented: " + fault);
             case Refusal.Forbidden(var what) -> of(HttpResponseStatus.FORBIDDEN, "forbidden", what);

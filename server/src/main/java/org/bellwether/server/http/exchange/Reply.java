@@ -1,6 +1,5 @@
 package org.bellwether.server.http.exchange;
 
-import org.bellwether.api.Refusal;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
@@ -16,11 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /// A response without the headers that all responses have.
 public final class Reply {
     public static final AsciiString JSON = AsciiString.cached("application/json");
+    public static final AsciiString NDJSON = AsciiString.cached("application/x-ndjson");
 
     private static final byte[] NOTHING = {};
     private static final AsciiString CONSISTENCY = AsciiString.cached("KV-Consistency");
@@ -58,6 +59,9 @@ public final class Reply {
         /// @param bytes  receives the next piece on the event loop, or null after the last
         /// @param failed called instead if the stream fails; there are no more pieces
         void next(Consumer<? super byte @Nullable []> bytes, Consumer<String> failed);
+
+        /// Called if the connection is to close. A stream that has no end of its own ends now.
+        default void endSoon() {}
 
         /// Releases the resources of the stream. [#next] is not called again.
         void close();

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.bellwether.api.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// @param path  still percent-encoded, without the query
 /// @param query the text after `?`, still percent-encoded; null if there is none
 public record Target(String path, @Nullable String query) {
+    private static final String TIMING = "timing";
+    private static final Pattern TIMING_PARAMETER = Pattern
+            .compile("\\?(.*&)?timing(=|=true)?(&|$)");
 
     public static Target parse(String uri) {
         String rest = uri;
@@ -91,7 +95,13 @@ public record Target(String path, @Nullable String query) {
                         "the query parameter '" + Bytes.utf8(name) + "' is given twice");
             }
         }
+        parameters.remove(TIMING);
         return parameters;
+    }
+
+    /// Whether a request asks for the header `Server-Timing`, which every path takes.
+    public static boolean asksForTiming(String uri) {
+        return uri.contains(TIMING) && TIMING_PARAMETER.matcher(uri).find();
     }
 
     /// Decodes percent-encoding into bytes. A `+` stays a plus sign.

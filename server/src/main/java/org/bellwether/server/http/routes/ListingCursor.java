@@ -14,7 +14,7 @@ import org.bellwether.server.http.exchange.BadRequest;
 /// @param node    the node that holds the listing
 /// @param listing its number on that node
 /// @param prefix  of all keys in the listing
-/// @param from    first key of the page; it starts with the prefix
+/// @param from    first key of the page, or in reverse order the key above it; it starts with the prefix
 public record ListingCursor(NodeId node, long listing, Bytes prefix, Bytes from) {
     private static final int FIXED_BYTES = 3 * Long.BYTES + Integer.BYTES;
 

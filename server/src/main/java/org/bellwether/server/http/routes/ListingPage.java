@@ -2,71 +2,55 @@ package org.bellwether.server.http.routes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayOutputStream;
-import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.Limits;
+import org.bellwether.api.RangeRead;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
-import org.bellwether.api.Versioned;
 import org.bellwether.server.http.exchange.JsonObject;
-import org.jspecify.annotations.Nullable;
+import org.bellwether.server.http.exchange.Reply;
 
-/// Builds the JSON of one page, as far as possible on the thread that reads the keys.
-final class ListingPage {
-    private final Request request;
-    private final ByteArrayOutputStream json = new ByteArrayOutputStream(4096);
-    private int keys;
-    private @Nullable Bytes next;
-
-    /// The parameters of a page.
-    ///
-    /// @param keysOnly whether to leave out the values
-    record Request(Bytes prefix, int limit, boolean keysOnly) {}
-
-    ListingPage(Request request, Revision revision) {
-        this.request = request;
+/// The JSON of one page. It is built on the thread that reads the keys.
+record ListingPage(byte[] json, boolean isLast) {
+    /// @param cursor of any page of the listing
+    static ListingPage of(RangeRead read, Revision revision, Result.Range page,
+            ListingCursor cursor) {
+        var json = new ByteArrayOutputStream(4096);
         json.writeBytes(("{\"revision\":" + revision + ",\"items\":[").getBytes(UTF_8));
-    }
-
-    /// Adds the next key.
-    ///
-    /// @return false if it does not belong to this page
-    boolean add(Bytes key, Versioned value) {
-        return add(key, () -> JsonObject.of(key, value, !request.keysOnly));
-    }
-
-    /// Like [#add], for a value that is too long for JSON.
-    boolean addLong(Bytes key, Result.Described value) {
-        return request.keysOnly
-                ? add(key, value.history())
-                : add(key, () -> JsonObject.ofLongValue(key, value));
-    }
-
-    private boolean add(Bytes key, Supplier<JsonObject> fields) {
-        if (keys == request.limit) {
-            next = key;
-            return false;
+        var rest = page.rest();
+        var next = rest == null ? null : read.isReverse() ? rest.to() : rest.from();
+        var groups = page.groups();
+        int count = 0;
+        for (var item : page.items()) {
+            var fields = JsonObject.of(item, read.shows() == RangeRead.Shows.VALUES).bytes();
+            // Escapes can make a value six times as long.
+            if (count > 0 && json.size() + fields.length > Limits.LISTING_PAGE_BYTES_MAX) {
+                next = read.isReverse() ? KeyRange.after(item.key()) : item.key();
+                groups = groups.stream()
+                        .filter(group -> group.compareTo(item.key()) < 0 != read.isReverse())
+                        .toList();
+                break;
+            }
+            if (count++ > 0) json.write(',');
+            json.writeBytes(fields);
         }
-        byte[] item = fields.get().bytes();
-        if (keys > 0 && json.size() + item.length > Limits.LISTING_PAGE_BYTES_MAX) {
-            next = key;
-            return false;
-        }
-        if (keys++ > 0) json.write(',');
-        json.writeBytes(item);
-        return true;
+        var end = new JsonObject().withPresent("prefixes", read.grouping() == null
+                ? null
+                : groups.stream().map(ListingPage::groupOf).toList())
+                .withPresent("next", next == null ? null : cursor.at(next)).bytes();
+        json.writeBytes((end.length > 2 ? "]," : "]").getBytes(UTF_8));
+        json.write(end, 1, end.length - 1);
+        return new ListingPage(json.toByteArray(), next == null);
     }
 
-    /// Returns the first key that was read, but does not fit into this page.
-    @Nullable
-    Bytes next() {
-        return next;
+    static JsonObject groupOf(Bytes prefix) {
+        return new JsonObject().withBytes("prefix", prefix);
     }
 
-    /// @param cursor null on the last page
-    byte[] finish(@Nullable ListingCursor cursor) {
-        json.writeBytes((cursor == null ? "]}" : "],\"next\":\"" + cursor + "\"}").getBytes(UTF_8));
-        return json.toByteArray();
+    Reply reply() {
+        return new Reply(HttpResponseStatus.OK, Reply.JSON, json).ofStoredData();
     }
 }

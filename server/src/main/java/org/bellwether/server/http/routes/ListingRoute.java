@@ -5,19 +5,24 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import org.bellwether.api.AsciiNumbers;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.RangeRead;
+import org.bellwether.api.RangeRead.Shows;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
-import org.bellwether.api.Versioned;
+import org.bellwether.api.Revision;
 import org.bellwether.server.http.exchange.BadRequest;
 import org.bellwether.server.http.exchange.Exchange;
+import org.bellwether.server.http.exchange.JsonObject;
 import org.bellwether.server.http.exchange.Options;
 import org.bellwether.server.http.exchange.Parameters;
 import org.bellwether.server.http.exchange.ProblemResponse;
@@ -36,7 +41,7 @@ public final class ListingRoute {
     private long lastNumber = ThreadLocalRandom.current().nextLong();
 
     /// A listing that further pages can be read from.
-    private record Open(Listing listing, Bytes prefix) {}
+    private record Open(Listing listing, RangeRead read) {}
 
     public ListingRoute(KeyValueStore store, PageForwarder forwarder) {
         this.store = store;
@@ -46,23 +51,29 @@ public final class ListingRoute {
     void list(Exchange exchange) {
         var parameters = new Parameters(exchange);
         var prefix = parameters.bytes("prefix");
-        int limit = limit(parameters.optional("limit"));
-        boolean keysOnly = keysOnly(parameters.optional("keys_only"));
+        var range = Parameters.rangeOf(prefix, parameters.bytes("start"), parameters.bytes("end"));
+        var limitText = parameters.optional("limit");
+        var shows = keysOnly(parameters.optional("keys_only")) ? Shows.KEYS : Shows.VALUES;
+        var separator = parameters.bytes("separator");
+        var read = new RangeRead(range == null ? KeyRange.ALL : range, parameters.revision("at"),
+                limit(limitText), parameters.flag("count_only") ? Shows.COUNT : shows,
+                parameters.flag("reverse"), separator == null
+                        ? null
+                        : new RangeRead.Grouping(prefix == null ? 0 : prefix.length(), separator));
         var cursorText = parameters.optional("cursor");
         var options = parameters.remainingListOptions(exchange, store.limits());
         var noRoom = exchange.memoryCheck().refusalOf(Limits.LISTING_PAGE_BYTES_MAX);
         if (noRoom != null) {
             exchange.answer(noRoom);
         } else if (cursorText == null) {
-            start(exchange, new ListingPage.Request(prefix == null ? Bytes.EMPTY : prefix, limit,
-                    keysOnly), options);
+            start(exchange, read, limitText != null, options);
         } else {
             var cursor = ListingCursor.parse(cursorText);
-            if (prefix != null && !prefix.equals(cursor.prefix()))
+            if (prefix != null && !read.range().prefix().equals(cursor.prefix()))
                 throw BadRequest.of("the cursor belongs to a listing with the prefix '"
                         + cursor.prefix() + "', not '" + prefix + "'");
-            resume(exchange, new ListingPage.Request(cursor.prefix(), limit, keysOnly), cursor,
-                    options.timeout());
+            if (read.shows() == Shows.COUNT) throw BadRequest.of("count_only takes no cursor");
+            resume(exchange, read, cursor, options.timeout());
         }
     }
 
@@ -88,29 +99,69 @@ public final class ListingRoute {
         };
     }
 
-    private void start(Exchange exchange, ListingPage.Request request, Options options) {
-        if (!request.prefix().isEmpty()) {
-            var refusal = store.limits().check(new Read.Get(request.prefix()));
-            if (refusal != null) {
-                exchange.answer(ProblemResponse.of(new Outcome.Refused(refusal)));
-                return;
-            }
+    private void start(Exchange exchange, RangeRead read, boolean hasLimit, Options options) {
+        var prefix = read.range().prefix();
+        var refusal = prefix.isEmpty() ? null : store.limits().check(new Read.Get(prefix));
+        if (refusal == null) refusal = store.limits().check(read);
+        if (refusal != null) {
+            exchange.answer(ProblemResponse.of(new Outcome.Refused(refusal)));
+            return;
         }
         long deadlineNanos = System.nanoTime() + options.timeout().toNanos();
-        exchange.store().list(request.prefix(), options.consistency(), options.timeout(),
-                listing -> {
-                    listings.values().removeIf(each -> !each.listing.isOpen());
-                    listings.put(++lastNumber, new Open(listing, request.prefix()));
-                    var first = new ListingCursor(store.node().self().id(), lastNumber,
-                            request.prefix(),
-                            request.prefix());
-                    listing.read(first.from(), Duration.ofNanos(deadlineNanos - System.nanoTime()),
-                            new PageReader(exchange, new ListingPage(request, listing.revision()),
-                                    listing, first, options.consistency()));
-                }, outcome -> exchange.answer(ProblemResponse.of(outcome)));
+        exchange.store().list(prefix, options.consistency(), options.timeout(), listing -> {
+            var left = Duration.ofNanos(deadlineNanos - System.nanoTime());
+            Consumer<Reply> answer = reply -> exchange
+                    .answer(reply.withConsistency(options.consistency()));
+            Consumer<Outcome> failed = outcome -> {
+                listing.close();
+                exchange.answer(KeyRead.refusalOf(exchange, read.range(), outcome));
+            };
+            if (read.shows() == Shows.COUNT)
+                count(new Open(listing, read), 0, options.timeout(), answer, failed);
+            else if (exchange.accepts(Reply.NDJSON))
+                new ListingStream(exchange, listing, read, hasLimit).open(left, answer, failed);
+            else
+                firstPage(exchange, new Open(listing, read), left, answer, failed);
+        }, outcome -> exchange.answer(ProblemResponse.of(outcome)));
     }
 
-    private void resume(Exchange exchange, ListingPage.Request request, ListingCursor cursor,
+    private void firstPage(Exchange exchange, Open open, Duration timeout, Consumer<Reply> answer,
+            Consumer<Outcome> failed) {
+        listings.values().removeIf(each -> !each.listing.isOpen());
+        listings.put(++lastNumber, open);
+        var prefix = open.read.range().prefix();
+        var cursor = new ListingCursor(store.node().self().id(), lastNumber, prefix, prefix);
+        open.listing.read(open.read, timeout,
+                page -> ListingPage.of(open.read, revisionOf(open), page, cursor), page -> {
+                    // A later page can be requested again, if its response was lost.
+                    if (page.isLast() || exchange.method().equals(HttpMethod.HEAD))
+                        open.listing.close();
+                    answer.accept(page.reply());
+                }, failed);
+    }
+
+    private static Revision revisionOf(Open open) {
+        return Objects.requireNonNullElse(open.read.at(), open.listing.revision());
+    }
+
+    /// @param timeout for each part of the keys
+    private static void count(Open open, long counted, Duration timeout, Consumer<Reply> answer,
+            Consumer<Outcome> failed) {
+        open.listing.<Result.Range>read(open.read, timeout, page -> page, page -> {
+            var rest = page.rest();
+            if (rest != null) {
+                count(new Open(open.listing, open.read.of(rest)), counted + page.count(), timeout,
+                        answer, failed);
+                return;
+            }
+            open.listing.close();
+            answer.accept(new JsonObject().with("revision", revisionOf(open).number())
+                    .with("count", counted + page.count()).reply());
+        }, failed);
+    }
+
+    /// @param request only its limit and what it shows count
+    private void resume(Exchange exchange, RangeRead request, ListingCursor cursor,
             Duration timeout) {
         var refusal = exchange.store().access().checkListing(cursor.prefix());
         if (refusal != null) {
@@ -123,22 +174,30 @@ public final class ListingRoute {
         }
         var open = listings.get(cursor.listing());
         // A client could make a cursor by itself, for the listing of another user.
-        if (open == null || !open.listing.isOpen() || !open.prefix.equals(cursor.prefix())) {
+        if (open == null || !open.listing.isOpen()
+                || !open.read.range().prefix().equals(cursor.prefix())) {
             exchange.answer(gone("the listing of this cursor has ended"));
-        } else {
-            var listing = open.listing;
-            listing.read(cursor.from(), timeout,
-                    new PageReader(exchange, new ListingPage(request, listing.revision()),
-                            listing, cursor, null));
+            return;
         }
+        var first = open.read;
+        var read = new RangeRead(first.range().intersect(first.isReverse()
+                ? new KeyRange(Bytes.EMPTY, cursor.from())
+                : new KeyRange(cursor.from(), null)), first.at(), request.limit(), request.shows(),
+                first.isReverse(), first.grouping());
+        open.listing.read(read, timeout,
+                page -> ListingPage.of(read, revisionOf(open), page, cursor),
+                page -> exchange.answer(page.reply()),
+                outcome -> exchange.answer(open.listing.isOpen()
+                        ? ProblemResponse.of(outcome)
+                        : gone("the listing has ended")));
     }
 
-    private void forward(Exchange exchange, ListingPage.Request request, ListingCursor cursor,
+    private void forward(Exchange exchange, RangeRead request, ListingCursor cursor,
             Duration timeout) {
         for (var peer : store.cluster().members()) {
             if (!peer.member().id().equals(cursor.node())) continue;
             forwarder.forward(exchange, peer.member(), "limit=" + request.limit() + "&keys_only="
-                    + request.keysOnly() + "&cursor=" + cursor, timeout);
+                    + (request.shows() == Shows.KEYS) + "&cursor=" + cursor, timeout);
             return;
         }
         exchange.answer(gone("the node that held the listing has left the cluster"));
@@ -147,38 +206,5 @@ public final class ListingRoute {
     static Reply gone(String why) {
         return ProblemResponse.of(HttpResponseStatus.GONE, "cursor_gone",
                 why + "; a request without cursor starts a new one");
-    }
-
-    /// @param consistency of the first page; null for later pages, of which the client has a cursor
-    private record PageReader(Exchange exchange, ListingPage page, Listing listing,
-            ListingCursor cursor,
-            @Nullable Consistency consistency) implements Listing.Reader {
-        @Override
-        public boolean accept(Bytes key, Versioned value) {
-            return page.add(key, value);
-        }
-
-        @Override
-        public boolean acceptLong(Bytes key, Result.Described value) {
-            return page.addLong(key, value);
-        }
-
-        @Override
-        public void done(@Nullable Bytes unread) {
-            var next = page.next() == null ? unread : page.next();
-            // A later page can be requested again, if its response was lost.
-            boolean hasCursor = next != null && !exchange.method().equals(HttpMethod.HEAD);
-            if (consistency != null && !hasCursor) listing.close();
-            var reply = new Reply(HttpResponseStatus.OK, Reply.JSON,
-                    page.finish(next == null ? null : cursor.at(next))).ofStoredData();
-            exchange.answer(consistency == null ? reply : reply.withConsistency(consistency));
-        }
-
-        @Override
-        public void failed(String why) {
-            boolean isGone = consistency == null && !listing.isOpen();
-            if (consistency != null) listing.close();
-            exchange.answer(isGone ? gone(why) : ProblemResponse.notReady(why));
-        }
     }
 }

@@ -1,4 +1,4 @@
-package org.bellwether.transport;
+package org.bellwether.fields;
 
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
@@ -7,15 +7,15 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.Result;
 import org.bellwether.api.Token;
+import org.bellwether.api.Txn;
 import org.bellwether.api.Versioned;
-import org.bellwether.fields.FieldReader;
-import org.bellwether.fields.FieldWriter;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes and decodes an [Outcome] in the header of a frame. The leader returns it for a forwarded write.
-final class OutcomeFields {
+/// Encodes and decodes an [Outcome]. The leader returns it for a forwarded write, and the tables keep it
+/// for a [Once].
+public final class OutcomeFields {
     /// Minimum size of an outcome.
-    static final int BYTES_MIN = 2;
+    public static final int BYTES_MIN = 2;
 
     private static final int APPLIED = 1;
     private static final int REFUSED = 2;
@@ -41,6 +41,10 @@ final class OutcomeFields {
     private static final int OUTPUT = 15;
     private static final int DESCRIBED = 16;
     private static final int TYPED_PAGE = 17;
+    private static final int RANGE = 18;
+    private static final int BRANCH = 19;
+    private static final int LEASED = 20;
+    private static final int CHANGES = 21;
 
     private static final int CONDITION_FAILED = 1;
     private static final int OVER_LIMIT = 2;
@@ -52,6 +56,9 @@ final class OutcomeFields {
     private static final int FORGOTTEN = 8;
     private static final int FORBIDDEN = 9;
     private static final int REJECTED = 10;
+    private static final int COMPACTED = 11;
+    private static final int NOT_YET = 12;
+    private static final int NO_LEASE = 13;
 
     private static final int NOT_AN_INTEGER = 1;
     private static final int OVERFLOW = 2;
@@ -71,7 +78,7 @@ final class OutcomeFields {
 
     private OutcomeFields() {}
 
-    static void write(FieldWriter out, Outcome outcome) {
+    public static void write(FieldWriter out, Outcome outcome) {
         switch (outcome) {
             case Outcome.Applied(var result, var at) -> {
                 out.u8(APPLIED).i64(at.number());
@@ -92,7 +99,7 @@ final class OutcomeFields {
         }
     }
 
-    static Outcome read(FieldReader in) {
+    public static Outcome read(FieldReader in) {
         return read(in, Inside.OUTCOME);
     }
 
@@ -130,9 +137,9 @@ final class OutcomeFields {
                     write(out, each);
                 }
             }
-            case Result.Found(var value) -> write(out.u8(FOUND), value);
+            case Result.Found(var value) -> ItemFields.write(out.u8(FOUND), value);
             case Result.Described(var history, var type, var encoding, long bytes) -> {
-                write(out.u8(DESCRIBED), history);
+                ItemFields.write(out.u8(DESCRIBED), history);
                 out.text(type).text(encoding).i64(bytes);
             }
             case Result.Absent() -> out.u8(ABSENT);
@@ -166,6 +173,21 @@ final class OutcomeFields {
                 for (var type : types)
                     out.text(type);
             }
+            case Result.Range range -> write(out.u8(RANGE), range);
+            case Result.Branch(boolean succeeded, var results) -> {
+                out.u8(BRANCH).bool(succeeded).i32(results.size());
+                results.forEach(each -> write(out, each));
+            }
+            case Result.Leased lease -> {
+                out.u8(LEASED).i64(lease.id()).i64(lease.ttlMillis()).i64(lease.leftMillis())
+                        .i32(lease.keys().size());
+                lease.keys().forEach(out::bytes);
+            }
+            case Result.Changes(var events, var through) -> {
+                out.u8(CHANGES).i32(events.size());
+                events.forEach(each -> ItemFields.write(out, each));
+                ItemFields.write(out, through);
+            }
             case Result.Steps(var outcomes) -> {
                 out.u8(STEPS).i32(outcomes.size());
                 for (var outcome : outcomes) {
@@ -179,13 +201,38 @@ final class OutcomeFields {
         }
     }
 
+    private static void write(FieldWriter out, Result.Range range) {
+        out.i32(range.items().size());
+        range.items().forEach(item -> ItemFields.write(out, item));
+        out.i32(range.groups().size());
+        range.groups().forEach(out::bytes);
+        var rest = range.rest();
+        out.i64(range.count()).bool(rest != null);
+        if (rest != null) ItemFields.write(out, rest);
+    }
+
+    private static Result readRange(FieldReader in) {
+        return new Result.Range(in.list(4, "items", () -> ItemFields.readItem(in)),
+                in.list(4, "groups", in::bytes), in.i64(),
+                in.bool() ? ItemFields.readRange(in) : null);
+    }
+
+    private static Result readBranch(FieldReader in, int depth) {
+        if (depth > Txn.DEPTH_MAX) throw new IllegalArgumentException("too many levels");
+        return new Result.Branch(in.bool(), in.list(1, "results", () -> switch (in.u8()) {
+            case RANGE -> readRange(in);
+            case BRANCH -> readBranch(in, depth + 1);
+            default -> throw new IllegalArgumentException("no operation has such a result");
+        }));
+    }
+
     private static void writeOptional(FieldWriter out, @Nullable Versioned value) {
         out.bool(value != null);
-        if (value != null) write(out, value);
+        if (value != null) ItemFields.write(out, value);
     }
 
     private static @Nullable Versioned readOptional(FieldReader in) {
-        return in.bool() ? readVersioned(in) : null;
+        return in.bool() ? ItemFields.readVersioned(in) : null;
     }
 
     private static Result readResult(FieldReader in, Inside inside) {
@@ -198,9 +245,9 @@ final class OutcomeFields {
                     throw new IllegalArgumentException("a batch within a batch");
                 yield new Result.Batch(in.list(1, "results", () -> readResult(in, Inside.BATCH)));
             }
-            case FOUND -> new Result.Found(readVersioned(in));
+            case FOUND -> new Result.Found(ItemFields.readVersioned(in));
             case DESCRIBED ->
-                new Result.Described(readVersioned(in), in.text(), in.text(), in.i64());
+                new Result.Described(ItemFields.readVersioned(in), in.text(), in.text(), in.i64());
             case ABSENT -> Result.Absent.ABSENT;
             case JOINED -> new Result.Joined(in.node(), new ClusterId(in.uuid()), in.bytes(),
                     in.list(MEMBER_BYTES_MIN, "members", () -> readMember(in)));
@@ -219,6 +266,12 @@ final class OutcomeFields {
             case PAGE -> new Result.Page(in.list(4, "keys", in::bytes));
             case TYPED_PAGE ->
                 new Result.TypedPage(in.list(4, "keys", in::bytes), in.list(2, "types", in::text));
+            case RANGE -> readRange(in);
+            case BRANCH -> readBranch(in, 1);
+            case LEASED ->
+                new Result.Leased(in.i64(), in.i64(), in.i64(), in.list(4, "keys", in::bytes));
+            case CHANGES -> new Result.Changes(in.list(4, "events", () -> ItemFields.readEvent(in)),
+                    ItemFields.readPosition(in));
             case STEPS -> {
                 if (inside != Inside.OUTCOME && inside != Inside.REPLICATED)
                     throw new IllegalArgumentException("a transaction within something else");
@@ -266,6 +319,9 @@ final class OutcomeFields {
                 write(out.u8(FORGOTTEN), token).i64(base);
             case Refusal.Arithmetic(var fault) -> out.u8(ARITHMETIC).u8(code(fault));
             case Refusal.Rejected(var error) -> out.u8(REJECTED).text(error);
+            case Refusal.Compacted(var oldest) -> out.u8(COMPACTED).i64(oldest.number());
+            case Refusal.NotYet(var newest) -> out.u8(NOT_YET).i64(newest.number());
+            case Refusal.NoLease(long id) -> out.u8(NO_LEASE).i64(id);
             case Refusal.Forbidden(var what) -> out.u8(FORBIDDEN).text(what);
         }
     }
@@ -285,6 +341,9 @@ final class OutcomeFields {
             case FORGOTTEN -> new Refusal.Forgotten(readToken(in), in.natural());
             case ARITHMETIC -> new Refusal.Arithmetic(readFault(in));
             case REJECTED -> new Refusal.Rejected(in.text());
+            case COMPACTED -> new Refusal.Compacted(in.revision());
+            case NOT_YET -> new Refusal.NotYet(in.revision());
+            case NO_LEASE -> new Refusal.NoLease(in.i64());
             case FORBIDDEN -> new Refusal.Forbidden(in.text());
             default -> throw new IllegalArgumentException("no refusal has code " + type);
         };
@@ -316,19 +375,6 @@ final class OutcomeFields {
             if (code(fault) == code) return fault;
         }
         throw new IllegalArgumentException("no fault has code " + code);
-    }
-
-    private static void write(FieldWriter out, Versioned value) {
-        out.i64(value.created().number()).i64(value.modified().number()).i64(value.version())
-                .i64(value.expires()).bytes(value.value());
-    }
-
-    private static Versioned readVersioned(FieldReader in) {
-        var created = in.revision();
-        var modified = in.revision();
-        long version = in.i64();
-        long expires = in.natural();
-        return new Versioned(in.bytes(), created, modified, version, expires);
     }
 
     private static int code(Outcome.Busy cause) {

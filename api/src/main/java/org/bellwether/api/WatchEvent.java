@@ -1,0 +1,27 @@
+package org.bellwether.api;
+
+import org.jspecify.annotations.Nullable;
+
+/// One change of a key in the history.
+///
+/// @param cause  as Redis's key events name it, such as `set`, `del`, `expired` or `hset`
+/// @param before null if the key was absent
+/// @param after  null if it is gone
+public record WatchEvent(HistoryPosition position, String cause, Bytes key, @Nullable Item before,
+        @Nullable Item after) {
+    /// Returns the revision of the change.
+    public Revision revision() {
+        return position.revision();
+    }
+
+    /// Whether the key's time to live or that of its lease has ended.
+    public boolean isExpiry() {
+        return after == null && cause.equals("expired");
+    }
+
+    /// Estimates the bytes that this takes in a reply.
+    public int size() {
+        return Limits.ITEM_OVERHEAD_BYTES + (before == null ? 0 : before.size())
+                + (after == null ? 0 : after.size());
+    }
+}

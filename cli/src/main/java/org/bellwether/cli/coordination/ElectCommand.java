@@ -1,0 +1,41 @@
+package org.bellwether.cli.coordination;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.bellwether.api.HeldLock;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "elect", description = {
+        "Becomes the one leader among all that run it with this NAME. `bell get NAME` prints the leader's VALUE.",
+        "A command runs only while this process leads, with a fencing number in BELL_FENCE. After a loss, it stands for election again."})
+public final class ElectCommand implements Callable<Integer> {
+    @Parameters(index = "0", paramLabel = "NAME", description = "The key of the election.")
+    private String name = "";
+
+    @Parameters(index = "1", paramLabel = "VALUE",
+            description = "What others read about the leader, such as its address.")
+    private String value = "";
+
+    @Parameters(index = "2..*", arity = "0..*", paramLabel = "COMMAND",
+            description = "A command with its arguments, after --. When it ends, so does this one.")
+    private List<String> command = List.of();
+
+    @Mixin
+    private LockOptions options = new LockOptions();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        var ttl = options.ttl();
+        var steps = options.stepsFor(name, value);
+        while (true) {
+            var lock = Objects.requireNonNull(HeldLock.acquire(steps, ttl, null));
+            System.err.println("elected, with the fencing number " + lock.fence());
+            var code = new GuardedRun(lock, ttl).run(command);
+            if (code != null) return code;
+            System.err.println("the leadership was lost");
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package org.bellwether.cli.coordination;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.bellwether.api.HeldLock;
+import org.bellwether.cli.options.Durations;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.Printable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "lock", description = {
+        "Waits for a lock, runs a command, and releases the lock. It exits with the command's code.",
+        "The command gets a fencing number in BELL_FENCE. If the lock is lost, the command is ended, and the code is 3."})
+public final class LockCommand implements Callable<Integer> {
+    @Parameters(index = "0", paramLabel = "NAME", description = "The key of the lock.")
+    private String name = "";
+
+    @Parameters(index = "1..*", arity = "1..*", paramLabel = "COMMAND",
+            description = "The command with its arguments, after --.")
+    private List<String> command = List.of();
+
+    @Option(names = "--wait", paramLabel = "TIME", converter = Durations.class,
+            description = "Exit with 1 if the lock is not free within this time; 0 tries once (default: wait for ever).")
+    private @Nullable Duration waitMax;
+
+    @Mixin
+    private LockOptions options = new LockOptions();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        var ttl = options.ttl();
+        var lock = HeldLock.acquire(
+                options.stepsFor(name, "process " + ProcessHandle.current().pid()),
+                ttl, waitMax);
+        if (lock == null)
+            throw new Failure(Exit.NO, "another process holds " + Printable.line(name));
+        var code = new GuardedRun(lock, ttl).run(command);
+        if (code != null) return code;
+        throw new Failure(Exit.UNKNOWN, "the lock was lost, so the command was ended");
+    }
+}

@@ -1,0 +1,32 @@
+package org.bellwether.cli.coordination;
+
+import java.time.Duration;
+import org.bellwether.api.LockSteps;
+import org.bellwether.cli.login.NodeOptions;
+import org.bellwether.cli.options.Durations;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// The options that `bell lock` and `bell elect` share.
+final class LockOptions {
+    private static final Duration TTL_MIN = Duration.ofSeconds(1);
+
+    @Option(names = "--ttl", paramLabel = "TIME", converter = Durations.class,
+            description = "After so long without a sign of life, another process takes over (default: 15s).")
+    private Duration ttl = Duration.ofSeconds(15);
+
+    @Mixin
+    private NodeOptions nodes = new NodeOptions();
+
+    Duration ttl() {
+        if (ttl.compareTo(TTL_MIN) < 0 || ttl.toDays() > 365)
+            throw new Failure(Exit.USAGE, "--ttl is from 1s to a year");
+        return ttl;
+    }
+
+    LockSteps stepsFor(String key, String value) {
+        return new HttpLockSteps(new RoamingClient(nodes), key, value);
+    }
+}

@@ -1,0 +1,47 @@
+package org.bellwether.machine;
+
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Versioned;
+import org.bellwether.fields.FieldReader;
+import org.bellwether.fields.FieldWriter;
+import org.bellwether.fields.OutcomeFields;
+import org.bellwether.storage.View;
+
+/// The outcome of the first attempt of a [Once], as the tables keep it.
+///
+/// @param digest of the command, to tell a repetition from another command with the same ID
+record FirstOutcome(long digest, Outcome outcome) {
+    private static final Outcome OTHER_COMMAND = new Outcome.Refused(
+            new Refusal.Conflict("this idempotency key was used for another request"));
+
+    static long digestOf(Command command) {
+        var digest = new View.Digest();
+        digest.visit(Bytes.EMPTY, new Versioned(Bytes.wrap(CommandCodec.encode(command)),
+                Revision.NONE, Revision.NONE, 0));
+        return digest.value();
+    }
+
+    static boolean isKept(Outcome outcome) {
+        return outcome instanceof Outcome.Applied
+                || outcome instanceof Outcome.Refused(Refusal.ConditionFailed _);
+    }
+
+    static FirstOutcome decode(Bytes row) {
+        var in = new FieldReader(row.array());
+        return new FirstOutcome(in.i64(), OutcomeFields.read(in));
+    }
+
+    Bytes encode() {
+        var out = new FieldWriter(64).i64(digest);
+        OutcomeFields.write(out, outcome);
+        return Bytes.wrap(out.toBytes());
+    }
+
+    Outcome answerTo(long otherDigest) {
+        return digest == otherDigest ? outcome : OTHER_COMMAND;
+    }
+}

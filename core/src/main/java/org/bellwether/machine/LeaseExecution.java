@@ -1,0 +1,104 @@
+package org.bellwether.machine;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Traits;
+import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.LeaseRow;
+import org.bellwether.machine.mutation.KeyMutator;
+import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.tree.Work;
+
+/// Executes a [LeaseEdit] on the leader. The time is no matter of the tables: the node counts it.
+record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
+    /// Deleting a key, with the rows that attach it.
+    private static final int KEY_STEPS = 100;
+
+    Outcome perform(LeaseEdit edit) {
+        var lease = LeaseRow.find(keyspace, edit.id());
+        var absent = new Outcome.Refused(new Refusal.NoLease(edit.id()));
+        return switch (edit) {
+            case LeaseEdit.Grant grant -> lease == null
+                    ? grant(grant)
+                    : new Outcome.Refused(new Refusal.Conflict("a lease has this ID already"));
+            case LeaseEdit.Renew(var _, var user) ->
+                lease != null && lease.isUsableBy(user) ? leased(lease, List.of()) : absent;
+            case LeaseEdit.Describe(var _, var user) ->
+                lease != null && lease.isUsableBy(user) ? describe(lease) : absent;
+            case LeaseEdit.Revoke(var _, var user) -> {
+                if (lease == null || !lease.isUsableBy(user)) yield absent;
+                end(lease, Mutation.Delete::new);
+                yield applied(new Result.Leased(lease.id(), lease.ttlMillis(), 0, List.of()));
+            }
+            case LeaseEdit.End(var _, long serial) -> {
+                if (lease != null && lease.serial() == serial) end(lease, Mutation.Lapse::new);
+                yield applied(Result.Done.DONE);
+            }
+        };
+    }
+
+    private Outcome grant(LeaseEdit.Grant grant) {
+        int leases = keyspace.catalog().side().leases();
+        if (leases >= Limits.LEASES_MAX) {
+            return new Outcome.Refused(
+                    new Refusal.OverLimit("cluster", leases + 1L, Limits.LEASES_MAX, "leases"));
+        }
+        long id = grant.id() == Traits.NO_LEASE ? LeaseRow.newId(keyspace) : grant.id();
+        keys.apply(
+                new Mutation.GrantLease(new LeaseEdit.Grant(id, grant.ttlMillis(), grant.owner())));
+        return applied(new Result.Leased(id, grant.ttlMillis(), grant.ttlMillis(), List.of()));
+    }
+
+    private Outcome describe(LeaseRow lease) {
+        return leased(lease, keysOf(lease).stream().filter(key -> key.database() == 0)
+                .map(Location::key).sorted().toList());
+    }
+
+    /// Leaves out the keys of flushed databases.
+    private List<Location> keysOf(LeaseRow lease) {
+        var catalog = keyspace.catalog();
+        var found = new ArrayList<Location>(lease.keys());
+        for (int number = 0; number < lease.keys(); number++) {
+            work.add(KEY_STEPS);
+            var rowKey = lease.keyAt(keyspace, number);
+            int database = catalog.databaseOf(rowKey);
+            if (database != Catalog.NO_DATABASE)
+                found.add(new Location(database, catalog.keyOf(rowKey)));
+        }
+        return found;
+    }
+
+    private void end(LeaseRow lease, Function<Location, Mutation.Direct> removal) {
+        var attached = keysOf(lease);
+        attached.sort(Comparator.comparing(Location::key));
+        // Without the lease, no key moves into the gap of another one.
+        keys.apply(new Mutation.DropLease(lease.id()));
+        boolean hasChanged = false;
+        for (var key : attached) {
+            long touched = keyspace.touchedBytes();
+            hasChanged |= keys.apply(removal.apply(key));
+            work.add(KEY_STEPS);
+            work.addBytes(keyspace.touchedBytes() - touched);
+        }
+        if (hasChanged) keys.advance();
+    }
+
+    private Outcome leased(LeaseRow lease, List<Bytes> itsKeys) {
+        return applied(
+                new Result.Leased(lease.id(), lease.ttlMillis(), lease.ttlMillis(), itsKeys));
+    }
+
+    private Outcome applied(Result result) {
+        return new Outcome.Applied(result, keyspace.revision());
+    }
+}

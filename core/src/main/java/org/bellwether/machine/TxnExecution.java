@@ -1,0 +1,236 @@
+package org.bellwether.machine;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Item;
+import org.bellwether.api.KeyRange;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.RangeRead;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Traits;
+import org.bellwether.api.Txn;
+import org.bellwether.api.Versioned;
+import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Items;
+import org.bellwether.machine.keyspace.KeyView;
+import org.bellwether.machine.keyspace.LeaseRow;
+import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.range.RangePage;
+import org.bellwether.machine.scope.RefusalException;
+import org.bellwether.machine.tree.Work;
+import org.bellwether.storage.View;
+import org.jspecify.annotations.Nullable;
+
+/// Executes one [Txn] on the leader. A refusal leaves changes behind, which the caller takes back.
+final class TxnExecution {
+    /// The objects of a comparison, an operation or a key in a range.
+    private static final int PART_STEPS = 20;
+    /// A view is valid until the next change, so the keys of a range are deleted in portions.
+    private static final int PORTION_KEYS = 1_000;
+
+    private final ChangedKeyspace keyspace;
+    private final EntryExecution execution;
+    private final WriteHost host;
+    private final Work work;
+    private long replyBytesLeft;
+    private boolean hasChanged;
+    private boolean hasPut;
+
+    /// The branch that a transaction takes, and those of the nested ones in it.
+    private record Path(boolean succeeded, List<Txn.Op> operations, Deque<Path> nested) {}
+
+    TxnExecution(ChangedKeyspace keyspace, EntryExecution execution, WriteHost host, Work work,
+            long replyBytesMax) {
+        this.keyspace = keyspace;
+        this.execution = execution;
+        this.host = host;
+        this.work = work;
+        this.replyBytesLeft = replyBytesMax;
+    }
+
+    /// Whether it has stored a value.
+    boolean hasPut() {
+        return hasPut;
+    }
+
+    Outcome perform(Txn txn) {
+        try {
+            var result = perform(choose(txn));
+            if (hasChanged) execution.keys().advance();
+            return new Outcome.Applied(result, keyspace.revision());
+        } catch (RefusalException refused) {
+            return new Outcome.Refused(refused.refusal());
+        }
+    }
+
+    private Path choose(Txn txn) {
+        boolean succeeded = txn.compares().stream().allMatch(this::holds);
+        var path = new Path(succeeded, succeeded ? txn.then() : txn.otherwise(),
+                new ArrayDeque<>());
+        for (var op : path.operations)
+            if (op instanceof Txn.Nested(var inner)) path.nested.add(choose(inner));
+        return path;
+    }
+
+    private boolean holds(Txn.Compare compare) {
+        boolean[] isEmpty = {true};
+        boolean holds = visit(compare.range(), (key, row) -> {
+            isEmpty[0] = false;
+            return holds(compare, key, row);
+        });
+        return isEmpty[0]
+                ? compare.target() != Txn.Target.VALUE
+                        && isMet(compare.relation(), Long.compare(0, compare.number()))
+                : holds;
+    }
+
+    private boolean holds(Txn.Compare compare, Bytes key, Versioned row) {
+        long number = compare.number();
+        return switch (compare.target()) {
+            case VERSION ->
+                isMet(compare.relation(), Long.compare(Math.abs(row.version()), number));
+            case CREATED -> isMet(compare.relation(), Long.compare(row.created().number(), number));
+            case MODIFIED ->
+                isMet(compare.relation(), Long.compare(row.modified().number(), number));
+            case LEASE -> isMet(compare.relation(),
+                    Long.compare(Items.of(keyspace, key, row, 0).traits().lease(), number));
+            case VALUE -> {
+                var item = Items.of(keyspace, key, row, Integer.MAX_VALUE);
+                work.addBytes(item.bytes());
+                yield item.isString()
+                        && isMet(compare.relation(),
+                                item.value().value().compareTo(compare.value()));
+            }
+        };
+    }
+
+    private static boolean isMet(Txn.Relation relation, int order) {
+        return switch (relation) {
+            case EQUAL -> order == 0;
+            case NOT_EQUAL -> order != 0;
+            case LESS -> order < 0;
+            case GREATER -> order > 0;
+        };
+    }
+
+    /// Passes on the keys of all types in a range.
+    ///
+    /// @return false if the visitor has stopped
+    private boolean visit(KeyRange range, View.Visitor visitor) {
+        work.add(PART_STEPS);
+        if (range.isOneKey()) {
+            var row = keyspace.stored(0, range.from());
+            return row == null || visitor.visit(range.from(), row);
+        }
+        return range.isEmpty() || view().scanRange(range, false, (key, row) -> {
+            countRow(row.value().length());
+            return keyspace.isPast(row.expires()) || visitor.visit(key, row);
+        });
+    }
+
+    private KeyView view() {
+        return keyspace.over(host.view());
+    }
+
+    private void countRow(long bytes) {
+        work.add(PART_STEPS);
+        work.addBytes(bytes);
+    }
+
+    private Result perform(Path path) {
+        var results = new ArrayList<Result>(path.operations.size());
+        for (var op : path.operations) {
+            work.add(PART_STEPS);
+            results.add(switch (op) {
+                case Txn.Put put -> put(put);
+                case Txn.Delete delete -> delete(delete);
+                case Txn.Get(var read) -> get(read);
+                case Txn.Nested _ -> perform(path.nested.removeFirst());
+            });
+        }
+        return new Result.Branch(path.succeeded, results);
+    }
+
+    private Result get(RangeRead read) {
+        var outcome = RangePage.whole(keyspace, this::view, read, Math.max(0, replyBytesLeft),
+                this::countRow);
+        if (outcome instanceof Outcome.Refused(var why)) throw new RefusalException(why);
+        var result = outcome.orThrow().result();
+        countReply(result.valueBytes());
+        return result;
+    }
+
+    private void countReply(long bytes) {
+        replyBytesLeft -= bytes;
+        if (replyBytesLeft >= 0) return;
+        throw new RefusalException(new Refusal.OverLimit(Refusal.OverLimit.Subject.ANSWER,
+                execution.answerBytesMax() - replyBytesLeft, execution.answerBytesMax(), "bytes"));
+    }
+
+    private Item givenBack(Bytes key, Versioned row) {
+        var item = Items.of(keyspace, key, row, Limits.ITEM_BYTES_MAX);
+        countReply(item.size());
+        return item;
+    }
+
+    private Result put(Txn.Put put) {
+        var current = keyspace.stored(0, put.key());
+        if (put.traits().lease() != Traits.NO_LEASE) requireRoomInLease(put, current);
+        var before = current != null && put.givesBack()
+                ? List.of(givenBack(put.key(), current))
+                : List.<Item>of();
+        work.addBytes(put.value().length());
+        var plain = execution.toMutation(0, new Command.Put(put.key(), put.value(), put.expiry()),
+                current);
+        hasChanged |= execution.keys().apply(put.traits().equals(Traits.NONE)
+                ? plain
+                : new Mutation.PutWithTraits(plain, put.traits()));
+        hasPut = true;
+        return new Result.Range(before, List.of(), current == null ? 0 : 1, null);
+    }
+
+    /// The end of a lease must fit into one write.
+    private void requireRoomInLease(Txn.Put put, @Nullable Versioned current) {
+        long id = put.traits().lease();
+        var lease = LeaseRow.find(keyspace, id);
+        if (lease == null) throw new RefusalException(new Refusal.NoLease(id));
+        if (current != null && Items.of(keyspace, put.key(), current, 0).traits().lease() == id)
+            return;
+        if (lease.keys() >= Limits.LEASE_KEYS_MAX) {
+            throw new RefusalException(new Refusal.OverLimit("lease", lease.keys() + 1L,
+                    Limits.LEASE_KEYS_MAX, "keys"));
+        }
+        long bytes = (long) lease.keyBytes() + put.key().length();
+        if (bytes > Limits.LEASE_KEY_BYTES_MAX) {
+            throw new RefusalException(new Refusal.OverLimit("lease", bytes,
+                    Limits.LEASE_KEY_BYTES_MAX, "bytes of keys"));
+        }
+    }
+
+    private Result delete(Txn.Delete delete) {
+        var before = new ArrayList<Item>(0);
+        long count = 0;
+        for (var range = delete.range();;) {
+            var portion = new ArrayList<Bytes>();
+            boolean isLast = visit(range, (key, row) -> {
+                if (delete.givesBack()) before.add(givenBack(key, row));
+                portion.add(key);
+                return portion.size() < PORTION_KEYS;
+            });
+            for (var key : portion) {
+                work.add(PART_STEPS);
+                hasChanged |= execution.keys().apply(new Mutation.Delete(new Location(0, key)));
+            }
+            count += portion.size();
+            if (isLast) return new Result.Range(before, List.of(), count, null);
+            range = new KeyRange(KeyRange.after(portion.getLast()), range.to());
+        }
+    }
+}

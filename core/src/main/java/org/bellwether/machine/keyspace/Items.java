@@ -1,0 +1,44 @@
+package org.bellwether.machine.keyspace;
+
+import java.util.Objects;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Item;
+import org.bellwether.api.Traits;
+import org.bellwether.api.Versioned;
+import org.jspecify.annotations.Nullable;
+
+/// Makes an [Item] of a stored row.
+public final class Items {
+    private Items() {}
+
+    /// Returns a key of database 0; null if it is absent.
+    public static @Nullable Item find(Keyspace keyspace, Bytes key, int valueBytesMax) {
+        var row = keyspace.stored(0, key);
+        return row == null ? null : of(keyspace, key, row, valueBytesMax);
+    }
+
+    /// @param row           of a key in database 0
+    /// @param valueBytesMax a long string above this size is not assembled
+    public static Item of(Keyspace keyspace, Bytes key, Versioned row, int valueBytesMax) {
+        var shown = Objects.requireNonNull(keyspace.shown(row));
+        int bytes = row.value().length();
+        if (CollectionRow.isIn(row)) {
+            bytes = LongStrings.length(row);
+            if (bytes == LongStrings.NONE) {
+                return new Item(key, shown, Traits.NONE,
+                        CollectionRow.decode(row.value()).type().redisName(), 0);
+            }
+            if (bytes <= valueBytesMax) {
+                shown = new Versioned(LongStrings.read(keyspace, row), shown.created(),
+                        shown.modified(), shown.version(), shown.expires());
+            }
+        }
+        return new Item(key, shown, TraitsRow.traitsOf(keyspace, keyspace.catalog().rowKey(0, key)),
+                Item.STRING, bytes);
+    }
+
+    /// Whether the row has a plain value, long or not.
+    public static boolean isString(Versioned row) {
+        return !CollectionRow.isIn(row) || LongStrings.length(row) != LongStrings.NONE;
+    }
+}

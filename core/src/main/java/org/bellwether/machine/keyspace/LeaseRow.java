@@ -1,0 +1,97 @@
+package org.bellwether.machine.keyspace;
+
+import org.bellwether.api.Bytes;
+import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.Traits;
+import org.bellwether.fields.FieldReader;
+import org.bellwether.fields.FieldWriter;
+import org.jspecify.annotations.Nullable;
+
+/// A lease in the tables. Its time is not there: only the leader counts it.
+///
+/// The loop cannot scan rows. So the IDs of all leases, and the keys of each, are in rows with
+/// consecutive numbers, and the last one fills the gap that a removal leaves.
+///
+/// @param serial   no other lease has had it
+/// @param slot     the number of the row with its ID
+/// @param keyBytes the size of the row keys of its keys
+public record LeaseRow(long id, long serial, long ttlMillis, String owner, int slot, int keys,
+        int keyBytes) {
+    /// An odd factor, which makes different IDs of different serial numbers.
+    private static final long SCATTER = 0x9e3779b97f4a7c15L;
+
+    /// Returns null if there is no such lease.
+    public static @Nullable LeaseRow find(Keyspace keyspace, long id) {
+        if (keyspace.catalog().side.leases() == 0) return null;
+        var row = keyspace.row(RowKeys.ofLease(id));
+        if (row == null) return null;
+        var in = new FieldReader(row.value().array());
+        return new LeaseRow(id, in.i64(), in.i64(), in.text(), in.i32(), in.i32(), in.i32());
+    }
+
+    /// @param slot less than [SideRows#leases]
+    public static long idAt(Keyspace keyspace, int slot) {
+        return new FieldReader(keyspace.required(RowKeys.ofLeaseSlot(slot)).array()).i64();
+    }
+
+    /// Returns a positive ID that is unused, and was not chosen before.
+    public static long newId(Keyspace keyspace) {
+        long id = (keyspace.catalog().side.lastSerial() + 1) * SCATTER & Long.MAX_VALUE;
+        while (id == Traits.NO_LEASE || find(keyspace, id) != null)
+            id = id + 1 & Long.MAX_VALUE;
+        return id;
+    }
+
+    /// Returns the row key of one of its keys.
+    ///
+    /// @param number less than [#keys]
+    public Bytes keyAt(Keyspace keyspace, int number) {
+        return keyspace.required(RowKeys.ofLeasedKey(serial, number));
+    }
+
+    public boolean isUsableBy(String user) {
+        return user.equals(LeaseEdit.ANY_USER) || user.equals(owner);
+    }
+
+    /// Adds a lease, unless it exists.
+    public static void grant(ChangedKeyspace keyspace, LeaseEdit.Grant grant) {
+        if (find(keyspace, grant.id()) != null) return;
+        var catalog = keyspace.rows().editCatalog();
+        int slot = catalog.side.leases();
+        catalog.side = catalog.side.withNewLease();
+        new LeaseRow(grant.id(), catalog.side.lastSerial(), grant.ttlMillis(), grant.owner(), slot,
+                0, 0).storeAt(keyspace, slot);
+        keyspace.notifier().leaseChanged(grant.id());
+    }
+
+    /// Removes a lease, if it exists. Its keys stay.
+    public static void drop(ChangedKeyspace keyspace, long id) {
+        var lease = find(keyspace, id);
+        if (lease == null) return;
+        int lastSlot = keyspace.catalog().side.leases() - 1;
+        var last = find(keyspace, idAt(keyspace, lastSlot));
+        if (last != null && last.id != id) last.storeAt(keyspace, lease.slot);
+        var rows = keyspace.rows();
+        rows.put(RowKeys.ofLeaseSlot(lastSlot), null);
+        rows.put(RowKeys.ofLease(id), null);
+        var catalog = rows.editCatalog();
+        catalog.side = catalog.side.withoutLease();
+        keyspace.notifier().leaseChanged(id);
+    }
+
+    private void storeAt(ChangedKeyspace keyspace, int newSlot) {
+        keyspace.rows().putOwn(RowKeys.ofLeaseSlot(newSlot), new FieldWriter(Long.BYTES).i64(id));
+        new LeaseRow(id, serial, ttlMillis, owner, newSlot, keys, keyBytes).store(keyspace);
+    }
+
+    /// @param added 1 or -1
+    void countKey(ChangedKeyspace keyspace, Bytes rowKey, int added) {
+        new LeaseRow(id, serial, ttlMillis, owner, slot, keys + added,
+                keyBytes + added * rowKey.length()).store(keyspace);
+    }
+
+    private void store(ChangedKeyspace keyspace) {
+        keyspace.rows().putOwn(RowKeys.ofLease(id), new FieldWriter(64).i64(serial).i64(ttlMillis)
+                .text(owner).i32(slot).i32(keys).i32(keyBytes));
+    }
+}

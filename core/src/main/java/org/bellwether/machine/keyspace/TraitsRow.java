@@ -1,0 +1,79 @@
+package org.bellwether.machine.keyspace;
+
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Traits;
+import org.bellwether.api.Versioned;
+import org.bellwether.fields.FieldReader;
+import org.bellwether.fields.FieldWriter;
+import org.bellwether.fields.ItemFields;
+import org.jspecify.annotations.Nullable;
+
+/// The [Traits] of one key, in a row beside the key's own.
+///
+/// @param serial of its [LeaseRow]; 0 without one
+/// @param number of the key among those of its lease
+record TraitsRow(Traits traits, long serial, int number) {
+    /// Looks for no row in a cluster that has no traits.
+    private static @Nullable TraitsRow find(Keyspace keyspace, Bytes rowKey) {
+        if (keyspace.catalog().side.traits() == 0) return null;
+        var row = keyspace.row(RowKeys.ofTraits(rowKey));
+        if (row == null) return null;
+        var in = new FieldReader(row.value().array());
+        return new TraitsRow(ItemFields.readTraits(in), in.i64(), in.i32());
+    }
+
+    static Traits traitsOf(Keyspace keyspace, Bytes rowKey) {
+        var row = find(keyspace, rowKey);
+        return row == null ? Traits.NONE : row.traits;
+    }
+
+    static void remove(ChangedKeyspace keyspace, Bytes rowKey) {
+        var row = find(keyspace, rowKey);
+        if (row == null) return;
+        if (row.serial != 0) row.detach(keyspace, rowKey);
+        keyspace.rows().put(RowKeys.ofTraits(rowKey), null);
+        count(keyspace, -1);
+    }
+
+    private void detach(ChangedKeyspace keyspace, Bytes rowKey) {
+        var lease = LeaseRow.find(keyspace, traits.lease());
+        int freed = number;
+        // A key of a flushed database can outlive its lease.
+        if (lease != null && lease.serial() == serial) {
+            freed = lease.keys() - 1;
+            var lastKey = lease.keyAt(keyspace, freed);
+            if (freed != number)
+                new TraitsRow(traitsOf(keyspace, lastKey), serial, number).store(keyspace, lastKey);
+            lease.countKey(keyspace, rowKey, -1);
+        }
+        keyspace.rows().put(RowKeys.ofLeasedKey(serial, freed), null);
+    }
+
+    /// Gives traits to a key that has none. A lease that does not exist is left out.
+    static void add(ChangedKeyspace keyspace, Bytes rowKey, Traits traits) {
+        var lease = traits.lease() == Traits.NO_LEASE
+                ? null
+                : LeaseRow.find(keyspace, traits.lease());
+        if (lease == null) {
+            new TraitsRow(new Traits(Traits.NO_LEASE, traits.contentType(),
+                    traits.contentEncoding()), 0, 0).store(keyspace, rowKey);
+        } else {
+            new TraitsRow(traits, lease.serial(), lease.keys()).store(keyspace, rowKey);
+            lease.countKey(keyspace, rowKey, 1);
+        }
+        count(keyspace, 1);
+    }
+
+    private void store(ChangedKeyspace keyspace, Bytes rowKey) {
+        var rows = keyspace.rows();
+        rows.putOwn(RowKeys.ofTraits(rowKey),
+                ItemFields.write(new FieldWriter(64), traits).i64(serial).i32(number));
+        if (serial == 0) return;
+        rows.put(RowKeys.ofLeasedKey(serial, number), ChangedRows.ownRow(rowKey, Versioned.NEVER));
+    }
+
+    private static void count(ChangedKeyspace keyspace, int added) {
+        var catalog = keyspace.rows().editCatalog();
+        catalog.side = catalog.side.withMoreTraits(added);
+    }
+}

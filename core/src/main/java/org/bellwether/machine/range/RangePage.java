@@ -1,0 +1,217 @@
+package org.bellwether.machine.range;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Item;
+import org.bellwether.api.KeyRange;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.RangeRead;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Versioned;
+import org.bellwether.machine.keyspace.Items;
+import org.bellwether.machine.keyspace.KeyView;
+import org.bellwether.machine.keyspace.Keyspace;
+import org.bellwether.machine.keyspace.ViewKeyspace;
+import org.bellwether.storage.View;
+import org.jspecify.annotations.Nullable;
+
+/// Answers one [RangeRead]. It may block.
+public final class RangePage {
+    /// The rows that are read for one page, including expired keys, collections and values that the
+    /// client did not request.
+    private static final int READ_BYTES_MAX = 8 * 1024 * 1024;
+
+    private final Keyspace keyspace;
+    private final RangeRead read;
+    private final Bounds bounds;
+    private final List<Item> items = new ArrayList<>();
+    private final List<Bytes> groups = new ArrayList<>(0);
+    private long count;
+    private long readBytes;
+    private long replyBytes;
+    /// The keys that are not visited yet.
+    private KeyRange rest;
+    private boolean isFull;
+
+    /// @param work told the size of each row that is read; may throw
+    private record Bounds(long readBytesMax, long replyBytesMax, LongConsumer work) {}
+
+    private RangePage(Keyspace keyspace, RangeRead read, Bounds bounds) {
+        this.keyspace = keyspace;
+        this.read = read;
+        this.bounds = bounds;
+        this.rest = read.range();
+    }
+
+    /// Reads a page for a client.
+    public static Outcome of(View view, RangeRead read) {
+        var keyspace = new ViewKeyspace(view);
+        return new RangePage(keyspace, read,
+                new Bounds(READ_BYTES_MAX, Limits.LISTING_PAGE_BYTES_MAX, _ -> {
+                })).answer(() -> new KeyView(view, keyspace.catalog()));
+    }
+
+    /// Reads up to the read's own limit, for a transaction.
+    ///
+    /// @param view is not needed for one key
+    /// @param work told the size of each row that is read; throws if they are too many
+    public static Outcome whole(Keyspace keyspace, Supplier<KeyView> view, RangeRead read,
+            long replyBytesMax, LongConsumer work) {
+        var page = new RangePage(keyspace, read, new Bounds(Long.MAX_VALUE, replyBytesMax, work));
+        var outcome = page.answer(view);
+        return page.isFull && page.count < read.limit()
+                ? new Outcome.Refused(new Refusal.OverLimit(Refusal.OverLimit.Subject.ANSWER,
+                        page.replyBytes, replyBytesMax, "bytes"))
+                : outcome;
+    }
+
+    private Outcome answer(Supplier<KeyView> view) {
+        var at = read.at();
+        var refusal = at == null ? null : whyUnreadable(at);
+        if (refusal != null) return new Outcome.Refused(refusal);
+        while (!isFull && !rest.isEmpty()) {
+            var past = at == null || isNewest(at)
+                    ? PastKeys.none(read.of(rest))
+                    : PastKeys.at(at, read.of(rest), keyspace, bounds.work);
+            while (!isFull && !rest.intersect(past.range()).isEmpty())
+                scan(view, rest.intersect(past.range()), past.items());
+        }
+        return new Outcome.Applied(
+                new Result.Range(items, groups, count, rest.isEmpty() ? null : rest),
+                at == null ? keyspace.revision() : at);
+    }
+
+    private boolean isNewest(Revision at) {
+        return at.equals(keyspace.revision()) && !keyspace.hasOpenRevision();
+    }
+
+    private @Nullable Refusal whyUnreadable(Revision at) {
+        var now = keyspace.revision();
+        if (at.compareTo(now) > 0) return new Refusal.NotYet(now);
+        var oldest = keyspace.oldestRevisionOf(read.range());
+        return isNewest(at) || oldest != null && at.compareTo(oldest) >= 0
+                ? null
+                : new Refusal.Compacted(oldest == null ? now : oldest);
+    }
+
+    /// Visits a range until its end, the end of the page, or a group, which the next scan skips.
+    private void scan(Supplier<KeyView> view, KeyRange range,
+            NavigableMap<Bytes, @Nullable Item> past) {
+        var merge = new Merge(past.entrySet().stream().filter(it -> range.contains(it.getKey()))
+                .iterator());
+        if (range.isOneKey()) {
+            var row = keyspace.row(keyspace.catalog().rowKey(0, range.from()));
+            if (row != null && !range.from().isEmpty()) merge.visit(range.from(), row);
+        } else {
+            view.get().scanRange(range, read.isReverse(), merge);
+        }
+        merge.visitPastBefore(null);
+        if (!merge.hasStopped) skip(range);
+    }
+
+    /// Receives the present rows, and passes them on with the past keys in between.
+    private final class Merge implements View.Visitor {
+        private final Iterator<Map.Entry<Bytes, @Nullable Item>> past;
+        private Map.@Nullable Entry<Bytes, @Nullable Item> next;
+        boolean hasStopped;
+
+        Merge(Iterator<Map.Entry<Bytes, @Nullable Item>> past) {
+            this.past = past;
+            this.next = past.hasNext() ? past.next() : null;
+        }
+
+        @Override
+        public boolean visit(Bytes key, Versioned row) {
+            visitPastBefore(key);
+            if (hasStopped) return false;
+            int bytes = Limits.ITEM_OVERHEAD_BYTES + key.length() + row.value().length();
+            bounds.work.accept(bytes);
+            if (readBytes > bounds.readBytesMax) {
+                hasStopped = endBefore(key);
+                return false;
+            }
+            readBytes += bytes;
+            boolean isHidden = next != null && next.getKey().equals(key) || !Items.isString(row)
+                    || read.at() == null && keyspace.isPast(row.expires());
+            if (!isHidden) hasStopped = !add(key, () -> itemOf(key, row));
+            return !hasStopped;
+        }
+
+        /// @param end null for all
+        void visitPastBefore(@Nullable Bytes end) {
+            while (!hasStopped && next != null && (end == null || isBefore(next.getKey(), end))) {
+                var item = next.getValue();
+                if (item != null && item.isString()) hasStopped = !add(item.key(), () -> item);
+                next = past.hasNext() ? past.next() : null;
+            }
+        }
+    }
+
+    private boolean isBefore(Bytes one, Bytes other) {
+        return read.isReverse() ? one.compareTo(other) > 0 : one.compareTo(other) < 0;
+    }
+
+    private Item itemOf(Bytes key, Versioned row) {
+        return read.shows() == RangeRead.Shows.VALUES
+                ? Items.of(keyspace, key, row, Limits.ITEM_BYTES_MAX)
+                : Items.of(keyspace, key, row, 0).withoutValue();
+    }
+
+    /// @return whether the scan goes on
+    private boolean add(Bytes key, Supplier<Item> items) {
+        var group = groupOf(key);
+        if (read.shows() != RangeRead.Shows.COUNT) {
+            if (count == read.limit()) return !endBefore(key);
+            var item = group == null ? items.get() : null;
+            replyBytes += item == null ? Limits.ITEM_OVERHEAD_BYTES + key.length() : item.size();
+            if (count > 0 && replyBytes > bounds.replyBytesMax) return !endBefore(key);
+            if (item != null) this.items.add(item);
+            if (group != null) groups.add(group);
+        }
+        count++;
+        if (group != null) skip(KeyRange.withPrefix(group));
+        return group == null;
+    }
+
+    /// Ends the page; returns true.
+    private boolean endBefore(Bytes key) {
+        rest = read.isReverse()
+                ? new KeyRange(rest.from(), KeyRange.after(key))
+                : new KeyRange(key, rest.to());
+        isFull = true;
+        return true;
+    }
+
+    /// Continues behind a range.
+    private void skip(KeyRange visited) {
+        var end = visited.to();
+        if (read.isReverse())
+            rest = new KeyRange(rest.from(), visited.from());
+        else
+            rest = end == null
+                    ? new KeyRange(rest.from(), rest.from())
+                    : new KeyRange(end, rest.to());
+    }
+
+    private @Nullable Bytes groupOf(Bytes key) {
+        var grouping = read.grouping();
+        if (grouping == null) return null;
+        var separator = grouping.separator().array();
+        for (long at = grouping.offset(); at + separator.length <= key.length(); at++) {
+            int end = (int) at + separator.length;
+            if (Arrays.equals(key.array(), (int) at, end, separator, 0, separator.length))
+                return Bytes.wrap(Arrays.copyOf(key.array(), end));
+        }
+        return null;
+    }
+}

@@ -1,0 +1,28 @@
+package org.bellwether.server.http.routes;
+
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import org.bellwether.server.http.exchange.Reply;
+import org.bellwether.server.http.exchange.RouteAccess;
+import org.bellwether.server.http.exchange.Routes;
+
+/// Serves the description of this API. `OpenApiTest` holds it against the routes.
+public final class OpenApiRoute {
+    private OpenApiRoute() {}
+
+    public static void addTo(Routes routes) {
+        routes.add(HttpMethod.GET, "/openapi.json", RouteAccess.USER,
+                exchange -> exchange.answer(new Reply(HttpResponseStatus.OK, Reply.JSON, read())));
+    }
+
+    private static byte[] read() {
+        try (var in = OpenApiRoute.class.getResourceAsStream("/openapi.json")) {
+            return Objects.requireNonNull(in, "the jar has no openapi.json").readAllBytes();
+        } catch (IOException broken) {
+            throw new UncheckedIOException(broken);
+        }
+    }
+}

@@ -1,0 +1,325 @@
+package org.bellwether.server.rules;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.bellwether.api.Amendment;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Item;
+import org.bellwether.api.KeyRange;
+import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Once;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.RangeRead;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Setting;
+import org.bellwether.api.SettingsEdit;
+import org.bellwether.api.Traits;
+import org.bellwether.api.Txn;
+import org.bellwether.fields.FieldReader;
+import org.bellwether.fields.FieldWriter;
+import org.bellwether.fields.OutcomeFields;
+import org.bellwether.machine.CommandCodec;
+import org.bellwether.machine.DirectHost;
+import org.bellwether.machine.Layers;
+import org.bellwether.machine.Machine;
+import org.bellwether.machine.MutationPayload;
+import org.bellwether.machine.OpenEntry;
+import org.bellwether.machine.Payload;
+import org.bellwether.machine.WriteLimits;
+import org.bellwether.machine.keyspace.RowKeys;
+import org.bellwether.machine.range.RangePage;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.storage.MemoryStorage;
+import org.bellwether.storage.Stamp;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Random transactions, leases and writes of other kinds run on a leader, whose mutations a replica
+/// replays. Ranges at every revision and the history must agree with a sorted map.
+class CoordinationModelTest {
+    private static final WriteLimits LIMITS = new WriteLimits(
+            Limits.DEFAULT.forWritesOf(Limits.WRITE_BYTES_MIN), 512 * 1024);
+    private static final byte[] LETTERS = {0, '/', 'a', 'b', -1};
+
+    private final MemoryStorage tables = new MemoryStorage();
+    private final MemoryStorage replicaTables = new MemoryStorage();
+    private final Machine leader = ProgramParts.newMachine(tables);
+    private final Machine replica = ProgramParts.newMachine(replicaTables);
+    private final NavigableMap<Long, NavigableMap<Bytes, Stored>> states = new TreeMap<>(
+            Map.of(0L, new TreeMap<>()));
+    private final List<Long> leases = new ArrayList<>();
+    private Random random = new Random(0);
+    private long millis = 1;
+
+    private record Stored(Bytes value, long lease) {}
+
+    @BeforeEach
+    void upgrade() {
+        var upgrade = Payload.upgrade(RulesVersion.V5, new Stamp(1, 1));
+        leader.apply(1, upgrade);
+        replica.apply(1, upgrade);
+        set(Setting.HISTORY, "on");
+    }
+
+    private void set(Setting setting, String value) {
+        write(new SettingsEdit(Map.of(setting, value))).orThrow();
+    }
+
+    private Outcome write(Command command) {
+        var outcome = new ArrayList<Outcome>();
+        append(entry -> outcome.add(entry.perform(
+                CommandCodec.decode(CommandCodec.encode(command), leader.calls()),
+                (_, _) -> Bytes.EMPTY)));
+        var encoded = new FieldWriter(64);
+        OutcomeFields.write(encoded, outcome.getFirst());
+        return OutcomeFields.read(new FieldReader(encoded.toBytes()));
+    }
+
+    private void append(Consumer<OpenEntry> work) {
+        var layers = new Layers(leader, tables);
+        var entry = leader.open(layers, new Stamp(++millis, millis), LIMITS, new DirectHost(layers))
+                .get();
+        work.accept(entry);
+        var executed = entry.finish();
+        long index = tables.appliedIndex() + 1;
+        assertTrue(leader.commitLayer(index, Objects.requireNonNull(executed.layer())));
+        replica.apply(index, MutationPayload.whole(executed.stamp(), executed.mutations()));
+        assertEquals(tables.metadata(), replicaTables.metadata());
+    }
+
+    private Outcome read(RangeRead read) {
+        try (var view = replicaTables.view()) {
+            return RangePage.of(view, read);
+        }
+    }
+
+    private Bytes anyKey() {
+        var key = new ByteArrayOutputStream();
+        if (random.nextInt(8) == 0) key.writeBytes(RowKeys.PREFIX.array());
+        for (int i = random.nextInt(3); i >= 0; i--)
+            key.write(LETTERS[random.nextInt(LETTERS.length)]);
+        return Bytes.wrap(key.toByteArray());
+    }
+
+    private KeyRange anyRange() {
+        return switch (random.nextInt(4)) {
+            case 0 -> KeyRange.of(anyKey());
+            case 1 -> KeyRange.withPrefix(anyKey());
+            case 2 -> new KeyRange(anyKey(), anyKey());
+            default -> new KeyRange(random.nextBoolean() ? Bytes.EMPTY : anyKey(), null);
+        };
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void rangesAndHistoryAgreeWithAMap(boolean isFlushedFirst) {
+        long seed = Long.getLong("seed", 1);
+        System.out.println("CoordinationModelTest has the seed " + seed);
+        random = new Random(seed);
+        if (isFlushedFirst) {
+            write(new Command.Put(anyKey(), Bytes.EMPTY));
+            write(new Command.Clear());
+            states.clear();
+            states.put(2L, new TreeMap<>());
+        }
+        for (int i = 0; i < 1_500; i++) {
+            var state = new TreeMap<>(states.lastEntry().getValue());
+            change(state);
+            states.put(tables.revision().number(), state);
+            checkRange();
+        }
+        checkHistory();
+        List.copyOf(leases).forEach(id -> write(new LeaseEdit.Revoke(id, "")));
+        assertEquals(0, leader.catalog().side().traits());
+        assertEquals(0, leader.catalog().side().leases());
+    }
+
+    private void change(NavigableMap<Bytes, Stored> state) {
+        var key = anyKey();
+        var value = Bytes.utf8("v" + millis);
+        switch (random.nextInt(12)) {
+            case 0 -> leases.add(((Result.Leased) write(new LeaseEdit.Grant(Duration.ofSeconds(1)))
+                    .orThrow().result()).id());
+            case 1 -> {
+                if (leases.size() < 4) return;
+                long id = leases.remove(random.nextInt(leases.size()));
+                var described = (Result.Leased) write(new LeaseEdit.Describe(id, "")).orThrow()
+                        .result();
+                assertEquals(
+                        state.keySet().stream().filter(it -> state.get(it).lease == id).toList(),
+                        described.keys());
+                write(new LeaseEdit.Revoke(id, "")).orThrow();
+                state.values().removeIf(stored -> stored.lease == id);
+            }
+            case 2 -> {
+                write(new Command.Put(key, value)).orThrow();
+                state.put(key, new Stored(value, 0));
+            }
+            case 3 -> {
+                write(new Command.Edit(key, new Amendment.Append(value))).orThrow();
+                state.merge(key, new Stored(value, 0), (old, _) -> new Stored(
+                        Bytes.utf8(old.value.toUtf8() + value.toUtf8()), old.lease));
+            }
+            case 4 -> assertEquals(new Outcome.Refused(new Refusal.NoLease(7)), write(Txn.of(
+                    new Txn.Delete(KeyRange.ALL, false),
+                    new Txn.Put(key, value, Traits.ofLease(7)))));
+            default -> transact(state, key, value);
+        }
+    }
+
+    private void transact(NavigableMap<Bytes, Stored> state, Bytes key, Bytes value) {
+        long lease = leases.isEmpty() ? 0 : leases.get(random.nextInt(leases.size()));
+        var other = anyKey();
+        var deleted = random.nextInt(10) == 0 ? anyRange() : KeyRange.of(anyKey());
+        var shown = anyRange();
+        var get = new Txn.Get(new RangeRead(shown, null, 1_000, RangeRead.Shows.KEYS, true, null));
+        long before = tables.revision().number();
+        var branch = (Result.Branch) write(new Txn(List.of(Txn.Compare.absent(key)),
+                List.of(new Txn.Put(key, value, Traits.ofLease(lease)), new Txn.Put(other, value),
+                        get),
+                List.of(new Txn.Delete(deleted, false),
+                        new Txn.Put(key, value, Traits.ofLease(lease)), get)))
+                .orThrow().result();
+        assertEquals(!state.containsKey(key), branch.succeeded());
+        assertEquals(before + 1, tables.revision().number());
+        if (!branch.succeeded()) state.keySet().removeIf(deleted::contains);
+        state.put(key, new Stored(value, lease));
+        if (branch.succeeded()) state.put(other, new Stored(value, 0));
+        assertEquals(state.descendingKeySet().stream().filter(shown::contains).toList(),
+                ((Result.Range) branch.results().getLast()).items().stream().map(Item::key)
+                        .toList());
+    }
+
+    private void checkRange() {
+        long at = random.nextLong(states.firstKey(), states.lastKey() + 1);
+        var range = anyRange();
+        var grouping = random.nextInt(4) == 0 ? new RangeRead.Grouping(0, Bytes.utf8("/")) : null;
+        var read = new RangeRead(range, new Revision(at),
+                grouping == null ? 1 + random.nextInt(20) : 1,
+                RangeRead.Shows.VALUES, random.nextBoolean(), grouping);
+        var state = Objects.requireNonNull(states.get(at));
+        var expected = new LinkedHashSet<Object>();
+        (read.isReverse() ? state.descendingMap() : state).forEach((key, stored) -> {
+            if (!range.contains(key)) return;
+            assertTrue(key.startsWith(range.prefix()));
+            int end = grouping == null ? 0 : new String(key.array(), ISO_8859_1).indexOf('/') + 1;
+            expected.add(
+                    end > 0 ? Bytes.wrap(Arrays.copyOf(key.array(), end)) : Map.entry(key, stored));
+        });
+        var seen = new ArrayList<Object>();
+        for (var rest = range; rest != null;) {
+            var page = (Result.Range) read(read.of(rest)).orThrow().result();
+            page.items().forEach(item -> seen.add(Map.entry(item.key(), storedIn(item))));
+            seen.addAll(page.groups());
+            rest = page.rest();
+        }
+        assertEquals(List.copyOf(expected), seen, read.toString());
+    }
+
+    private static Stored storedIn(Item item) {
+        return new Stored(item.value().value(), item.traits().lease());
+    }
+
+    private void checkHistory() {
+        var state = new TreeMap<Bytes, Stored>();
+        var extent = replica.catalog().history();
+        for (long number = extent.firstPage(); number < extent.nextPage(); number++) {
+            var page = replica.historyPage(number);
+            for (var event : page.events()) {
+                var before = event.before();
+                var after = event.after();
+                assertEquals(state.get(event.key()), before == null ? null : storedIn(before));
+                state.compute(event.key(), (_, _) -> after == null ? null : storedIn(after));
+            }
+            assertEquals(states.get(page.last().revision().number()), state);
+        }
+        assertEquals(states.lastEntry().getValue(), state);
+    }
+
+    @Test
+    void theHistoryIsBoundedInBytesAndTime_andSaysWhatIsGone() {
+        set(Setting.HISTORY_SIZE, "1mb");
+        var key = Bytes.utf8("k");
+        for (int i = 0; i < 100; i++)
+            write(new Command.Put(key, Bytes.wrap(new byte[20_000])));
+        var extent = replica.catalog().history();
+        assertTrue(extent.bytes() <= 1 << 20 && extent.bytes() > 900_000, extent::toString);
+        var read = new RangeRead(KeyRange.of(key));
+        assertEquals(new Outcome.Refused(new Refusal.Compacted(extent.goneThrough())),
+                read(read.at(new Revision(extent.goneThrough().number() - 1))));
+        assertEquals(extent.goneThrough(), ((Result.Range) read(read.at(extent.goneThrough()))
+                .orThrow().result()).items().getFirst().value().modified());
+        millis += 300_000;
+        while (leader.catalog().history().isTrimDue(new Stamp(millis, millis),
+                leader.catalog().settings()))
+            append(entry -> entry.removeDue(List.of()));
+        assertEquals(0, replica.catalog().history().bytes());
+    }
+
+    @Test
+    void aPastThatExceedsTheMemoryOfOnePageIsReadInParts() {
+        for (int i = 0; i < 30; i++)
+            write(new Command.Put(Bytes.utf8("k" + i), Bytes.wrap(new byte[300_000])));
+        var at = tables.revision();
+        write(Txn.of(new Txn.Delete(KeyRange.ALL, false)));
+        int count = 0;
+        for (var rest = KeyRange.ALL; rest != null;) {
+            var page = (Result.Range) read(new RangeRead(rest).at(at)).orThrow().result();
+            count += page.items().size();
+            rest = page.rest();
+        }
+        assertEquals(30, count);
+    }
+
+    @Test
+    void aDeleteTooLargeForTheHistoryEndsIt() {
+        set(Setting.HISTORY, "off");
+        for (int i = 0; i < 20; i++)
+            write(new Command.Put(Bytes.utf8("k" + i), Bytes.wrap(new byte[1_000_000])));
+        set(Setting.HISTORY, "on");
+        var before = tables.revision();
+        write(Txn.of(new Txn.Delete(KeyRange.ALL, false))).orThrow();
+        assertEquals(new Outcome.Refused(new Refusal.Compacted(before.next())),
+                read(new RangeRead(KeyRange.ALL).at(before)));
+    }
+
+    @Test
+    void leasesAndFirstOutcomesOutliveTheDeletionOfAllKeys() {
+        var key = Bytes.utf8("n");
+        var add = Once.of(new Command.Edit(key, new Amendment.Add(5)));
+        var first = write(add);
+        long id = ((Result.Leased) write(new LeaseEdit.Grant(Duration.ofSeconds(1))).orThrow()
+                .result()).id();
+        write(Txn.of(new Txn.Put(key, key, Traits.ofLease(id))));
+        write(new Command.Clear());
+        assertEquals(first, write(add));
+        assertNull(replica.get(key));
+        write(new Command.Put(key, key));
+        write(new LeaseEdit.Revoke(id, "")).orThrow();
+        assertNotNull(replica.get(key));
+        append(entry -> entry.removeDue(List.of(key)));
+        assertEquals(0, replica.catalog().side().traits());
+    }
+}
