@@ -1,9 +1,9 @@
 package org.bellwether.transport;
 
-import java.util.Map;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -14,6 +14,9 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.CatchUp;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.ClusterView.Trouble;
+import org.bellwether.api.HistoryPosition;
+import org.bellwether.api.Item;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -22,7 +25,9 @@ import org.bellwether.api.RespAddresses;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Token;
+import org.bellwether.api.Traits;
 import org.bellwether.api.Versioned;
+import org.bellwether.api.WatchEvent;
 import org.bellwether.fields.NamedCall;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Message;
@@ -176,6 +181,11 @@ final class RandomMessages {
                 new Result.Batch(List.of(new Result.Found(versioned()), Result.Absent.ABSENT)),
                 new Result.Page(List.of(Bytes.wrap(payload()), Bytes.EMPTY)),
                 new Result.TypedPage(List.of(Bytes.wrap(payload())), List.of(text())),
+                new Result.Range(List.of(item()), List.of(Bytes.EMPTY), natural(), KeyRange.ALL),
+                new Result.Branch(true, List.of(new Result.Range(List.of(), List.of(), 0, null))),
+                new Result.Leased(natural(), natural(), natural(), List.of(Bytes.EMPTY)),
+                new Result.Changes(List.of(new WatchEvent(new HistoryPosition(revision(), 1),
+                        text(), Bytes.EMPTY, null, item())), HistoryPosition.after(revision())),
                 new Result.Described(versioned(), text(), text(), natural()),
                 new Result.Steps(List.of(new Outcome.Applied(written, revision()),
                         new Outcome.Applied(new Result.Batch(List.of(deleted)), revision()),
@@ -189,6 +199,8 @@ final class RandomMessages {
                 new Refusal.OverLimit(text(), random.nextLong(), random.nextLong(), text()),
                 new Refusal.Malformed(text()), new Refusal.Conflict(text()),
                 new Refusal.Lost(token()), new Refusal.Forgotten(token(), natural()),
+                new Refusal.Compacted(revision()), new Refusal.NotYet(revision()),
+                new Refusal.NoLease(natural()),
                 new Refusal.StorageFull(text()), new Refusal.Forbidden(text()),
                 new Refusal.Rejected(text()));
     }
@@ -202,6 +214,10 @@ final class RandomMessages {
         byte[] payload = new byte[random.nextInt(payloadBytesMax + 1)];
         random.nextBytes(payload);
         return payload;
+    }
+
+    private Item item() {
+        return new Item(Bytes.EMPTY, versioned(), new Traits(1, text(), text()), Item.STRING, 1);
     }
 
     private Versioned versioned() {

@@ -48,6 +48,7 @@ class CommandRightsTest extends FakeNodeFixture {
             Set.of(Right.READ), """
                     exists k, expiretime k, get k, getex k, getrange k 0 1, memory usage k,
                     mget k k2, object encoding k, object freq k, object idletime k,
+                    object revision k,
                     object refcount k, pexpiretime k, pttl k, strlen k, touch k, ttl k, type k,
                     watch k, hget k f, substr k 0 1, digest k,
                     eval_ro return(1) 1 k, evalsha_ro x 1 k, fcall_ro f 1 k""",

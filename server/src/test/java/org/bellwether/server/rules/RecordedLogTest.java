@@ -91,6 +91,8 @@ class RecordedLogTest {
         commandEntries().flatMap(entry -> ProgramParts.decode(entry.payload()).commands().stream())
                 .flatMap(RecordedLogTest::kinds).forEach(missing::remove);
 
+        // It needs version 5, whose log has no commands.
+        missing.remove(Read.Fetch.class.getName());
         assertEquals(Set.of(), missing, "these are in no recorded log");
     }
 
