@@ -227,6 +227,8 @@ public record Limits(int keyBytesMax, int valueBytesMax, int batchCommandsMax, i
     public static final int SCAN_KEYS_MAX = 1_000;
     /// Values in the response to one read or transaction, which must fit into a frame. The last value may exceed the limit.
     public static final int ANSWER_BYTES_MAX = 4 * 1024 * 1024;
+    /// The items in the result of one [Txn].
+    public static final int TXN_ANSWER_BYTES_MAX = 8 * 1024 * 1024;
 
     /// Size of the cluster's security settings, which every membership in the log contains.
     public static final int SECURITY_BYTES_MAX = 512 * 1024;

@@ -3,6 +3,7 @@ package org.bellwether.api;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Compares keys, and then performs one list of operations or the other. All changes get one
@@ -161,12 +162,21 @@ public record Txn(List<Compare> compares, List<Op> then, List<Op> otherwise) imp
         return parts[0];
     }
 
+    /// Whether no branch has a put or a delete.
+    public boolean onlyReads() {
+        return !has(op -> !(op instanceof Get));
+    }
+
     @Override
     public boolean onlyRemoves() {
-        boolean[] puts = {false};
+        return !has(op -> op instanceof Put);
+    }
+
+    private boolean has(Predicate<Op> test) {
+        boolean[] found = {false};
         forEach(_ -> {
-        }, op -> puts[0] |= op instanceof Put);
-        return !puts[0];
+        }, op -> found[0] |= test.test(op));
+        return found[0];
     }
 
     @Override

@@ -56,7 +56,6 @@ final class EntryExecution {
     private final KeyMutator keys;
     /// Whether the leader executes the commands, with the limits of version 5.
     private final boolean isRecorded;
-    private final long answerBytesMax;
     private boolean returnsLongStrings;
 
     /// Executes commands as version 4 of the rules does.
@@ -72,7 +71,6 @@ final class EntryExecution {
         this.version = keyspace.rulesVersion();
         this.calls = calls;
         this.isRecorded = journal != null;
-        this.answerBytesMax = answerBytesMax;
         this.reader = new KeyReader(keyspace, calls, isRecorded, answerBytesMax);
         this.keys = new KeyMutator(keyspace, journal);
     }
@@ -90,10 +88,6 @@ final class EntryExecution {
 
     KeyMutator keys() {
         return keys;
-    }
-
-    long answerBytesMax() {
-        return answerBytesMax;
     }
 
     boolean hasCollections() {

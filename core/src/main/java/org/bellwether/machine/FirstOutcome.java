@@ -5,6 +5,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
+import org.bellwether.api.Txn;
 import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
@@ -25,7 +26,9 @@ record FirstOutcome(long digest, Outcome outcome) {
         return digest.value();
     }
 
-    static boolean isKept(Outcome outcome) {
+    /// A transaction that only reads can be repeated as it is.
+    static boolean isKept(Command command, Outcome outcome) {
+        if (command instanceof Txn txn && txn.onlyReads()) return false;
         return outcome instanceof Outcome.Applied
                 || outcome instanceof Outcome.Refused(Refusal.ConditionFailed _);
     }

@@ -39,20 +39,18 @@ final class TxnExecution {
     private final EntryExecution execution;
     private final WriteHost host;
     private final Work work;
-    private long replyBytesLeft;
+    private long replyBytesLeft = Limits.TXN_ANSWER_BYTES_MAX;
     private boolean hasChanged;
     private boolean hasPut;
 
     /// The branch that a transaction takes, and those of the nested ones in it.
     private record Path(boolean succeeded, List<Txn.Op> operations, Deque<Path> nested) {}
 
-    TxnExecution(ChangedKeyspace keyspace, EntryExecution execution, WriteHost host, Work work,
-            long replyBytesMax) {
+    TxnExecution(ChangedKeyspace keyspace, EntryExecution execution, WriteHost host, Work work) {
         this.keyspace = keyspace;
         this.execution = execution;
         this.host = host;
         this.work = work;
-        this.replyBytesLeft = replyBytesMax;
     }
 
     /// Whether it has stored a value.
@@ -171,7 +169,7 @@ final class TxnExecution {
         replyBytesLeft -= bytes;
         if (replyBytesLeft >= 0) return;
         throw new RefusalException(new Refusal.OverLimit(Refusal.OverLimit.Subject.ANSWER,
-                execution.answerBytesMax() - replyBytesLeft, execution.answerBytesMax(), "bytes"));
+                Limits.TXN_ANSWER_BYTES_MAX - replyBytesLeft, Limits.TXN_ANSWER_BYTES_MAX, "bytes"));
     }
 
     private Item givenBack(Bytes key, Versioned row) {

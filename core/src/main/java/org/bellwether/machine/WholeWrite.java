@@ -118,7 +118,7 @@ final class WholeWrite implements Draft {
 
     private Outcome performTxn(Txn txn) {
         long length = entry.bytes();
-        var running = new TxnExecution(keyspace, execution, host, work, limits.bytesMax());
+        var running = new TxnExecution(keyspace, execution, host, work);
         var outcome = running.perform(txn);
         if (entry.bytes() > length && keyspace.catalog().settings().isImporting())
             outcome = IMPORTING;
@@ -142,11 +142,12 @@ final class WholeWrite implements Draft {
         var stored = OutcomeRows.find(keyspace, once.id());
         if (stored != null) return FirstOutcome.decode(stored).answerTo(digest);
         var outcome = dispatch(once.command(), runner);
-        if (isDiscarded || !FirstOutcome.isKept(outcome)) return outcome;
+        if (isDiscarded || !FirstOutcome.isKept(once.command(), outcome)) return outcome;
         execution.keys().apply(new Mutation.Remember(once.id(),
                 new FirstOutcome(digest, outcome).encode(),
                 keyspace.now().deadlineIn(Limits.ONCE_KEPT.toMillis())));
         hasOnlyRemoved = false;
+        hasGrown |= outcome.valueBytes() > 0;
         return outcome;
     }
 

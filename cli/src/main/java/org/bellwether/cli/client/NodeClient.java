@@ -67,11 +67,23 @@ public final class NodeClient {
     /// @param hint added to the error if no node answers
     public NodeClient(List<Address> nodes, Duration timeout, Credentials credentials,
             Supplier<String> hint) {
+        this(nodes, timeout, new AuthenticatedHttp(credentials, timeout.plus(GRACE)), hint);
+    }
+
+    /// Returns a client that goes on to the next node after twice the timeout, however short that is.
+    public static NodeClient impatient(List<Address> nodes, Duration timeout,
+            Credentials credentials) {
+        return new NodeClient(nodes, timeout,
+                new AuthenticatedHttp(credentials, timeout.multipliedBy(2)), () -> "");
+    }
+
+    private NodeClient(List<Address> nodes, Duration timeout, AuthenticatedHttp http,
+            Supplier<String> hint) {
         this.nodes = List.copyOf(nodes);
         this.timeout = timeout;
         this.streamTimeout = timeout.compareTo(STREAM_MIN) < 0 ? STREAM_MIN : timeout;
         this.hint = hint;
-        this.http = new AuthenticatedHttp(credentials, timeout.plus(GRACE));
+        this.http = http;
     }
 
     /// @param streamTimeout how long a stream may pause

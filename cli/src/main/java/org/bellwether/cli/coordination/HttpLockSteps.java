@@ -16,7 +16,9 @@ import org.bellwether.cli.terminal.Failure;
 import org.jspecify.annotations.Nullable;
 
 /// The requests for a lock, over HTTP.
-record HttpLockSteps(RoamingClient client, String key, String value) implements LockSteps {
+///
+/// @param renewer leaves a node that hangs soon enough to keep the lease
+record HttpLockSteps(RoamingClient client, RoamingClient renewer, String key, String value) implements LockSteps {
     private static final String LEASES = "/v1/leases";
 
     private static String pathOf(long lease) {
@@ -32,7 +34,7 @@ record HttpLockSteps(RoamingClient client, String key, String value) implements 
 
     @Override
     public boolean renew(long lease) {
-        return isFound(client.ask(Call.of("POST", pathOf(lease) + "/renew")));
+        return isFound(renewer.ask(Call.of("POST", pathOf(lease) + "/renew")));
     }
 
     private static boolean isFound(Answer answer) {
@@ -73,7 +75,7 @@ record HttpLockSteps(RoamingClient client, String key, String value) implements 
 
     @Override
     public @Nullable Holder holder() {
-        var answer = client.ask(read(""));
+        var answer = renewer.ask(read(""));
         return isFound(answer) ? holderIn(NodeJson.object(answer)) : null;
     }
 

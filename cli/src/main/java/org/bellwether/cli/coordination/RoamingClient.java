@@ -2,6 +2,7 @@ package org.bellwether.cli.coordination;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.cli.client.NodeClient;
@@ -13,14 +14,21 @@ import org.bellwether.cli.login.NodeOptions;
 /// Asks the node that has answered last, and then any other member. So a command that runs for long
 /// outlives the node that it was given.
 final class RoamingClient {
-    private final NodeOptions options;
+    private static final int TIMED_OUT = 504;
+
+    private final Function<List<Address>, NodeClient> clients;
     private final List<Address> members;
     private volatile Address preferred;
     private volatile NodeClient client;
 
     /// @throws Failure if no node answers
     RoamingClient(NodeOptions options) {
-        this.options = options;
+        this(options, options::clientOf);
+    }
+
+    /// @param clients makes a client that asks these nodes in turn
+    RoamingClient(NodeOptions options, Function<List<Address>, NodeClient> clients) {
+        this.clients = clients;
         var answer = options.client().ask(Call.get("/v1/cluster"));
         this.members = NodeJson.objects(NodeJson.object(answer), "members").stream()
                 .map(member -> member.get("addresses") instanceof Map<?, ?> addresses
@@ -32,7 +40,7 @@ final class RoamingClient {
     }
 
     private NodeClient clientWith(Address first) {
-        return options.clientOf(Stream.concat(Stream.of(first), members.stream()).toList());
+        return clients.apply(Stream.concat(Stream.of(first), members.stream()).toList());
     }
 
     private void prefer(Address node) {
@@ -44,6 +52,7 @@ final class RoamingClient {
     Answer ask(Call call) {
         var answer = client.ask(call.asRepeatable());
         prefer(answer.node());
+        if (answer.status() == TIMED_OUT) moveOn();
         return answer;
     }
 

@@ -53,10 +53,17 @@ public final class NodeOptions {
 
     /// Like [#clientOf(Address)], with several nodes before the given ones.
     public NodeClient clientOf(List<Address> first) {
-        return new NodeClient(
-                Stream.concat(first.stream(), NodeUrl.addresses(nodes).stream()).distinct()
-                        .toList(),
-                timeout, login().credentials());
+        return new NodeClient(after(first), timeout, login().credentials());
+    }
+
+    /// Like [#clientOf(List)]; see [NodeClient#impatient].
+    public NodeClient impatientClientOf(List<Address> first, Duration timeoutMax) {
+        return NodeClient.impatient(after(first),
+                timeout.compareTo(timeoutMax) < 0 ? timeout : timeoutMax, login().credentials());
+    }
+
+    private List<Address> after(List<Address> first) {
+        return Stream.concat(first.stream(), NodeUrl.addresses(nodes).stream()).distinct().toList();
     }
 
     /// Returns a client that asks only this node.

@@ -297,8 +297,10 @@ public final class ChangedKeyspace implements Keyspace {
         return write(database, key, value, deadline, null);
     }
 
-    /// Like [#write(int, Bytes, RowValue, long)], but replaces the traits, which a string keeps otherwise.
-    public boolean write(Location key, RowValue value, long deadline, Traits traits) {
+    /// Like [#write(int, Bytes, RowValue, long)].
+    ///
+    /// @param traits null to keep those of a string
+    public boolean write(Location key, RowValue value, long deadline, @Nullable Traits traits) {
         return write(key.database(), key.key(), value, deadline, traits);
     }
 
@@ -353,18 +355,39 @@ public final class ChangedKeyspace implements Keyspace {
     private void change(Bytes rowKey, @Nullable Versioned after, @Nullable Traits traits) {
         var catalog = catalog();
         var current = rows.get(rowKey);
-        var key = catalog.history.kept().isEmpty() || catalog.databaseOf(rowKey) != 0
-                ? Bytes.EMPTY
-                : catalog.keyOf(rowKey);
-        boolean isRecorded = !key.isEmpty() && catalog.history.keeps(key) && !history.isOverfull();
-        var replaced = isRecorded ? itemOf(key, current) : null;
+        var key = recordedKey(rowKey);
+        var replaced = key == null ? null : history.takeBefore(key);
+        if (key != null && replaced == null) replaced = itemOf(key, current);
         put(rowKey, after);
         hasOpenRevision |= current != null || after != null;
         if (current != null && catalog.side.traits() > 0 && Items.isString(current)
                 && (traits != null || after == null || !Items.isString(after)))
             TraitsRow.remove(this, rowKey);
         if (traits != null && !traits.equals(Traits.NONE)) TraitsRow.add(this, rowKey, traits);
-        if (isRecorded) history.add(revision.next(), key, replaced, itemOf(key, after));
+        if (key != null) history.add(revision.next(), key, replaced, itemOf(key, after));
+    }
+
+    /// Returns null if the history does not record this row.
+    private @Nullable Bytes recordedKey(Bytes rowKey) {
+        var catalog = catalog();
+        if (catalog.history.kept().isEmpty() || catalog.databaseOf(rowKey) != 0) return null;
+        var key = catalog.keyOf(rowKey);
+        return !key.isEmpty() && catalog.history.keeps(key) && !history.isOverfull() ? key : null;
+    }
+
+    /// Reads a long string for the history, before a command changes its blocks.
+    ///
+    /// @param row that the command will replace
+    public void holdItemBefore(Location at, @Nullable Versioned row) {
+        if (row == null || !CollectionRow.isIn(row) || catalog().history.kept().isEmpty()) return;
+        var key = recordedKey(catalog().rowKey(at.database(), at.key()));
+        if (key != null && Items.isString(row))
+            history.holdBefore(Items.of(this, key, row, history.heldValueBytesMax()));
+    }
+
+    /// Ends what [#holdItemBefore] has begun.
+    public void dropItemsBefore() {
+        history.dropBefore();
     }
 
     private @Nullable Item itemOf(Bytes key, @Nullable Versioned row) {

@@ -8,6 +8,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.Item;
 import org.bellwether.api.KeyEvent;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.WatchEvent;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ final class HistoryWriter {
     /// The changes of this revision that still lack their cause, as places in [#events].
     private final Map<Bytes, Integer> unnamed = new HashMap<>();
     private int nextIndex;
+    /// The long strings of one command, as they were before it.
+    private final Map<Bytes, Item> held = new HashMap<>();
+    private long heldBytes;
     private long bytes;
 
     /// Returns the memory of the changes so far.
@@ -42,6 +46,27 @@ final class HistoryWriter {
 
     boolean isOverfull() {
         return bytes > ENTRY_BYTES_MAX;
+    }
+
+    /// Values beyond the limit of an entry are not needed: it records nothing.
+    int heldValueBytesMax() {
+        return heldBytes > ENTRY_BYTES_MAX ? 0 : Limits.ITEM_BYTES_MAX;
+    }
+
+    void holdBefore(Item item) {
+        held.put(item.key(), item);
+        heldBytes += item.size();
+    }
+
+    @Nullable
+    Item takeBefore(Bytes key) {
+        return heldBytes == 0 ? null : held.remove(key);
+    }
+
+    void dropBefore() {
+        if (heldBytes == 0) return;
+        held.clear();
+        heldBytes = 0;
     }
 
     void add(Revision at, Bytes key, @Nullable Item before, @Nullable Item after) {

@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.KeyEvent;
+import org.bellwether.api.Traits;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
@@ -31,6 +33,7 @@ final class StagedKeys {
     private static final int KEY_STEPS = 40;
     /// A slot with its entry in the map, its key, its row and its tree.
     private static final int KEY_OBJECTS = 10;
+    private static final Set<String> REPLACING_EVENTS = Set.of("set", "restore", "copy_to");
 
     final Keyspace keyspace;
     final StagedBlocks blocks;
@@ -156,10 +159,13 @@ final class StagedKeys {
             return;
         }
         if (journal != null) recordCommit(journal, true);
+        for (var slot : slots.values())
+            if (slot.needsCommit()) to.holdItemBefore(slot.key, slot.before);
         blocks.commit(to);
         boolean isChanged = false;
         for (var each : slots.entrySet())
             isChanged |= commit(each.getKey(), each.getValue(), to);
+        to.dropItemsBefore();
         for (var slot : slots.values()) {
             if (slot.note != null) to.keepNote(slot.key, slot.note);
         }
@@ -181,16 +187,27 @@ final class StagedKeys {
         events.forEach(to.notifier()::addEvent);
     }
 
-    private static boolean commit(Location at, Slot slot, ChangedKeyspace to) {
+    /// Returns null if a string was only edited, and so keeps its traits.
+    private @Nullable Traits newTraits(Slot slot) {
+        if (slot.before == null || slot.type() != ValueType.STRING) return null;
+        for (var event : events) {
+            if (REPLACING_EVENTS.contains(event.name()) && event.database() == slot.key.database()
+                    && event.key().equals(slot.key.key()))
+                return Traits.NONE;
+        }
+        return null;
+    }
+
+    private boolean commit(Location at, Slot slot, ChangedKeyspace to) {
         var collection = slot.collection;
         if (!slot.needsCommit()) return false;
         boolean isChanged;
         if (slot.string != null) {
-            isChanged = to.write(at.database(), at.key(), new RowValue(slot.string, false),
-                    slot.deadline);
+            isChanged = to.write(at, new RowValue(slot.string, false), slot.deadline,
+                    newTraits(slot));
         } else if (collection != null && !collection.isGone()) {
             var row = collection.toRow(collection.tree().root()).encode();
-            isChanged = to.write(at.database(), at.key(), new RowValue(row, true), slot.deadline);
+            isChanged = to.write(at, new RowValue(row, true), slot.deadline, newTraits(slot));
         } else {
             isChanged = to.unlink(at.database(), at.key());
         }

@@ -70,10 +70,13 @@ public final class Eviction implements KeyStatistics.Observer {
         return !rule.evicts() || search != null && search.protectedBytes(bytes) > rule.bytesMax();
     }
 
-    /// Returns 0 until the rows are counted.
+    /// Returns 0 until the rows are counted. The history has a limit of its own, and grows by each
+    /// eviction.
     private long storedBytes() {
         var totals = census.totals();
-        return totals == null ? 0 : totals.bytes();
+        return totals == null
+                ? 0
+                : Math.max(0, totals.bytes() - state.machine().catalog().history().bytes());
     }
 
     /// Whether rows of deleted keys are about to be removed. They would count otherwise, and too many

@@ -135,6 +135,12 @@ class CoordinationHttpTest {
     }
 
     @Test
+    void aWatchCannotResumeAheadOfTheCluster() throws Exception {
+        putAll("a");
+        assertEquals(409, server.get("/v1/watch?key=a&after=9").statusCode());
+    }
+
+    @Test
     void aRepeatedWriteGetsItsFirstResult() throws Exception {
         var first = post("/v1/kv/n?op=incr&by=5", "", "Idempotency-Key", "x");
         post("/v1/kv/n?op=incr", "");

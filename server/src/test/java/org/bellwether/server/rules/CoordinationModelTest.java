@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.function.Consumer;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
+import org.bellwether.api.Condition;
 import org.bellwether.api.Item;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.LeaseEdit;
@@ -48,12 +50,14 @@ import org.bellwether.machine.Payload;
 import org.bellwether.machine.WriteLimits;
 import org.bellwether.machine.keyspace.RowKeys;
 import org.bellwether.machine.range.RangePage;
+import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random transactions, leases and writes of other kinds run on a leader, whose mutations a replica
@@ -130,6 +134,50 @@ class CoordinationModelTest {
             case 2 -> new KeyRange(anyKey(), anyKey());
             default -> new KeyRange(random.nextBoolean() ? Bytes.EMPTY : anyKey(), null);
         };
+    }
+
+    private Item itemAt(Bytes key, Revision at) {
+        var page = read(new RangeRead(KeyRange.of(key)).at(at)).orThrow().result();
+        return ((Result.Range) page).items().getFirst();
+    }
+
+    @Test
+    void theHistoryHasALongStringAsItWasBeforeAnEdit() {
+        var key = Bytes.utf8("long");
+        var first = Bytes.utf8("a".repeat(1_100_000));
+        var put = write(new Command.Put(key, first)).orThrow().at();
+        var appended = write(new Command.Edit(key,
+                new Amendment.Append(Bytes.utf8("b".repeat(20_000))), Condition.ALWAYS)).orThrow()
+                .at();
+        write(new Command.DefinedCall(RedisCommands.call("SETBIT", "long", "0", "1"))).orThrow();
+
+        assertEquals(first, itemAt(key, put).value().value());
+        assertEquals(Bytes.utf8(first.toUtf8() + "b".repeat(20_000)),
+                itemAt(key, appended).value().value());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"BITOP NOT k k, false", "SETBIT k 0 1, true"})
+    void aKeyKeepsItsLeaseUnlessItsValueIsReplaced(String command, boolean keepsLease) {
+        var key = Bytes.utf8("k");
+        write(new LeaseEdit.Grant(7, 60_000, "")).orThrow();
+        write(Txn.of(new Txn.Put(key, key, Traits.ofLease(7)))).orThrow();
+        var at = write(new Command.DefinedCall(RedisCommands.call(command.split(" ", -1))))
+                .orThrow().at();
+        assertEquals(keepsLease ? 7 : 0, itemAt(key, at).traits().lease());
+    }
+
+    @Test
+    void aResultIsLimited_andThatOfReadsIsNotRemembered() {
+        var key = Bytes.utf8("k");
+        write(new Command.Put(key, Bytes.wrap(new byte[1 << 20]))).orThrow();
+        Txn.Op get = new Txn.Get(new RangeRead(KeyRange.of(key)));
+        var refused = write(new Txn(List.of(), Collections.nCopies(9, get), List.of()));
+        assertTrue(refused instanceof Outcome.Refused(Refusal.OverLimit _), refused::toString);
+
+        long rows = tables.metadata().keys();
+        write(Once.of(Txn.of(get))).orThrow();
+        assertEquals(rows, tables.metadata().keys());
     }
 
     @ParameterizedTest

@@ -148,13 +148,13 @@ public final class HttpRequestTarget implements FuzzTarget {
         var exchange = new Exchange(request, null, null, request, target, Bytes.EMPTY, null, null);
         var parameters = new Parameters(exchange);
         var options = switch (request.method().name()) {
-            case "PUT" -> List.of(Options.ofPut(exchange, LIMITS),
+            case "PUT" -> List.of(Options.ofPut(exchange, parameters, LIMITS),
                     Preconditions.ofWrite(request.headers()));
-            case "DELETE" -> List.of(Options.ofDelete(exchange, LIMITS));
+            case "DELETE" -> List.of(Options.ofWrite(exchange, parameters, LIMITS));
             default -> target.hasParameter("prefix")
                     ? List.of(parameters.required("prefix"),
                             parameters.remainingListOptions(exchange, LIMITS))
-                    : List.of(Options.ofGet(exchange, LIMITS),
+                    : List.of(Options.ofGet(exchange, parameters, LIMITS),
                             Preconditions.ofRead(request.headers(), new Revision(2), "\"2\""));
         };
         return List.of(request.method(), String.valueOf(Target.authority(request.uri())),

@@ -80,9 +80,11 @@ final class HttpSurface implements AutoCloseable {
             for (var constant : ClassFile.of().parse(bytes).constantPool()) {
                 if (!(constant instanceof StringEntry text)) continue;
                 var path = text.stringValue();
-                if (!path.matches("/[a-z].*")) continue;
-                var allowed = ask("PATCH", path).headers().firstValue("Allow").orElseThrow();
-                Stream.of(allowed.split(", ", -1)).forEach(each -> lines.add(each + " " + path));
+                if (!path.matches("/[a-z][!-~]*")) continue;
+                // A constant without methods is the end of a path, such as `/renew`.
+                ask("PATCH", path).headers().allValues("Allow").stream()
+                        .flatMap(allowed -> Stream.of(allowed.split(", ", -1)))
+                        .forEach(each -> lines.add(each + " " + path));
             }
         }
     }

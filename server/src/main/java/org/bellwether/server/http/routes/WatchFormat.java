@@ -33,6 +33,8 @@ record WatchFormat(boolean isEventStream, boolean withPrevious, Set<String> type
     byte[] first(String event, @Nullable HistoryPosition id) {
         var out = new ByteArrayOutputStream();
         if (isEventStream) out.writeBytes(RETRY.getBytes(UTF_8));
+        // An empty ID makes a browser forget its position, which does not fit a part of the new state.
+        if (isEventStream && event.equals("reset")) out.writeBytes("id:\n".getBytes(UTF_8));
         out.writeBytes(notice(event, id));
         return out.toByteArray();
     }

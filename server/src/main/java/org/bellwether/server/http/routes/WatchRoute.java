@@ -45,7 +45,12 @@ public final class WatchRoute {
 
     /// @param after null to begin with the present
     private record Request(KeyRange range, @Nullable HistoryPosition after, boolean wantsState,
-            WatchFormat format) {}
+            WatchFormat format) {
+        /// Whether the client knows another cluster, or this one before a restore.
+        boolean isAheadOf(HistoryPosition now) {
+            return after != null && after.compareTo(now) > 0;
+        }
+    }
 
     public WatchRoute(KeyValueStore store, EventLoop loop) {
         this.store = store;
@@ -63,6 +68,8 @@ public final class WatchRoute {
         var range = parameters.range();
         if (key != null && range != null)
             throw BadRequest.of("key cannot be combined with prefix, start or end");
+        boolean resumes = exchange.target().hasParameter("after")
+                || !exchange.headers().get(LAST_EVENT_ID, "").isEmpty();
         var request = new Request(
                 key != null ? KeyRange.of(key) : Objects.requireNonNullElse(range, KeyRange.ALL),
                 position(exchange, parameters), parameters.flag("initial"),
@@ -71,10 +78,14 @@ public final class WatchRoute {
         var options = parameters.remainingListOptions(exchange, store.limits());
         exchange.store().read(new ChangesRead(request.range, null), options.consistency(),
                 options.timeout(), outcome -> {
-                    if (outcome instanceof Outcome.Applied(Result.Changes now, var _))
-                        check(exchange, request, now.through());
-                    else
+                    if (!(outcome instanceof Outcome.Applied(Result.Changes now, var at)))
                         exchange.answer(refusal(request.format, outcome));
+                    else if (resumes && !request.wantsState && request.isAheadOf(now.through())
+                            && options.consistency().equals(Consistency.LINEARIZABLE))
+                        exchange.answer(
+                                ProblemResponse.of(new Outcome.Refused(new Refusal.NotYet(at))));
+                    else
+                        check(exchange, request, now.through());
                 });
     }
 
@@ -123,9 +134,7 @@ public final class WatchRoute {
                 Duration.ZERO,
                 outcome -> {
                     boolean isGone = outcome instanceof Outcome.Refused(Refusal.Compacted _);
-                    // The client knows another cluster, or this one before a restore.
-                    boolean isAhead = after.compareTo(now) > 0;
-                    if (request.wantsState && (isGone || isAhead))
+                    if (request.wantsState && (isGone || request.isAheadOf(now)))
                         open(exchange, request, now, true);
                     else if (outcome instanceof Outcome.Refused)
                         exchange.answer(ProblemResponse.of(outcome));
