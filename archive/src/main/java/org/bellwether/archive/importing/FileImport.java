@@ -32,7 +32,8 @@ public final class FileImport {
             run.writer.add(ImportedCommand.of(0, "FLUSHALL"));
             var copy = run.newCopy(false);
             read(file, run.rules.checking(copy), (progress, share) -> reporter
-                    .progress(progress.describe("loading", run.copiedKeys.sum(), share)));
+                    .progress(progress.describe("loading", run.copiedKeys.sum(), share)
+                            + run.rules.longKey));
             copy.flush();
             run.writer.end();
             run.reportExcluded();

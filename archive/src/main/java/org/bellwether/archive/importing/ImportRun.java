@@ -105,7 +105,7 @@ final class ImportRun implements AutoCloseable {
 
     /// Reports the keys that patterns have excluded.
     void reportExcluded() {
-        if (!options.excluded().isEmpty())
+        if (rules.excludedKeys.sum() > 0)
             reporter.say("--exclude has left out %,d keys".formatted(rules.excludedKeys.sum()));
     }
 

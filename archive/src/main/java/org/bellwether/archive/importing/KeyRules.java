@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides which keys an import leaves out, and which do not fit into a cluster.
 final class KeyRules {
+    private static final int LONG_PARTS = 10_000;
     final LongAdder excludedKeys = new LongAdder();
+    /// Names a large collection while it is read, for the line of progress.
+    volatile String longKey = "";
     private final List<Glob> excluded = new ArrayList<>();
 
     KeyRules(List<Bytes> patterns) {
@@ -60,8 +63,13 @@ final class KeyRules {
                 isExcluded = excludes(key.name());
                 why = whyUnfit(key);
                 var parts = isExcluded || why != null ? null : next.onKey(key);
+                long[] count = {0};
                 return part -> {
                     if (parts == null || why != null) return;
+                    if (++count[0] % LONG_PARTS == 0) {
+                        longKey = "; %,d elements of %s".formatted(count[0],
+                                Words.shown(key.name().array()));
+                    }
                     why = whyUnfit(part);
                     if (why == null) parts.accept(part);
                 };
@@ -69,6 +77,7 @@ final class KeyRules {
 
             @Override
             public void onKeyEnd(RdbKey key, @Nullable String whyUnfit) {
+                longKey = "";
                 var reason = why == null ? whyUnfit : why;
                 if (isExcluded) {
                     excludedKeys.increment();

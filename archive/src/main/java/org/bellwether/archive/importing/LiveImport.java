@@ -81,7 +81,8 @@ public final class LiveImport implements AutoCloseable {
         while (!isLoaded()) {
             long keys = run.copiedKeys.sum() - before;
             run.reporter.progress(
-                    progress.describe("copying", keys, (double) keys / Math.max(1, keysAtStart)));
+                    progress.describe("copying", keys, (double) keys / Math.max(1, keysAtStart))
+                            + run.rules.longKey);
             run.tasks.sleep(REPORT);
         }
         if (run.copiedKeys.sum() == 0) return;

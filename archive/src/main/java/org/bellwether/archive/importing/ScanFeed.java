@@ -190,6 +190,8 @@ final class ScanFeed implements ShardFeed {
         } else if (run.writer.committed(shard.name()) == null && isClusterEmpty()) {
             KeyPages.ofServer(keys.source(), keys::copy);
         } else {
+            if (!isLoaded)
+                run.reporter.say("the cluster has keys; only those that differ are copied");
             keys.compareAll(keys::copy);
         }
         copyFunctions(keys.source());

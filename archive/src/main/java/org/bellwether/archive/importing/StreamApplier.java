@@ -79,7 +79,8 @@ final class StreamApplier {
                 throw ImportException.unavailable("cannot copy " + shard,
                         Objects.requireNonNull(failed.getCause()));
         } catch (RdbFormatException damaged) {
-            throw ImportException.refused("the snapshot of " + shard + ", " + damaged.getMessage());
+            throw ImportException.refused("the snapshot of " + shard + ", " + damaged.getMessage()
+                    + "; with --scan, --exclude can leave out a key of any type");
         }
     }
 

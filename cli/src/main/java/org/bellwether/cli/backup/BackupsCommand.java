@@ -92,8 +92,16 @@ public final class BackupsCommand implements Runnable {
                     + " `bell backups schedule` starts backups again");
         }
         var error = NodeJson.text(state, "error");
-        if (!error.isEmpty())
-            throw new Failure(exitCode, "backups fail on " + error + "\nthe cluster keeps trying");
+        if (!error.isEmpty()) throw new FailingBackups(exitCode, error);
+    }
+
+    private static final class FailingBackups extends Failure {
+        final String error;
+
+        FailingBackups(int exitCode, String error) {
+            super(exitCode, "backups fail on " + error + "\nthe cluster keeps trying");
+            this.error = error;
+        }
     }
 
     /// Sends a request that leads to a backup, and waits for it.
@@ -176,7 +184,25 @@ public final class BackupsCommand implements Runnable {
             put.accept("keep", keep);
             put.accept("keep_daily", keepDaily);
             put.accept("keep_weekly", keepWeekly);
-            waiting.ask(Call.json("PUT", PATH, fields), BackupsCommand::printSchedule);
+            var before = NodeJson.object(waiting.nodes.client().ask(Call.get(PATH)));
+            try {
+                waiting.ask(Call.json("PUT", PATH, fields), BackupsCommand::printSchedule);
+            } catch (FailingBackups failed) {
+                if (Boolean.TRUE.equals(before.get("active")) && before.get("error") == null
+                        && before.get("schedule") instanceof Map<?, ?> earlier)
+                    throw goBack(earlier, failed.error);
+                throw failed;
+            }
+        }
+
+        /// A mistake in a new schedule must not stop backups that work.
+        private Failure goBack(Map<?, ?> earlier, String error) {
+            var fields = new HashMap<String, String>();
+            earlier.forEach((name, value) -> fields.put(name.toString(), String.valueOf(value)));
+            NodeJson.object(
+                    waiting.nodes.client().ask(Call.json("PUT", PATH, fields).asRepeatable()));
+            return new Failure(Exit.UNAVAILABLE,
+                    "backups fail on " + error + "\nthe earlier schedule is in effect again");
         }
     }
 

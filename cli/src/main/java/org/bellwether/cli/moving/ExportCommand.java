@@ -7,6 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import org.bellwether.archive.importing.ImportState;
+import org.bellwether.archive.resp.Endpoint;
 import org.bellwether.archive.resp.KeyCounter;
 import org.bellwether.archive.resp.RespInput;
 import org.bellwether.archive.resp.RespSocket;
@@ -45,16 +48,26 @@ public final class ExportCommand implements Runnable {
         if (Files.exists(file))
             throw new Failure(Exit.USAGE, file + " already exists; nothing was changed");
         var reasons = new ArrayList<String>();
-        for (var port : cluster.find()) {
+        var ports = cluster.find();
+        for (var port : ports) {
             try (var node = RespSocket.open(port)) {
                 node.call("REPLCONF", "rdb-format", format);
                 receive(node, SnapshotRequest.send(node));
+                warnIfImporting(ports);
                 return;
             } catch (IOException | UncheckedIOException | RdbFormatException failed) {
                 reasons.add(port + ": " + failed.getMessage());
             }
         }
         throw new Failure(Exit.UNAVAILABLE, "no export: " + String.join("; ", reasons));
+    }
+
+    private static void warnIfImporting(List<Endpoint> ports) {
+        ImportOutput.run(_ -> {
+            var state = ImportState.of(ports);
+            if (state != null && !state.source().isEmpty())
+                System.err.println("bell: an import is unfinished, so the file may lack keys");
+        });
     }
 
     /// The file is checked while it arrives, and gets its name when it is whole.

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "import", description = {
         "Copies a running Redis or Valkey into the cluster and follows it, or loads an RDB file.",
-        "Until the import ends, nothing expires in the cluster, and other writes are refused. Run it again to resume."},
+        "Until the import ends, nothing expires in the cluster, and other writes are refused. Run it again to resume; an unfinished first copy begins again."},
         subcommands = {ImportCommand.Finish.class, ImportCommand.Status.class,
                 ImportCommand.Cancel.class})
 public final class ImportCommand implements Runnable {
@@ -139,12 +139,16 @@ public final class ImportCommand implements Runnable {
                 }
                 output.say(
                         "move the clients to the cluster now: `bell connect` prints its addresses");
+                if (!state.excluded().isEmpty()) {
+                    output.say("the source has the only copy of the excluded keys, and REPLICAOF"
+                            + " there deletes them");
+                }
             });
         }
     }
 
     @Command(name = "status",
-            description = "Says whether an import is unfinished, and how far it is.")
+            description = "Says whether an import is unfinished, and whether its first copy is complete.")
     static final class Status implements Runnable {
         @Mixin
         private ClusterPorts cluster = new ClusterPorts();
@@ -160,6 +164,8 @@ public final class ImportCommand implements Runnable {
                 output.say(state.source().isEmpty()
                         ? "the cluster was restored with its expiry held"
                         : "the import of " + state.source() + " is unfinished");
+                if (state.positions().isEmpty() && !state.source().isEmpty())
+                    output.say("its first copy is not complete; `bell import` shows the progress");
                 state.positions().forEach((shard, at) -> output.say(
                         "shard " + shard + " is copied, and followed up to " + at.id() + " "
                                 + at.offset()));

@@ -182,6 +182,17 @@ class ScheduledBackupsTest {
     }
 
     @Test
+    void aScheduleThatFailsLeavesTheOneThatWorks() throws Exception {
+        var folder = Files.createDirectory(dir.resolve("backups")).toString();
+        Typed.run(Exit.OK, withNodes("backups schedule " + folder + " --every 6h"));
+        var said = Typed.run(Exit.UNAVAILABLE, withNodes("backups schedule " + folder + "-typo"));
+        assertTrue(said.contains("the earlier schedule is in effect again"), said);
+        var shown = Typed.run(Exit.OK, withNodes("backups now"));
+        assertTrue(shown.contains("last checked backup"), shown);
+        assertTrue(Typed.run(Exit.OK, withNodes("backups")).contains(folder + ", not encrypted"));
+    }
+
+    @Test
     void newLeadersNeitherSkipNorRepeatABackup() throws Exception {
         var folder = Files.createDirectory(dir.resolve("backups")).toString();
         var restores = new Restores(dir, folder);

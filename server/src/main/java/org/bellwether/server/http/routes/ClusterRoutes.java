@@ -129,6 +129,10 @@ public final class ClusterRoutes {
             warnings.add("the data has " + usage.bytes() + " bytes, and maxmemory is " + limit
                     + "; unless keys can be evicted, writes that store more are refused");
         }
+        if (store.settings().isImporting()) {
+            warnings.add("clients cannot write, and nothing expires, because of an import or a"
+                    + " restore with --hold-expiry; see `bell import status`");
+        }
         var ofBackups = ScheduleRoutes.warning(store);
         if (ofBackups != null) warnings.add(ofBackups);
         var ofCertificate = security.tls().warning();
