@@ -103,7 +103,13 @@ public record Txn(List<Compare> compares, List<Op> then, List<Op> otherwise) imp
     /// Deletes the keys in a range, collections too. The result counts them.
     ///
     /// @param givesBack whether the result has their items
-    public record Delete(KeyRange range, boolean givesBack) implements Op {}
+    /// @param limit     so many keys are deleted at most, the first ones
+    public record Delete(KeyRange range, boolean givesBack, int limit) implements Op {
+        /// Deletes all keys in a range. More than one write may have are a [Refusal.OverLimit].
+        public Delete(KeyRange range, boolean givesBack) {
+            this(range, givesBack, Integer.MAX_VALUE);
+        }
+    }
 
     /// Reads a range. The result is complete up to the read's limit.
     public record Get(RangeRead read) implements Op {}
@@ -203,7 +209,9 @@ public record Txn(List<Compare> compares, List<Op> then, List<Op> otherwise) imp
                 var refusal = new Command.Put(put.key, put.value, put.expiry).check(limits);
                 yield refusal != null ? refusal : put.traits.check();
             }
-            case Delete delete -> delete.range.check(limits);
+            case Delete delete -> delete.limit < 1
+                    ? new Refusal.Malformed("a delete of " + delete.limit + " keys")
+                    : delete.range.check(limits);
             case Get get -> get.read.check(limits);
             case Nested nested -> nested.txn.check(limits, depth + 1);
         };

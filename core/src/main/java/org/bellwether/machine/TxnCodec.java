@@ -47,8 +47,8 @@ final class TxnCodec {
                 CommandCodec.write(put.expiry(), into.u8(PUT).bytes(put.key()).bytes(put.value()));
                 ItemFields.write(into, put.traits()).bool(put.givesBack());
             }
-            case Txn.Delete(var keys, boolean givesBack) ->
-                ItemFields.write(into.u8(DELETE), keys).bool(givesBack);
+            case Txn.Delete(var keys, boolean givesBack, int limit) ->
+                ItemFields.write(into.u8(DELETE), keys).bool(givesBack).i32(limit);
             case Txn.Get(var read) -> write(read, into.u8(GET));
             case Txn.Nested(var txn) -> write(txn, into.u8(NESTED));
         }
@@ -82,7 +82,7 @@ final class TxnCodec {
         return switch (code) {
             case PUT -> new Txn.Put(from.bytes(), from.bytes(), CommandCodec.readExpiry(from),
                     ItemFields.readTraits(from), from.bool());
-            case DELETE -> new Txn.Delete(ItemFields.readRange(from), from.bool());
+            case DELETE -> new Txn.Delete(ItemFields.readRange(from), from.bool(), from.i32());
             case GET -> new Txn.Get(new RangeRead(ItemFields.readRange(from),
                     from.bool() ? from.revision() : null, from.i32(), oneOf(SHOWS, from),
                     from.bool(),

@@ -39,6 +39,7 @@ final class TxnExecution {
     private final EntryExecution execution;
     private final WriteHost host;
     private final Work work;
+    private final int keysMax;
     private long replyBytesLeft = Limits.TXN_ANSWER_BYTES_MAX;
     private boolean hasChanged;
     private boolean hasPut;
@@ -46,11 +47,14 @@ final class TxnExecution {
     /// The branch that a transaction takes, and those of the nested ones in it.
     private record Path(boolean succeeded, List<Txn.Op> operations, Deque<Path> nested) {}
 
-    TxnExecution(ChangedKeyspace keyspace, EntryExecution execution, WriteHost host, Work work) {
+    /// @param keysMax that one operation may delete
+    TxnExecution(ChangedKeyspace keyspace, EntryExecution execution, WriteHost host, Work work,
+            int keysMax) {
         this.keyspace = keyspace;
         this.execution = execution;
         this.host = host;
         this.work = work;
+        this.keysMax = keysMax;
     }
 
     /// Whether it has stored a value.
@@ -169,7 +173,8 @@ final class TxnExecution {
         replyBytesLeft -= bytes;
         if (replyBytesLeft >= 0) return;
         throw new RefusalException(new Refusal.OverLimit(Refusal.OverLimit.Subject.ANSWER,
-                Limits.TXN_ANSWER_BYTES_MAX - replyBytesLeft, Limits.TXN_ANSWER_BYTES_MAX, "bytes"));
+                Limits.TXN_ANSWER_BYTES_MAX - replyBytesLeft, Limits.TXN_ANSWER_BYTES_MAX,
+                "bytes"));
     }
 
     private Item givenBack(Bytes key, Versioned row) {
@@ -212,22 +217,33 @@ final class TxnExecution {
         }
     }
 
+    /// Counting is much quicker than deleting, and other writes wait for both.
+    private void requireFewKeys(KeyRange range) {
+        int[] count = {0};
+        if (visit(range, (_, _) -> ++count[0] <= keysMax)) return;
+        throw new RefusalException(new Refusal.OverLimit("delete", count[0], keysMax,
+                "keys or more"));
+    }
+
     private Result delete(Txn.Delete delete) {
         var before = new ArrayList<Item>(0);
         long count = 0;
         for (var range = delete.range();;) {
             var portion = new ArrayList<Bytes>();
+            long portionMax = Math.min(PORTION_KEYS, delete.limit() - count);
             boolean isLast = visit(range, (key, row) -> {
                 if (delete.givesBack()) before.add(givenBack(key, row));
                 portion.add(key);
-                return portion.size() < PORTION_KEYS;
+                return portion.size() < portionMax;
             });
+            if (!isLast && count == 0 && delete.limit() > keysMax) requireFewKeys(range);
             for (var key : portion) {
                 work.add(PART_STEPS);
                 hasChanged |= execution.keys().apply(new Mutation.Delete(new Location(0, key)));
             }
             count += portion.size();
-            if (isLast) return new Result.Range(before, List.of(), count, null);
+            if (isLast || count == delete.limit())
+                return new Result.Range(before, List.of(), count, null);
             range = new KeyRange(KeyRange.after(portion.getLast()), range.to());
         }
     }

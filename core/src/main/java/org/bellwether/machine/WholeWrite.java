@@ -118,7 +118,8 @@ final class WholeWrite implements Draft {
 
     private Outcome performTxn(Txn txn) {
         long length = entry.bytes();
-        var running = new TxnExecution(keyspace, execution, host, work);
+        var running = new TxnExecution(keyspace, execution, host, work,
+                limits.requests().batchCommandsMax());
         var outcome = running.perform(txn);
         if (entry.bytes() > length && keyspace.catalog().settings().isImporting())
             outcome = IMPORTING;

@@ -45,13 +45,13 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                 new PlantedBug("vote forgotten at restart", 1, "forgot its vote",
                         Wiring.REAL.withLogs(Wiring.PerNode.each(BuggyLog::forgetsVote))),
 
-                new PlantedBug("vote before sync", 16, "forgot its (term|vote)",
+                new PlantedBug("vote before sync", 24, "forgot its (term|vote)",
                         cores(BuggyCore::votesBeforeSync)),
 
                 new PlantedBug("vote request before sync", 1, "forgot its (term|vote)",
                         cores(BuggyCore::requestsVotesBeforeSync)),
 
-                new PlantedBug("stale read", 2,
+                new PlantedBug("stale read", 7,
                         "is not linearizable|went back in time|was to stay for|is there, although|is gone, but|acknowledged before were",
                         cores(BuggyCore::readsWithoutRound)),
 
@@ -72,7 +72,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "reports wrong tables, but they are correct",
                         Wiring.REAL.withChecksumQuorums(BiasedQuorum::new)),
 
-                new PlantedBug("lease starts when the replies arrive", 8,
+                new PlantedBug("lease starts when the replies arrive", 35,
                         "served by lease after|is not linearizable",
                         Wiring.REAL.withLeases(LateLease::new)),
 
@@ -80,18 +80,18 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "served by lease after|is not linearizable",
                         cores(BuggyCore::keepsLeaseInTransfer)),
 
-                new PlantedBug("lease promise forgotten", 56,
+                new PlantedBug("lease promise forgotten", 266,
                         "served by lease after|is not linearizable",
                         cores(BuggyCore::forgetsLeasePromise)),
 
-                new PlantedBug("lost acknowledged entries are ignored", 2, "no progress",
+                new PlantedBug("lost acknowledged entries are ignored", 190, "no progress",
                         cores(BuggyCore::ignoresLostEntries)),
 
                 new PlantedBug("replies to repeated requests are ignored", 13,
                         "no progress.*(a linearizable read on every node is answered|have equal tables)",
                         cores(BuggyCore::ignoresRepliesToRepeatedRequests)),
 
-                new PlantedBug("heartbeat commits entries that do not match", 5,
+                new PlantedBug("heartbeat commits entries that do not match", 14,
                         "for committed|was committed before|elsewhere it was",
                         cores(BuggyCore::commitsUnmatchedEntries)),
 
@@ -115,7 +115,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 .withStorages(Wiring.PerNode.each(StaleDurabilityStorage::new))
                                 .withScenario(Scenario.Kind.REPAIR_FROM_BEHIND)),
 
-                new PlantedBug("former leader forwards writes too late", 13,
+                new PlantedBug("former leader forwards writes too late", 18,
                         "took effect in another order",
                         Wiring.REAL.withOrders(MovingWrites::new)),
 
@@ -140,7 +140,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return 0;
                             }
                         })),
-                new PlantedBug("first outcome forgotten", 2, "is not linearizable|has a gap",
+                new PlantedBug("first outcome forgotten", 47, "is not linearizable|has a gap",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(MisreadingStorage::ofOutcomes))
                                 .withBlindInvariants()),
                 new PlantedBug("page of the history skipped", 2,
@@ -150,7 +150,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                 new PlantedBug("half of a large write after a crash", 1,
                         "elsewhere it was|reports wrong tables",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))),
-                new PlantedBug("half of a large write after a snapshot", 8,
+                new PlantedBug("half of a large write after a snapshot", 11,
                         "elsewhere it was|reports wrong tables",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(FoldingStorage::new))
                                 .withScenario(Scenario.Kind.SNAPSHOT_OVERTAKEN)),

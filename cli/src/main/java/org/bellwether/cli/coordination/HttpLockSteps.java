@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// The requests for a lock, over HTTP.
 ///
 /// @param renewer leaves a node that hangs soon enough to keep the lease
-record HttpLockSteps(RoamingClient client, RoamingClient renewer, String key, String value) implements LockSteps {
+record HttpLockSteps(RoamingClient client, RoamingClient renewer, String key,
+        String value) implements LockSteps {
     private static final String LEASES = "/v1/leases";
 
     private static String pathOf(long lease) {

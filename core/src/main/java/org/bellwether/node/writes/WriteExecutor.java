@@ -51,7 +51,7 @@ final class WriteExecutor {
     private static final Outcome LEASE_LASTS = new Outcome.Refused(
             new Refusal.Conflict("the time of the lease is not over"));
     private static final Outcome LATE = new Outcome.Overloaded(Busy.FULL,
-            "the leader did not finish the write in time; it has changed nothing");
+            "the leader did not finish the write in time");
 
     private final Parts parts;
     private final Machine machine;

@@ -520,6 +520,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         if (Math.min(silence, sinceWritable) > idleMax.toNanos() && !waitsForNode
                 && !bodyAwaitsLogin) {
             var _ = context().close();
+        } else if (responses.heldBytes() > 0 && !channel().isWritable()
+                && sinceWritable > timeouts.linger().toNanos()
+                && server.port().memory().isScarce()) {
+            // Other streams wait for this memory.
+            evict(recount());
         } else if (!draining && !continuePending && decoder.isReceivingRequest()
                 && channel().config().isAutoRead()
                 && timeouts.isLate(head != null, nowNanos - decoder.requestStartNanos(), silence)) {

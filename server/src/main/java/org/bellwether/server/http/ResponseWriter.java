@@ -27,7 +27,7 @@ final class ResponseWriter {
 
     /// @param onLastSent  called when the last response has left, unless it is a stream
     /// @param onStreamEnd called after the last piece of a stream was written
-    /// @param onBackedUp  called if the client does not take a piece of a stream at once
+    /// @param onBackedUp  called if a piece of a stream is not sent at once
     ResponseWriter(HttpServer server, GenericFutureListener<Future<? super Void>> onLastSent,
             Runnable onStreamEnd, Runnable onBackedUp) {
         this.onBackedUp = onBackedUp;

@@ -23,7 +23,7 @@ final class StreamedBody {
     private boolean isClosed;
 
     /// @param onEnd called after the last piece was written
-    /// @param onBackedUp called if the client does not take a piece at once
+    /// @param onBackedUp called if a piece is not sent at once
     StreamedBody(ChannelHandlerContext context, Stream stream, Runnable onEnd,
             Runnable onBackedUp) {
         this.onBackedUp = onBackedUp;
@@ -60,7 +60,7 @@ final class StreamedBody {
             piece = written + length < bytes.length ? bytes : null;
             written = piece == null ? 0 : written + length;
             var _ = context.writeAndFlush(new DefaultHttpContent(slice), context.voidPromise());
-            if (!context.channel().isWritable()) onBackedUp.run();
+            if (piece != null || !context.channel().isWritable()) onBackedUp.run();
             // Runs later, because a stream that answers at once would recurse with every piece.
             context.executor().execute(this::sendNext);
         }

@@ -10,6 +10,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -132,6 +134,30 @@ class CoordinationHttpTest {
         assertEquals("1", server.get("/v1/kv/a").body());
         assertTrue(post("/v1/txn", "{'then':[{'put':{'key':'a','value':'','tll':'1s'}}]}").body()
                 .contains("then[0], put: unexpected field 'tll'"));
+    }
+
+    @Test
+    void aDeleteWithALimitTakesTheFirstKeys() throws Exception {
+        putAll("a/1", "a/2", "a/3");
+        assertEquals("{\"revision\":4,\"deleted\":2}",
+                server.delete("/v1/kv?prefix=a/&limit=2").body());
+        assertEquals(List.of("a/3"), keysIn(server.get("/v1/kv?prefix=a/&keys_only")));
+    }
+
+    /// Together, the copies are larger than the memory for clients.
+    @Test
+    void manyWatchersGetALargeValue() throws Exception {
+        var watches = new ArrayList<Iterator<String>>();
+        for (int i = 0; i < 100; i++) {
+            watches.add(watch("key=big"));
+            assertEquals("ready 0", next(watches.getLast()));
+        }
+        server.put("/v1/kv/big", "x".repeat(1_000_000));
+        try (var readers = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var event : watches.stream().map(each -> readers.submit(() -> next(each)))
+                    .toList())
+                assertEquals("put 1 big", event.get());
+        }
     }
 
     @Test

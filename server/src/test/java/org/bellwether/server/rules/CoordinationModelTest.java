@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -168,6 +169,22 @@ class CoordinationModelTest {
     }
 
     @Test
+    void aDeleteOfTooManyKeysIsRefused_andWorksInParts() {
+        int keys = LIMITS.requests().batchCommandsMax() + 1;
+        for (int i = 0; i < keys; i += 1_000) {
+            write(Txn.of(IntStream.range(i, Math.min(keys, i + 1_000))
+                    .mapToObj(n -> new Txn.Put(Bytes.utf8("k" + n), Bytes.EMPTY))
+                    .toArray(Txn.Op[]::new))).orThrow();
+        }
+        var refused = write(Txn.of(new Txn.Delete(KeyRange.ALL, false)));
+        assertEquals(new Outcome.Refused(
+                new Refusal.OverLimit("delete", keys, keys - 1, "keys or more")), refused);
+        var part = (Result.Branch) write(Txn.of(new Txn.Delete(KeyRange.ALL, false, 2_500)))
+                .orThrow().result();
+        assertEquals(2_500, ((Result.Range) part.results().getFirst()).count());
+    }
+
+    @Test
     void aResultIsLimited_andThatOfReadsIsNotRemembered() {
         var key = Bytes.utf8("k");
         write(new Command.Put(key, Bytes.wrap(new byte[1 << 20]))).orThrow();
@@ -295,6 +312,7 @@ class CoordinationModelTest {
         var extent = replica.catalog().history();
         for (long number = extent.firstPage(); number < extent.nextPage(); number++) {
             var page = replica.historyPage(number);
+            if (page.last().revision().compareTo(extent.goneThrough()) <= 0) continue;
             for (var event : page.events()) {
                 var before = event.before();
                 var after = event.after();

@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
 import org.bellwether.api.Backup;
@@ -17,6 +18,8 @@ import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
 import org.bellwether.api.Comparison;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.Item;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
@@ -24,11 +27,13 @@ import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.NodeView;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Token;
+import org.bellwether.api.Traits;
 import org.bellwether.api.Versioned;
 import org.jspecify.annotations.Nullable;
 
@@ -61,8 +66,15 @@ public final class SampleStore implements KeyValueStore {
     public void read(Read read, Consistency consistency, Duration timeout,
             Consumer<? super Outcome> reply) {
         var value = read.keys().isEmpty() ? Bytes.EMPTY : read.keys().getFirst();
-        reply.accept(new Outcome.Applied(new Result.Found(new Versioned(value, ONE, ONE, 1, 1)),
-                ONE));
+        var item = itemOf(value);
+        reply.accept(new Outcome.Applied(read instanceof Read.Fetch
+                ? new Result.Range(List.of(item), List.of(), 1, null)
+                : new Result.Found(item.value()), ONE));
+    }
+
+    private static Item itemOf(Bytes key) {
+        return new Item(key, new Versioned(key, ONE, ONE, 1, 1), new Traits(1, "a/b", "gzip"),
+                Item.STRING, key.length());
     }
 
     @Override
@@ -80,11 +92,16 @@ public final class SampleStore implements KeyValueStore {
 
             @Override
             public void read(Bytes from, Duration timeout, Reader reader) {
-                for (byte first : new byte[]{'a', (byte) 0xff}) {
-                    var key = Bytes.wrap(new byte[]{first});
-                    if (!reader.accept(key, new Versioned(key, ONE, ONE, 1, 1))) break;
-                }
-                reader.done(Bytes.utf8("b"));
+                reader.failed("HTTP reads ranges");
+            }
+
+            @Override
+            public <T> void read(RangeRead read, Duration timeout,
+                    Function<Result.Range, ? extends T> render, Consumer<? super T> done,
+                    Consumer<? super Outcome> failed) {
+                var items = List.of(itemOf(Bytes.utf8("a")), itemOf(Bytes.wrap(new byte[]{-1})));
+                done.accept(render.apply(
+                        new Result.Range(items, List.of(), 2, KeyRange.of(Bytes.utf8("b")))));
             }
 
             @Override

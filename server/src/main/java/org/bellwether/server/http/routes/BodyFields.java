@@ -54,7 +54,7 @@ final class BodyFields {
     private <T> @Nullable T take(String name, Class<T> type, String typeName) {
         var value = remaining.remove(name);
         if (value == null || type.isInstance(value)) return type.cast(value);
-        throw error("'" + name + "' is " + typeName);
+        throw error("'" + name + "' must be " + typeName);
     }
 
     @Nullable
@@ -72,7 +72,7 @@ final class BodyFields {
         try {
             return Bytes.wrap(Base64.getDecoder().decode(encoded));
         } catch (IllegalArgumentException malformed) {
-            throw error("'" + name + "_b64' is base64");
+            throw error("'" + name + "_b64' must be base64");
         }
     }
 

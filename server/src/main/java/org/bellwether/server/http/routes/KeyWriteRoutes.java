@@ -104,6 +104,9 @@ public final class KeyWriteRoutes {
         var parameters = new Parameters(exchange);
         var range = parameters.range();
         boolean givesBack = parameters.flag("prev");
+        var limit = range == null ? null : parameters.optional("limit");
+        if (limit != null && !limit.matches("[0-9]{1,18}"))
+            throw BadRequest.of("limit is a number of keys, got '" + Bytes.utf8(limit) + "'");
         var options = Options.ofWrite(exchange, parameters, store.limits());
         var condition = Preconditions.ofWrite(exchange.headers());
         if (range == null) {
@@ -117,7 +120,9 @@ public final class KeyWriteRoutes {
         if (options.key() != null || !condition.equals(Condition.ALWAYS)
                 || !exchange.target().path().equals(KeyValueRoutes.PATH_WITHOUT_KEY))
             throw BadRequest.of("a range is deleted at /v1/kv, without a key or a condition");
-        write(exchange, Txn.of(TxnJson.deletion(range, givesBack)), condition, options);
+        write(exchange, Txn
+                .of(TxnJson.deletion(range, givesBack, limit == null ? null : Long.valueOf(limit))),
+                condition, options);
     }
 
     private void edit(Exchange exchange) {

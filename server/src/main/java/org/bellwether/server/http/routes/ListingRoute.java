@@ -53,7 +53,7 @@ public final class ListingRoute {
         var prefix = parameters.bytes("prefix");
         var range = Parameters.rangeOf(prefix, parameters.bytes("start"), parameters.bytes("end"));
         var limitText = parameters.optional("limit");
-        var shows = keysOnly(parameters.optional("keys_only")) ? Shows.KEYS : Shows.VALUES;
+        var shows = parameters.flag("keys_only") ? Shows.KEYS : Shows.VALUES;
         var separator = parameters.bytes("separator");
         var read = new RangeRead(range == null ? KeyRange.ALL : range, parameters.revision("at"),
                 limit(limitText), parameters.flag("count_only") ? Shows.COUNT : shows,
@@ -87,16 +87,6 @@ public final class ListingRoute {
         }
         throw BadRequest.of("limit is a number from 1 to " + Limits.LISTING_KEYS_MAX + ", got '"
                 + Bytes.utf8(text) + "'");
-    }
-
-    private static boolean keysOnly(@Nullable String text) {
-        return switch (text) {
-            case null -> false;
-            case "false" -> false;
-            case "true" -> true;
-            default -> throw BadRequest.of("keys_only is true or false, got '" + Bytes.utf8(text)
-                    + "'");
-        };
     }
 
     private void start(Exchange exchange, RangeRead read, boolean hasLimit, Options options) {

@@ -21,6 +21,7 @@ import org.bellwether.server.http.exchange.JsonObject;
 import org.bellwether.server.http.exchange.LeaseIds;
 import org.bellwether.server.http.exchange.Options;
 import org.bellwether.server.http.exchange.Parameters;
+import org.jspecify.annotations.Nullable;
 
 /// The JSON of a transaction, and of its result.
 final class TxnJson {
@@ -104,7 +105,8 @@ final class TxnJson {
         if (put != null) return fields.end(put(put));
         var delete = fields.object("delete");
         if (delete != null)
-            return fields.end(delete.end(deletion(range(delete), delete.flag("prev"))));
+            return fields.end(delete
+                    .end(deletion(range(delete), delete.flag("prev"), delete.number("limit"))));
         var get = fields.object("get");
         if (get != null) return fields.end(get(get));
         var nested = fields.object("txn");
@@ -113,11 +115,12 @@ final class TxnJson {
     }
 
     /// An empty variable in a script must not delete all keys.
-    static Txn.Delete deletion(KeyRange range, boolean givesBack) {
+    static Txn.Delete deletion(KeyRange range, boolean givesBack, @Nullable Long limit) {
         if (range.equals(KeyRange.ALL))
             throw BadRequest
-                    .of("the range is empty; to delete all keys, give a start of one zero byte");
-        return new Txn.Delete(range, givesBack);
+                    .of("the range has no bounds; to delete all keys, give a start of one zero byte");
+        return new Txn.Delete(range, givesBack,
+                limit == null ? Integer.MAX_VALUE : Math.clamp(limit, 0, Integer.MAX_VALUE));
     }
 
     private static Txn.Op put(BodyFields fields) {
@@ -136,10 +139,12 @@ final class TxnJson {
     private static Txn.Op get(BodyFields fields) {
         var at = fields.number("at");
         var limit = fields.number("limit");
+        if (limit != null && limit > Limits.LISTING_KEYS_MAX)
+            throw fields.error("'limit' is at most " + Limits.LISTING_KEYS_MAX);
         var shows = fields.flag("keys_only") ? RangeRead.Shows.KEYS : RangeRead.Shows.VALUES;
         return fields.end(new Txn.Get(new RangeRead(range(fields),
                 at == null ? null : new Revision(at),
-                (int) Math.min(limit == null ? Long.MAX_VALUE : limit, Limits.LISTING_KEYS_MAX),
+                limit == null ? Limits.LISTING_KEYS_MAX : limit.intValue(),
                 fields.flag("count_only") ? RangeRead.Shows.COUNT : shows, fields.flag("reverse"),
                 null)));
     }

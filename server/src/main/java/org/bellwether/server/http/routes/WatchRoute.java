@@ -145,7 +145,7 @@ public final class WatchRoute {
 
     private void open(Exchange exchange, Request request, HistoryPosition after,
             boolean withState) {
-        var stream = new WatchStream(exchange.store(), loop, request.format,
+        var stream = new WatchStream(exchange, loop, request.format,
                 changes -> textOf(changes, request.format));
         stream.begin(request.range, after, withState);
         exchange.answer(new Reply(HttpResponseStatus.OK, request.format.contentType(), stream)

@@ -16,6 +16,9 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
+import org.bellwether.api.WatchEvent;
+import org.bellwether.server.connections.ClientMemory;
+import org.bellwether.server.http.exchange.Exchange;
 import org.bellwether.server.http.exchange.JsonObject;
 import org.bellwether.server.http.exchange.Reply;
 import org.bellwether.server.security.UserStore;
@@ -29,8 +32,11 @@ final class WatchStream implements Reply.Stream {
     private static final Duration STATE_TIMEOUT = Duration.ofSeconds(60);
     private static final long RETRY_MILLIS = 100;
     private static final int STATE_KEYS = 256;
+    /// Watchers take turns with more than this while the memory for clients is scarce.
+    private static final int LARGE_BYTES = 32 * 1024;
 
     private final UserStore store;
+    private final ClientMemory memory;
     private final EventLoop loop;
     private final WatchFormat format;
     private final Function<Result.Changes, byte[]> texts;
@@ -44,9 +50,10 @@ final class WatchStream implements Reply.Stream {
     private long sentNanos;
     private boolean isOver;
 
-    WatchStream(UserStore store, EventLoop loop, WatchFormat format,
+    WatchStream(Exchange exchange, EventLoop loop, WatchFormat format,
             Function<Result.Changes, byte[]> texts) {
-        this.store = store;
+        this.store = exchange.store();
+        this.memory = exchange.memoryCheck().memory();
         this.loop = loop;
         this.format = format;
         this.texts = texts;
@@ -93,15 +100,16 @@ final class WatchStream implements Reply.Stream {
 
     private void onOutcome(Outcome outcome) {
         switch (outcome) {
+            case Outcome.Applied(var result, var _) when bytesOf(result) > LARGE_BYTES
+                    && memory.isScarce() ->
+                readLater();
             case Outcome.Applied(Result.Changes changes, var _) -> onChanges(changes);
             case Outcome.Applied(Result.Range page, var _) -> {
                 unsent = page.rest();
                 if (unsent == null) notice = format.notice("ready", after);
                 send(format.state(page.items()));
             }
-            case Outcome.Overloaded busy when busy.cause() == Outcome.Busy.FULL -> {
-                var _ = loop.schedule(this::read, RETRY_MILLIS, TimeUnit.MILLISECONDS);
-            }
+            case Outcome.Overloaded busy when busy.cause() == Outcome.Busy.FULL -> readLater();
             case Outcome.Refused(Refusal.Compacted(var oldest)) ->
                 end("resync", json -> json.with("compact_revision", oldest.number()));
             case Outcome.Refused _ -> end("refused", json -> json.with("detail",
@@ -109,6 +117,16 @@ final class WatchStream implements Reply.Stream {
             default -> end("unavailable", json -> json.with("detail",
                     new OutcomeException(outcome).getMessage()));
         }
+    }
+
+    private static long bytesOf(Result result) {
+        return result instanceof Result.Changes changes
+                ? changes.events().stream().mapToLong(WatchEvent::size).sum()
+                : result.valueBytes();
+    }
+
+    private void readLater() {
+        var _ = loop.schedule(this::read, RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void onChanges(Result.Changes changes) {
