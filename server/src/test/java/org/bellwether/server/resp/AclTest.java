@@ -296,9 +296,10 @@ class AclTest extends FakeNodeFixture {
             requests.addAll(CommandRightsTest
                     .split(Objects.requireNonNull(CommandRightsTest.REQUESTS.get(needed))));
         }
-        // Redis 7.0 lacks the first six. `GETEX` without an option only reads here, and `WATCH` needs no category.
+        // Redis 7.0 lacks the first seven. `GETEX` without an option only reads here, and `WATCH` needs no category.
         requests.removeIf(each -> each
-                .matches("delex.*|delifeq.*|.*ifeq.*|msetex.*|digest.*|increx.*|getex k|watch.*"));
+                .matches(
+                        "delex.*|delifeq.*|.*ifeq.*|msetex.*|digest.*|increx.*|object revision.*|getex k|watch.*"));
         return requests;
     }
 

@@ -41,7 +41,7 @@ class RealRedisTest {
             "client|reads", "client|setinfo", "delex", "delifeq", "waitaof", "hexpire",
             "hexpireat", "hexpiretime", "hgetdel", "hgetex", "hpersist", "hpexpire", "hpexpireat",
             "hpexpiretime", "hpttl", "hsetex", "httl", "cluster|myshardid", "digest", "increx",
-            "msetex",
+            "msetex", "object|revision",
             "xackdel", "xcfgset", "xdelex", "xidmprecord", "xnack", "xrestore");
     private static final String OF_OTHER_PROGRAMS = "(sentinel|import)(\\|.*)?";
     /// Scripts can call them since Redis 7.2.

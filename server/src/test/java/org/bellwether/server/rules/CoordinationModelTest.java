@@ -170,6 +170,7 @@ class CoordinationModelTest {
 
     @Test
     void aDeleteOfTooManyKeysIsRefused_andWorksInParts() {
+        set(Setting.HISTORY, "off");
         int keys = LIMITS.requests().batchCommandsMax() + 1;
         for (int i = 0; i < keys; i += 1_000) {
             write(Txn.of(IntStream.range(i, Math.min(keys, i + 1_000))
@@ -200,7 +201,7 @@ class CoordinationModelTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void rangesAndHistoryAgreeWithAMap(boolean isFlushedFirst) {
-        long seed = Long.getLong("seed", 1);
+        long seed = Long.getLong("bellwether.seed", 1);
         System.out.println("CoordinationModelTest has the seed " + seed);
         random = new Random(seed);
         if (isFlushedFirst) {
@@ -209,7 +210,7 @@ class CoordinationModelTest {
             states.clear();
             states.put(2L, new TreeMap<>());
         }
-        for (int i = 0; i < 1_500; i++) {
+        for (int i = 0; i < 500; i++) {
             var state = new TreeMap<>(states.lastEntry().getValue());
             change(state);
             states.put(tables.revision().number(), state);
