@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.KeyEvent;
@@ -33,7 +32,7 @@ final class StagedKeys {
     private static final int KEY_STEPS = 40;
     /// A slot with its entry in the map, its key, its row and its tree.
     private static final int KEY_OBJECTS = 10;
-    private static final Set<String> REPLACING_EVENTS = Set.of("set", "restore", "copy_to");
+    private static final List<String> REPLACING_EVENTS = List.of("set", "restore", "copy_to");
 
     final Keyspace keyspace;
     final StagedBlocks blocks;

@@ -25,7 +25,7 @@ final class RequestForms {
             del unlink: { <target> }
             exists touch watch mget: { <any> }
             type persist expiretime pexpiretime pttl ttl dump memory|usage: <any>
-            object|encoding object|freq object|idletime object|refcount: <any>
+            object|encoding object|freq object|idletime object|refcount object|revision: <any>
             expire expireat pexpire pexpireat: <any> <count>
             restore: <target> 0 <value> [ REPLACE ]
             sort sort_ro: <list>/<set>/<zset> [ BY nosort/page:*/hash:wide->* ] [ LIMIT 0 <count> ] ALPHA
