@@ -24,6 +24,7 @@
     <module>storage-rocksdb</module>
     <module>archive</module>
     <module>server</module>
+    <module>etcd</module>
     <module>embedded</module>
     <module>simulation</module>
     <module>cli</module>
@@ -78,6 +79,7 @@
     <prometheus.version>1.10.0</prometheus.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <aws.sdk.version>2.59.7</aws.sdk.version>
+    <protobuf.version>4.36.2</protobuf.version>
     <uuid.generator.version>5.2.0</uuid.generator.version>
   </properties>
 
@@ -178,6 +180,27 @@
         <version>${rocksdb.version}</version>
         <classifier>linux64</classifier>
       </dependency>
+      <!-- The messages of etcd's clients, and their JSON form. -->
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java-util</artifactId>
+        <version>${protobuf.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.code.findbugs</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
       <!-- Makes certificates, which Java cannot do without calling keytool. -->
       <dependency>
         <groupId>org.bouncycastle</groupId>
@@ -230,6 +253,11 @@
       <dependency>
         <groupId>org.bellwether</groupId>
         <artifactId>bellwether-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-etcd</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -507,6 +535,7 @@
                   <crashed.seeds>30</crashed.seeds>
                   <crashed.from>${maven.build.timestamp}</crashed.from>
                   <bellwether.differential.sequences>6000</bellwether.differential.sequences>
+                <bellwether.etcd.conversations>3000</bellwether.etcd.conversations>
                   <bellwether.differential.seed>${maven.build.timestamp}</bellwether.differential.seed>
                   <bellwether.fuzz.inputs>100000</bellwether.fuzz.inputs>
                   <bellwether.fuzz.seed>${maven.build.timestamp}</bellwether.fuzz.seed>

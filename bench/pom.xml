@@ -27,6 +27,10 @@
       <groupId>org.bellwether</groupId>
       <artifactId>bellwether-server</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-etcd</artifactId>
+    </dependency>
     <!-- Warm-up, forks and statistics of benchmarks of single parts. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>

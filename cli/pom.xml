@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-etcd</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
       <artifactId>bellwether-simulation</artifactId>
     </dependency>
     <dependency>

@@ -21,6 +21,7 @@ spec:
     - {name: http, port: 7401}
     - {name: peer, port: 7501}
     - {name: redis, port: 6401}
+    - {name: etcd, port: 2379}
 ---
 apiVersion: v1
 kind: Service
@@ -33,6 +34,7 @@ spec:
   ports:
     - {name: http, port: 7401}
     - {name: redis, port: 6401}
+    - {name: etcd, port: 2379}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -92,6 +94,7 @@ spec:
             - {name: BELLWETHER_LISTEN, value: "0.0.0.0"}
             - {name: BELLWETHER_ADVERTISE_HTTP, value: "$(POD_NAME).bellwether-nodes:7401"}
             - {name: BELLWETHER_ADVERTISE_PEER, value: "$(POD_NAME).bellwether-nodes:7501"}
+            - {name: BELLWETHER_ETCD, value: "2379"}
             - {name: BELLWETHER_CA_KEY_FILE, value: /secrets/ca.key}
             # The service for clients; the name goes into the certificates too.
             - {name: BELLWETHER_HTTP_HOSTS, value: bellwether}
@@ -99,6 +102,7 @@ spec:
             - {name: http, containerPort: 7401}
             - {name: peer, containerPort: 7501}
             - {name: redis, containerPort: 6401}
+            - {name: etcd, containerPort: 2379}
           resources:
             requests: {cpu: "1", memory: 2Gi}
             limits: {memory: 2Gi}

@@ -51,6 +51,13 @@
       <version>8.15.0</version>
       <scope>test</scope>
     </dependency>
+    <!-- etcd's client for Java. -->
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <version>0.8.6</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

@@ -188,6 +188,11 @@ public interface KeyValueStore {
         return Settings.DEFAULT;
     }
 
+    /// Returns whether the changes of all these keys are kept, as far as this node has applied the log.
+    default HistoryState historyOf(KeyRange range) {
+        return HistoryState.FORBIDDEN;
+    }
+
     /// Returns figures about the keys; null if this store has none.
     default @Nullable KeyStatistics statistics() {
         return null;

@@ -24,7 +24,7 @@ public sealed interface LeaseEdit extends Command {
     /// Creates a lease.
     ///
     /// @param id    [Traits#NO_LEASE] lets the cluster choose. One that exists is a [Refusal.Conflict]
-    /// @param owner the user who may use it, beside [#ANY_USER]
+    /// @param owner the user who may use it, beside [#ANY_USER]; with that owner, all users may
     record Grant(long id, long ttlMillis, String owner) implements LeaseEdit {
         /// Creates a lease with a new ID.
         public Grant(Duration ttl) {
@@ -45,6 +45,15 @@ public sealed interface LeaseEdit extends Command {
 
     /// Asks the leader for the time that is left, and for the keys.
     record Describe(long id, String user) implements LeaseEdit {}
+
+    /// Lists the leases that the user may use. The response is a [Result.Batch] of them, without their keys
+    /// and the time that is left.
+    record Enumerate(String user) implements LeaseEdit {
+        @Override
+        public long id() {
+            return Traits.NO_LEASE;
+        }
+    }
 
     /// Ends a lease now, and deletes its keys.
     record Revoke(long id, String user) implements LeaseEdit {}

@@ -100,6 +100,12 @@ public record Txn(List<Compare> compares, List<Op> then, List<Op> otherwise) imp
         }
     }
 
+    /// Like its put, for a string that exists. Any other key is a [Refusal.ConditionFailed].
+    ///
+    /// @param keepsValue whether the key keeps its value instead of getting that of the put
+    /// @param keepsLease the same for its traits
+    public record Update(Put put, boolean keepsValue, boolean keepsLease) implements Op {}
+
     /// Deletes the keys in a range, collections too. The result counts them.
     ///
     /// @param givesBack whether the result has their items
@@ -134,6 +140,7 @@ public record Txn(List<Compare> compares, List<Op> then, List<Op> otherwise) imp
     public static KeyRange keysOf(Op op) {
         return switch (op) {
             case Put put -> KeyRange.of(put.key);
+            case Update update -> keysOf(update.put);
             case Delete delete -> delete.range;
             case Get get -> get.read.range();
             case Nested _ -> KeyRange.ALL;
@@ -155,7 +162,7 @@ public record Txn(List<Compare> compares, List<Op> then, List<Op> otherwise) imp
     public long bytes() {
         long[] bytes = {0};
         forEach(compare -> bytes[0] += compare.range.bytes() + compare.value.length(),
-                op -> bytes[0] += op instanceof Put put
+                op -> bytes[0] += (op instanceof Update update ? update.put : op) instanceof Put put
                         ? (long) put.key.length() + put.value.length()
                         : keysOf(op).bytes());
         return bytes[0];
@@ -175,7 +182,7 @@ public record Txn(List<Compare> compares, List<Op> then, List<Op> otherwise) imp
 
     @Override
     public boolean onlyRemoves() {
-        return !has(op -> op instanceof Put);
+        return !has(op -> op instanceof Put || op instanceof Update);
     }
 
     private boolean has(Predicate<Op> test) {
@@ -209,6 +216,7 @@ public record Txn(List<Compare> compares, List<Op> then, List<Op> otherwise) imp
                 var refusal = new Command.Put(put.key, put.value, put.expiry).check(limits);
                 yield refusal != null ? refusal : put.traits.check();
             }
+            case Update update -> check(update.put, limits, depth);
             case Delete delete -> delete.limit < 1
                     ? new Refusal.Malformed("a delete of " + delete.limit + " keys")
                     : delete.range.check(limits);

@@ -35,12 +35,12 @@ public final class ItemFields {
         return in.bool() ? new Traits(in.i64(), in.text(), in.text()) : Traits.NONE;
     }
 
-    static FieldWriter write(FieldWriter out, Versioned value) {
+    public static FieldWriter write(FieldWriter out, Versioned value) {
         return out.i64(value.created().number()).i64(value.modified().number())
                 .i64(value.version()).i64(value.expires()).bytes(value.value());
     }
 
-    static Versioned readVersioned(FieldReader in) {
+    public static Versioned readVersioned(FieldReader in) {
         var created = in.revision();
         var modified = in.revision();
         long version = in.i64();

@@ -4,6 +4,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import org.bellwether.api.Address;
+import org.bellwether.api.Adopt;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -81,6 +82,7 @@ public final class CommandCodec {
     private static final int EDIT_LEASE = 65;
     private static final int ONCE = 66;
     private static final int KEEP_HISTORY = 67;
+    private static final int ADOPT = 68;
 
     private static final int ALWAYS = 0;
     private static final int ABSENT = 1;
@@ -174,6 +176,7 @@ public final class CommandCodec {
                 for (var step : steps)
                     writePlain(step, into);
             }
+            case Adopt adopt -> TxnCodec.write(adopt, into.u8(ADOPT));
             case Txn txn -> TxnCodec.write(txn, into.u8(TXN));
             case LeaseEdit edit -> TxnCodec.write(edit, into.u8(EDIT_LEASE));
             case Once(var id, var inner) -> write(inner, into.u8(ONCE).bytes(id));
@@ -320,6 +323,7 @@ public final class CommandCodec {
         return switch (code) {
             case TXN -> TxnCodec.readTxn(from);
             case EDIT_LEASE -> TxnCodec.readLeaseEdit(from);
+            case ADOPT -> TxnCodec.readAdopt(from);
             case KEEP_HISTORY -> new KeepHistory(ItemFields.readRange(from));
             case TRANSACTION -> new Command.Transaction(
                     from.list(12, "watched keys", () -> new Watch(from.bytes(), from.revision())),

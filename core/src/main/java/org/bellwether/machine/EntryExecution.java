@@ -2,6 +2,7 @@ package org.bellwether.machine;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.bellwether.api.Adopt;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -149,7 +150,7 @@ final class EntryExecution {
             }
             case NoteEdit edit -> edit(edit);
             case KeepHistory(var range) -> keepHistory(range);
-            case Command.Change _, Command.Program _, Txn _, LeaseEdit _, Once _ ->
+            case Command.Change _, Command.Program _, Txn _, LeaseEdit _, Once _, Adopt _ ->
                 throw new IllegalArgumentException("not a command for the tables: " + command);
         };
     }

@@ -11,18 +11,24 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Traits;
+import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.Items;
+import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.machine.mutation.KeyMutator;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.tree.Work;
+import org.jspecify.annotations.Nullable;
 
 /// Executes a [LeaseEdit] on the leader. The time is no matter of the tables: the node counts it.
 record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
     /// Deleting a key, with the rows that attach it.
     private static final int KEY_STEPS = 100;
+    /// Reading the two rows of a lease.
+    private static final int LEASE_STEPS = 20;
 
     Outcome perform(LeaseEdit edit) {
         var lease = LeaseRow.find(keyspace, edit.id());
@@ -35,6 +41,7 @@ record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
                 lease != null && lease.isUsableBy(user) ? leased(lease, List.of()) : absent;
             case LeaseEdit.Describe(var _, var user) ->
                 lease != null && lease.isUsableBy(user) ? describe(lease) : absent;
+            case LeaseEdit.Enumerate(var user) -> enumerate(user);
             case LeaseEdit.Revoke(var _, var user) -> {
                 if (lease == null || !lease.isUsableBy(user)) yield absent;
                 end(lease, Mutation.Delete::new);
@@ -57,6 +64,35 @@ record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
         keys.apply(
                 new Mutation.GrantLease(new LeaseEdit.Grant(id, grant.ttlMillis(), grant.owner())));
         return applied(new Result.Leased(id, grant.ttlMillis(), grant.ttlMillis(), List.of()));
+    }
+
+    private Outcome enumerate(String user) {
+        var found = new ArrayList<Result>();
+        for (int slot = 0; slot < keyspace.catalog().side().leases(); slot++) {
+            work.add(LEASE_STEPS);
+            var lease = LeaseRow.find(keyspace, LeaseRow.idAt(keyspace, slot));
+            if (lease != null && lease.isUsableBy(user))
+                found.add(new Result.Leased(lease.id(), lease.ttlMillis(), 0, List.of()));
+        }
+        return applied(new Result.Batch(found));
+    }
+
+    /// Returns why a key cannot get this lease, or null. The end of a lease must fit into one write.
+    ///
+    /// @param current the key's row
+    static @Nullable Refusal refusalToAttach(Keyspace keyspace, Bytes key,
+            @Nullable Versioned current, long id) {
+        if (id == Traits.NO_LEASE) return null;
+        var lease = LeaseRow.find(keyspace, id);
+        if (lease == null) return new Refusal.NoLease(id);
+        if (current != null && Items.of(keyspace, key, current, 0).traits().lease() == id)
+            return null;
+        if (lease.keys() >= Limits.LEASE_KEYS_MAX)
+            return new Refusal.OverLimit("lease", lease.keys() + 1L, Limits.LEASE_KEYS_MAX, "keys");
+        long bytes = (long) lease.keyBytes() + key.length();
+        return bytes <= Limits.LEASE_KEY_BYTES_MAX
+                ? null
+                : new Refusal.OverLimit("lease", bytes, Limits.LEASE_KEY_BYTES_MAX, "bytes of keys");
     }
 
     private Outcome describe(LeaseRow lease) {

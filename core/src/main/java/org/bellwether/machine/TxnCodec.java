@@ -1,25 +1,29 @@
 package org.bellwether.machine;
 
 import java.util.List;
+import org.bellwether.api.Adopt;
 import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.NoteEdit;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Txn;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.ItemFields;
 
-/// Encodes a [Txn] and a [LeaseEdit] for [CommandCodec]. The code of an enum's constant is its position.
+/// Encodes a [Txn], a [LeaseEdit] and an [Adopt] for [CommandCodec]. The code of an enum's constant is its position.
 final class TxnCodec {
     private static final int PUT = 1;
     private static final int DELETE = 2;
     private static final int GET = 3;
     private static final int NESTED = 4;
+    private static final int UPDATE = 5;
 
     private static final int GRANT = 1;
     private static final int RENEW = 2;
     private static final int DESCRIBE = 3;
     private static final int REVOKE = 4;
     private static final int END = 5;
+    private static final int ENUMERATE = 6;
 
     private static final List<Txn.Target> TARGETS = List.of(Txn.Target.values());
     private static final List<Txn.Relation> RELATIONS = List.of(Txn.Relation.values());
@@ -43,15 +47,19 @@ final class TxnCodec {
 
     private static void write(Txn.Op op, FieldWriter into) {
         switch (op) {
-            case Txn.Put put -> {
-                CommandCodec.write(put.expiry(), into.u8(PUT).bytes(put.key()).bytes(put.value()));
-                ItemFields.write(into, put.traits()).bool(put.givesBack());
-            }
+            case Txn.Put put -> write(put, into.u8(PUT));
+            case Txn.Update(var put, boolean keepsValue, boolean keepsLease) ->
+                write(put, into.u8(UPDATE)).bool(keepsValue).bool(keepsLease);
             case Txn.Delete(var keys, boolean givesBack, int limit) ->
                 ItemFields.write(into.u8(DELETE), keys).bool(givesBack).i32(limit);
             case Txn.Get(var read) -> write(read, into.u8(GET));
             case Txn.Nested(var txn) -> write(txn, into.u8(NESTED));
         }
+    }
+
+    private static FieldWriter write(Txn.Put put, FieldWriter into) {
+        CommandCodec.write(put.expiry(), into.bytes(put.key()).bytes(put.value()));
+        return ItemFields.write(into, put.traits()).bool(put.givesBack());
     }
 
     private static void write(RangeRead read, FieldWriter into) {
@@ -80,8 +88,8 @@ final class TxnCodec {
     private static Txn.Op readOp(FieldReader from, int depth) {
         int code = from.u8();
         return switch (code) {
-            case PUT -> new Txn.Put(from.bytes(), from.bytes(), CommandCodec.readExpiry(from),
-                    ItemFields.readTraits(from), from.bool());
+            case PUT -> readPut(from);
+            case UPDATE -> new Txn.Update(readPut(from), from.bool(), from.bool());
             case DELETE -> new Txn.Delete(ItemFields.readRange(from), from.bool(), from.i32());
             case GET -> new Txn.Get(new RangeRead(ItemFields.readRange(from),
                     from.bool() ? from.revision() : null, from.i32(), oneOf(SHOWS, from),
@@ -90,6 +98,11 @@ final class TxnCodec {
             case NESTED -> new Txn.Nested(readTxn(from, depth + 1));
             default -> throw new IllegalArgumentException("no operation has code " + code);
         };
+    }
+
+    private static Txn.Put readPut(FieldReader from) {
+        return new Txn.Put(from.bytes(), from.bytes(), CommandCodec.readExpiry(from),
+                ItemFields.readTraits(from), from.bool());
     }
 
     private static <T> T oneOf(List<T> all, FieldReader from) {
@@ -105,8 +118,34 @@ final class TxnCodec {
             case LeaseEdit.Renew renew -> into.u8(RENEW).text(renew.user());
             case LeaseEdit.Describe describe -> into.u8(DESCRIBE).text(describe.user());
             case LeaseEdit.Revoke revoke -> into.u8(REVOKE).text(revoke.user());
+            case LeaseEdit.Enumerate all -> into.u8(ENUMERATE).text(all.user());
             case LeaseEdit.End end -> into.u8(END).i64(end.serial());
         }
+    }
+
+    static void write(Adopt adopt, FieldWriter into) {
+        var note = adopt.note();
+        into.text(note.name()).text(note.expected()).text(note.value())
+                .i64(adopt.revision().number()).i32(adopt.leases().size());
+        for (var grant : adopt.leases())
+            into.i64(grant.id()).i64(grant.ttlMillis()).text(grant.owner());
+        into.i32(adopt.changes().size());
+        for (var change : adopt.changes()) {
+            var value = change.value();
+            into.bytes(change.key()).bool(value != null);
+            if (value != null) ItemFields.write(into, value);
+            into.i64(change.lease());
+        }
+        into.i32(adopt.ended().size());
+        adopt.ended().forEach(into::i64);
+    }
+
+    static Adopt readAdopt(FieldReader from) {
+        return new Adopt(new NoteEdit(from.text(), from.text(), from.text()), from.revision(),
+                from.list(1, "leases", () -> new LeaseEdit.Grant(from.i64(), from.i64(), from.text())),
+                from.list(1, "changes", () -> new Adopt.KeyState(from.bytes(),
+                        from.bool() ? ItemFields.readVersioned(from) : null, from.i64())),
+                from.list(Long.BYTES, "leases", from::i64));
     }
 
     static LeaseEdit readLeaseEdit(FieldReader from) {
@@ -117,6 +156,7 @@ final class TxnCodec {
             case RENEW -> new LeaseEdit.Renew(id, from.text());
             case DESCRIBE -> new LeaseEdit.Describe(id, from.text());
             case REVOKE -> new LeaseEdit.Revoke(id, from.text());
+            case ENUMERATE -> new LeaseEdit.Enumerate(from.text());
             case END -> new LeaseEdit.End(id, from.i64());
             default -> throw new IllegalArgumentException("no edit of a lease has code " + code);
         };

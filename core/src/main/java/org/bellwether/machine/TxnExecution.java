@@ -20,13 +20,11 @@ import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.Items;
 import org.bellwether.machine.keyspace.KeyView;
-import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.range.RangePage;
 import org.bellwether.machine.scope.RefusalException;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.storage.View;
-import org.jspecify.annotations.Nullable;
 
 /// Executes one [Txn] on the leader. A refusal leaves changes behind, which the caller takes back.
 final class TxnExecution {
@@ -152,6 +150,7 @@ final class TxnExecution {
             work.add(PART_STEPS);
             results.add(switch (op) {
                 case Txn.Put put -> put(put);
+                case Txn.Update update -> update(update);
                 case Txn.Delete delete -> delete(delete);
                 case Txn.Get(var read) -> get(read);
                 case Txn.Nested _ -> perform(path.nested.removeFirst());
@@ -185,7 +184,9 @@ final class TxnExecution {
 
     private Result put(Txn.Put put) {
         var current = keyspace.stored(0, put.key());
-        if (put.traits().lease() != Traits.NO_LEASE) requireRoomInLease(put, current);
+        var refusal = LeaseExecution.refusalToAttach(keyspace, put.key(), current,
+                put.traits().lease());
+        if (refusal != null) throw new RefusalException(refusal);
         var before = current != null && put.givesBack()
                 ? List.of(givenBack(put.key(), current))
                 : List.<Item>of();
@@ -199,22 +200,17 @@ final class TxnExecution {
         return new Result.Range(before, List.of(), current == null ? 0 : 1, null);
     }
 
-    /// The end of a lease must fit into one write.
-    private void requireRoomInLease(Txn.Put put, @Nullable Versioned current) {
-        long id = put.traits().lease();
-        var lease = LeaseRow.find(keyspace, id);
-        if (lease == null) throw new RefusalException(new Refusal.NoLease(id));
-        if (current != null && Items.of(keyspace, put.key(), current, 0).traits().lease() == id)
-            return;
-        if (lease.keys() >= Limits.LEASE_KEYS_MAX) {
-            throw new RefusalException(new Refusal.OverLimit("lease", lease.keys() + 1L,
-                    Limits.LEASE_KEYS_MAX, "keys"));
+    private Result update(Txn.Update update) {
+        var put = update.put();
+        var item = Items.find(keyspace, put.key(), update.keepsValue() ? Limits.ITEM_BYTES_MAX : 0);
+        if (item == null || !item.isString())
+            throw new RefusalException(new Refusal.ConditionFailed(null, keyspace.revision()));
+        if (update.keepsValue() && !item.hasValue()) {
+            throw new RefusalException(new Refusal.OverLimit(Refusal.OverLimit.Subject.VALUE,
+                    item.bytes(), Limits.ITEM_BYTES_MAX, "bytes"));
         }
-        long bytes = (long) lease.keyBytes() + put.key().length();
-        if (bytes > Limits.LEASE_KEY_BYTES_MAX) {
-            throw new RefusalException(new Refusal.OverLimit("lease", bytes,
-                    Limits.LEASE_KEY_BYTES_MAX, "bytes of keys"));
-        }
+        return put(new Txn.Put(put.key(), update.keepsValue() ? item.value().value() : put.value(),
+                put.expiry(), update.keepsLease() ? item.traits() : put.traits(), put.givesBack()));
     }
 
     /// Counting is much quicker than deleting, and other writes wait for both.

@@ -2,6 +2,7 @@ package org.bellwether.machine;
 
 import java.util.ArrayList;
 import java.util.function.Supplier;
+import org.bellwether.api.Adopt;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Draft;
@@ -112,6 +113,7 @@ final class WholeWrite implements Draft {
             case Txn txn -> performTxn(txn);
             case LeaseEdit edit -> performLeaseEdit(edit);
             case Once once -> performOnce(once, runner);
+            case Adopt adopt -> performAdoption(adopt);
             default -> change(command);
         };
     }
@@ -135,6 +137,14 @@ final class WholeWrite implements Draft {
         if (deletes && keyspace.catalog().settings().isImporting()) return IMPORTING;
         hasOnlyRemoved = edit.onlyRemoves();
         return new LeaseExecution(keyspace, execution.keys(), work).perform(edit);
+    }
+
+    private Outcome performAdoption(Adopt adopt) {
+        var outcome = new Adoption(keyspace, execution, work).perform(adopt);
+        isDiscarded = outcome instanceof Outcome.Refused;
+        hasOnlyRemoved = isDiscarded;
+        hasGrown = !isDiscarded && adopt.parts() > 0;
+        return outcome;
     }
 
     private Outcome performOnce(Once once, ProgramRunner runner) {

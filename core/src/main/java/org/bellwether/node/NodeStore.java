@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Backup;
 import org.bellwether.api.Bytes;
@@ -14,6 +15,8 @@ import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
 import org.bellwether.api.Comparison;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.HistoryState;
+import org.bellwether.api.KeyRange;
 import org.bellwether.api.KeyStatistics;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
@@ -33,6 +36,7 @@ import org.bellwether.api.Settings;
 import org.bellwether.api.Wait;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.reads.Reads;
@@ -187,11 +191,26 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
 
     @Override
     public Settings settings() {
+        return fromCatalog(Catalog::settings, Settings.DEFAULT);
+    }
+
+    @Override
+    public HistoryState historyOf(KeyRange range) {
+        return fromCatalog(catalog -> {
+            if (catalog.history().completeAfter(range) != null) return HistoryState.KEPT;
+            return executesOnLeader()
+                    && catalog.history().prefixFor(range, catalog.settings()) != null
+                            ? HistoryState.NOT_BEGUN
+                            : HistoryState.FORBIDDEN;
+        }, HistoryState.FORBIDDEN);
+    }
+
+    private <T> T fromCatalog(Function<Catalog, T> read, T otherwise) {
         try {
-            return isRunning() ? machine.catalog().settings() : Settings.DEFAULT;
+            return isRunning() ? read.apply(machine.catalog()) : otherwise;
         } catch (StorageException broken) {
             context.fail(broken);
-            return Settings.DEFAULT;
+            return otherwise;
         }
     }
 

@@ -2,6 +2,7 @@ package org.bellwether.request;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.bellwether.api.Adopt;
 import org.bellwether.api.Command;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.LeaseEdit;
@@ -49,7 +50,7 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
                     add(database, step, parts);
             }
             case Once(var _, var command) -> add(database, command, parts);
-            case Txn _, LeaseEdit _, KeepHistory _ -> parts.add(new RequestPart(database, request));
+            case Txn _, LeaseEdit _, KeepHistory _, Adopt _ -> parts.add(new RequestPart(database, request));
             case Upload.Finish finish -> parts.add(new RequestPart(finish.database(), finish));
             case Read.ScanDatabase(int other, var scan) -> add(other, scan, parts);
             case Command.Rename _, Command.Copy _, Command.Clear _, Command.Change _, Command.Program _, Upload.Piece _, ScriptEdit _, SettingsEdit _, Read _ ->
@@ -73,6 +74,8 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
             weight += edit.steps().size();
         } else if (request instanceof Txn txn) {
             weight += txn.parts();
+        } else if (request instanceof Adopt adopt) {
+            weight += adopt.parts();
         } else if (request instanceof Once once) {
             weight += of(once.command()).weight();
         }

@@ -2,6 +2,7 @@ package org.bellwether.request;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.bellwether.api.Adopt;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Command;
@@ -60,7 +61,7 @@ public record RequestPart(int database, StoreRequest request) {
                 KeyUse.NONE.with(KeyUse.Reach.READS_ANY);
             case Command.Change _, Command.Program _, Read.Program _, Upload.Piece _, ScriptEdit _, SettingsEdit _, NoteEdit _ ->
                 KeyUse.NONE;
-            case Txn _, LeaseEdit _, KeepHistory _, RangeRead _, ChangesRead _ -> KeyUse.NONE;
+            case Txn _, LeaseEdit _, KeepHistory _, Adopt _, RangeRead _, ChangesRead _ -> KeyUse.NONE;
             case Command.Batch _, Command.Transaction _, Command.InDatabase _, Read.InDatabase _, Once _ ->
                 throw new IllegalStateException("a part contains other requests");
         };
@@ -94,6 +95,7 @@ public record RequestPart(int database, StoreRequest request) {
 
     static boolean returnsItems(Txn.Op op) {
         return op instanceof Txn.Get || op instanceof Txn.Put put && put.givesBack()
+                || op instanceof Txn.Update update && update.put().givesBack()
                 || op instanceof Txn.Delete delete && delete.givesBack();
     }
 

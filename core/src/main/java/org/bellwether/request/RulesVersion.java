@@ -1,6 +1,7 @@
 package org.bellwether.request;
 
 import java.util.List;
+import org.bellwether.api.Adopt;
 import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Command;
 import org.bellwether.api.Expiry;
@@ -55,7 +56,7 @@ public final class RulesVersion {
             case Command.SetSecurity _, Command.SetScripts _, Command.Program _ -> V4;
             case Upload.Piece _, Upload.Finish _, Read.Describe _, Read.Unchanged _ -> V4;
             case Read.Program _, Read.ScanDatabase _ -> V4;
-            case Txn _, LeaseEdit _, Once _, KeepHistory _, Read.Fetch _ -> V5;
+            case Txn _, LeaseEdit _, Once _, KeepHistory _, Adopt _, Read.Fetch _ -> V5;
             case RangeRead _, ChangesRead _ -> V5;
             case Command.StopProgram _, ScriptEdit _, SettingsEdit _, NoteEdit _ -> V5;
         };

@@ -51,6 +51,8 @@ import org.bellwether.server.folder.NodeFolder;
 import org.bellwether.server.folder.RecoveryAdvice;
 import org.bellwether.server.folder.Tables;
 import org.bellwether.server.folder.WrongTablesFolder;
+import org.bellwether.server.frontend.AnnouncedPorts;
+import org.bellwether.server.frontend.FrontEnd;
 import org.bellwether.server.http.HttpServer;
 import org.bellwether.server.http.routes.NodeSecurity;
 import org.bellwether.server.loop.EventLoops;
@@ -94,6 +96,7 @@ public final class Server implements AutoCloseable {
     private final HttpServer http;
     private final RespBackend respBackend;
     private final List<RespServer> resp;
+    private final Map<FrontEnd.Port, FrontEnd> frontEnds = new LinkedHashMap<>();
     private final Metrics metrics;
     private final BackupService backups;
     private final RefusedWrites refusedOfJava = new RefusedWrites("Java callers");
@@ -141,6 +144,8 @@ public final class Server implements AutoCloseable {
                         endpoint.config()))
                 .toList();
         resp.forEach(server -> server.secure(security, tls));
+        for (var port : config.endpoints().frontEnds())
+            frontEnds.put(port, port.factory().apply(new FrontEnd.Host(store, loop, security, tls)));
         var descriptors = ClientDescriptors.ofProcess();
         var memory = new SharedMemory(config.memory().clientBytes());
         ports().values().forEach(port -> port.share(descriptors, memory));
@@ -168,6 +173,7 @@ public final class Server implements AutoCloseable {
         ports.put("http", http.clientPort());
         for (var server : resp)
             ports.put(server.protocol(), server.port());
+        frontEnds.forEach((port, frontEnd) -> ports.put(port.protocol(), frontEnd.clientPort()));
         return ports;
     }
 
@@ -195,6 +201,8 @@ public final class Server implements AutoCloseable {
                 config.requireAllowed(folder.peer());
                 for (var endpoint : config.endpoints().resp())
                     config.requireAllowed(endpoint.address());
+                for (var port : config.endpoints().frontEnds())
+                    config.requireAllowed(port.address());
             }
             var tls = SecurityTasks.prepareTls(folder, config);
             refuseDuplicate(folder, tls);
@@ -308,6 +316,10 @@ public final class Server implements AutoCloseable {
             resp.get(i).bind(config.endpoints().resp().get(i).address(), loops.serverChannels(),
                     sockets);
         }
+        for (var each : frontEnds.entrySet())
+            each.getValue().bind(each.getKey().address(), loops.serverChannels());
+        new AnnouncedPorts(store, config.endpoints().frontEndAddresses(folder.self().peer()))
+                .start(loop);
     }
 
     private static int socketLoopCount() throws StartException {
@@ -445,6 +457,7 @@ public final class Server implements AutoCloseable {
     private void drain() {
         http.drain();
         resp.forEach(RespServer::retire);
+        frontEnds.values().forEach(FrontEnd::drain);
     }
 
     private void shutDown() {
@@ -457,6 +470,7 @@ public final class Server implements AutoCloseable {
             http.close();
             respBackend.node().close();
             resp.forEach(RespServer::close);
+            frontEnds.values().forEach(FrontEnd::close);
             var _ = CompletableFuture
                     .allOf(ports().values().stream().map(port -> port.closed(LAST_REPLIES_MAX))
                             .toArray(CompletableFuture[]::new))

@@ -25,12 +25,12 @@ public final class ImportException extends RuntimeException {
         REPLACED
     }
 
-    ImportException(Kind kind, String message) {
+    public ImportException(Kind kind, String message) {
         super(message, null, false, false);
         this.kind = kind;
     }
 
-    static ImportException refused(String message) {
+    public static ImportException refused(String message) {
         return new ImportException(Kind.REFUSED, message);
     }
 
@@ -38,7 +38,7 @@ public final class ImportException extends RuntimeException {
         return new ImportException(Kind.UNAVAILABLE, what + ": " + reasonOf(why));
     }
 
-    static String reasonOf(IOException why) {
+    public static String reasonOf(IOException why) {
         return why instanceof UnknownHostException
                 ? "the host is unknown"
                 : Objects.requireNonNullElse(why.getMessage(), why.getClass().getSimpleName());

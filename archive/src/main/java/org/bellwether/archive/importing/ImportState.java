@@ -30,7 +30,7 @@ public record ImportState(String source, List<Bytes> excluded, String batch,
         }
     }
 
-    static ImportState parse(String note) {
+    public static ImportState parse(String note) {
         var source = "";
         var batch = "";
         var excluded = new ArrayList<Bytes>();
@@ -74,7 +74,7 @@ public record ImportState(String source, List<Bytes> excluded, String batch,
         }
     }
 
-    String toNote() {
+    public String toNote() {
         var note = new StringBuilder("source " + source + "\nbatch " + batch);
         for (var pattern : excluded)
             note.append("\nexclude ").append(HexFormat.of().formatHex(pattern.array()));

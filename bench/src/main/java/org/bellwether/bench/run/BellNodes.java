@@ -1,11 +1,12 @@
 package org.bellwether.bench.run;
 
-import java.util.List;
-import java.util.ArrayList;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.stream.IntStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// Three nodes of Bellwether, started as a user does: one with `--new`, and two with `--join`.
 final class BellNodes {
@@ -44,12 +45,25 @@ final class BellNodes {
     }
 
     ServerGroup startAll(String name) {
-        for (int node = 0; node < 3; node++)
-            processes.add(start(node, node == 0 ? List.of("--new") : List.of("--join", at(http))));
+        return startAll(name, resp, _ -> List.of());
+    }
+
+    /// Like [#startAll(String)]; the group has the port for the clients of etcd.
+    ServerGroup startAllForEtcd(String name) {
+        int etcd = launcher.newPorts();
+        return startAll(name, etcd, node -> List.of("--etcd", at(etcd + node)));
+    }
+
+    private ServerGroup startAll(String name, int port, IntFunction<List<String>> options) {
+        for (int node = 0; node < 3; node++) {
+            var how = new ArrayList<>(node == 0 ? List.of("--new") : List.of("--join", at(http)));
+            how.addAll(options.apply(node));
+            processes.add(start(node, how));
+        }
         BenchCluster.await("three voters", START_MAX, () -> launcher
                 .run(bell, "status", "--json", "--node", at(http))
                 .split("\"voter\": ?true", -1).length == 4);
-        return new ServerGroup(name, resp, List.copyOf(processes), List.of(), true);
+        return new ServerGroup(name, port, List.copyOf(processes), List.of(), true);
     }
 
     /// Starts a node, and returns when it has answered a linearizable read.

@@ -30,6 +30,7 @@ public final class BenchRun {
                 switch (part) {
                     case REDIS -> new RedisComparison(options, launcher).measure(page);
                     case WATCH -> WatchBench.measure(options, launcher, page);
+                    case GRPC -> GrpcComparison.measure(options, launcher, page);
                     case HTTP -> new HttpComparison(options, launcher).measure(page);
                     case SIZE -> SizeBench.measure(options, launcher, page);
                     case IMPORT -> ImportBench.measure(options, launcher, page);

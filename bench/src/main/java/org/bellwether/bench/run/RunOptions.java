@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record RunOptions(Path home, @Nullable Path against, Set<Part> parts, int rounds, Duration turn,
         int keys, Path dir, Path out) {
     static final String USAGE = """
-            bench/run [--against CHECKOUT] [--only redis,http,watch,size,import,distance,failover,start]
+            bench/run [--against CHECKOUT] [--only redis,http,grpc,watch,size,import,distance,failover,start]
                       [--rounds 3] [--seconds 2] [--keys 10000000] [--dir DIR] [--out DIR]
 
             Builds this checkout and measures it beside the peers on the PATH, in about half an hour. A whole
@@ -31,7 +31,7 @@ record RunOptions(Path home, @Nullable Path against, Set<Part> parts, int rounds
             wrk, and node with npm for BullMQ.""";
 
     enum Part {
-        START, DISTANCE, FAILOVER, HTTP, WATCH, REDIS, SIZE, IMPORT
+        START, DISTANCE, FAILOVER, HTTP, GRPC, WATCH, REDIS, SIZE, IMPORT
     }
 
     /// @throws IllegalArgumentException with a message for the user

@@ -26,8 +26,9 @@ public record ClusterStatus(String cluster, long term, String leader, long voter
 
     /// @param up whether the asked node or the leader has heard the node lately
     /// @param resp empty if the node has no port for Redis clients
+    /// @param etcd the same for etcd clients
     public record Row(String id, String name, String role, boolean voter, boolean up, String http,
-            String peer, String resp,
+            String peer, String resp, String etcd,
             long applied, long lag, long lagBytes, long lagMillis, long heardMillis,
             @Nullable CatchUp catchUp, List<String> troubles) {}
 
@@ -140,7 +141,7 @@ public record ClusterStatus(String cluster, long term, String leader, long voter
                     // Nodes of earlier versions do not tell.
                     !Boolean.FALSE.equals(member.get("up")),
                     NodeJson.text(addresses, "http"), NodeJson.text(addresses, "peer"),
-                    NodeJson.text(addresses, "resp"),
+                    NodeJson.text(addresses, "resp"), NodeJson.text(addresses, "etcd"),
                     NodeJson.number(member, "applied_index"), NodeJson.number(member, "lag"),
                     NodeJson.number(member, "lag_bytes"), NodeJson.number(member, "lag_ms"),
                     NodeJson.number(member, "heard_ms"), catchUp(member.get("catch_up")),

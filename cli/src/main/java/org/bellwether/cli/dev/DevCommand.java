@@ -54,6 +54,10 @@ public final class DevCommand implements Runnable {
             description = "The same for Redis clients (default: 6401).")
     private @Nullable Integer respPort;
 
+    @Option(names = "--etcd-port", paramLabel = "PORT",
+            description = "The same for etcd clients, or 0 for none (default: 2379 if it is free and --resp-port is 6401).")
+    private @Nullable Integer etcdPort;
+
     @Option(names = "--peer-port", paramLabel = "PORT",
             description = "The same for connections between nodes (default: 7501).")
     private @Nullable Integer peerPort;
@@ -142,7 +146,10 @@ public final class DevCommand implements Runnable {
                 respPort == null ? base.respPort() : respPort,
                 peerPort == null ? base.peerPort() : peerPort,
                 storage == null ? base.storage() : storage,
-                respReads == null ? base.respReads() : respReads);
+                respReads == null ? base.respReads() : respReads,
+ etcdPort == null ? base.etcdPort() : etcdPort);
+        if (etcdPort == null && (wanted.etcdPort() == DevLayout.NO_PORT || wanted.etcdPort() == DevLayout.USUAL_ETCD_PORT))
+            wanted = wanted.withEtcdPort(DevLayout.NO_PORT).withUsualEtcdPort();
         if (found == null) {
             refuseTakenPorts(wanted);
             if (point == null)

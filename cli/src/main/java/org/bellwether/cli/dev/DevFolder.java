@@ -125,7 +125,8 @@ public final class DevFolder implements AutoCloseable {
             return new DevLayout(number(saved, "nodes"), number(saved, "http-port"),
                     number(saved, "resp-port"), number(saved, "peer-port"),
                     new StorageKinds().convert(saved.getProperty("storage", "rocksdb")),
-                    new RespReads().convert(saved.getProperty("resp-reads", "linearizable")));
+                    new RespReads().convert(saved.getProperty("resp-reads", "linearizable")),
+ Integer.parseInt(saved.getProperty("etcd-port", "0")));
         } catch (IOException | NumberFormatException | TypeConversionException broken) {
             throw new Failure(Exit.USAGE, "cannot read " + file + ": " + FailureReason.of(broken));
         }
@@ -197,11 +198,13 @@ public final class DevFolder implements AutoCloseable {
         }
     }
 
-    /// Saves the number of nodes and the consistency of reads. The rest never changes.
+    /// Saves the number of nodes, the consistency of reads and the port for etcd clients. The rest never changes.
     static void saveLayout(Path dir, DevLayout layout) {
         edit(dir, saved -> saved.replaceFirst("(?m)^nodes=.*$", "nodes=" + layout.nodes())
                 .replaceFirst("(?m)^resp-reads=.*$",
-                        "resp-reads=" + RespReads.text(layout.respReads())));
+                        "resp-reads=" + RespReads.text(layout.respReads()))
+                .replaceFirst("(?m)^etcd-port=.*\\R", "")
+                + (layout.etcdPort() == DevLayout.NO_PORT ? "" : "etcd-port=" + layout.etcdPort() + "\n"));
     }
 
     private static void edit(Path dir, UnaryOperator<String> change) {

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
+import org.bellwether.cli.options.Addresses;
 import org.bellwether.cli.options.RespReads;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
@@ -21,17 +22,22 @@ import org.bellwether.server.config.StorageKind;
 ///
 /// @param storage   of every node; it cannot change later
 /// @param respReads as in `bell serve --resp-reads`
+/// @param etcdPort  like the reads, it may change at each start
 record DevLayout(int nodes, int httpPort, int respPort, int peerPort, StorageKind storage,
-        Consistency respReads) {
+        Consistency respReads, int etcdPort) {
     static final int NODES_MAX = 7;
+    /// As `etcdPort`.
+    static final int NO_PORT = 0;
     private static final int CLUSTER_PORT_OFFSET = 10;
+    static final int USUAL_ETCD_PORT = 2379;
     private static final String HOST = "127.0.0.1";
 
     DevLayout {
         if (nodes < 1 || nodes > NODES_MAX)
             throw new Failure(Exit.USAGE, "--nodes must be from 1 to " + NODES_MAX + ", got "
                     + nodes);
-        int[] bases = {httpPort, respPort, respPort + CLUSTER_PORT_OFFSET, peerPort};
+        int[] bases = {httpPort, respPort, respPort + CLUSTER_PORT_OFFSET, peerPort, etcdPort};
+        if (etcdPort == NO_PORT) bases = Arrays.copyOf(bases, bases.length - 1);
         for (int base : bases) {
             if (base < 1 || base + nodes - 1 > 65_535)
                 throw new Failure(Exit.USAGE, base + " leaves no space for " + nodes
@@ -47,7 +53,7 @@ record DevLayout(int nodes, int httpPort, int respPort, int peerPort, StorageKin
 
     /// With the default storage and reads.
     DevLayout(int nodes, int httpPort, int respPort, int peerPort) {
-        this(nodes, httpPort, respPort, peerPort, StorageKind.ROCKSDB, Consistency.LINEARIZABLE);
+        this(nodes, httpPort, respPort, peerPort, StorageKind.ROCKSDB, Consistency.LINEARIZABLE, NO_PORT);
     }
 
     /// Returns this layout with one more node.
@@ -55,13 +61,30 @@ record DevLayout(int nodes, int httpPort, int respPort, int peerPort, StorageKin
         if (nodes == NODES_MAX)
             throw new Failure(Exit.USAGE, "it has " + nodes
                     + " nodes, the maximum of a development cluster");
-        return new DevLayout(nodes + 1, httpPort, respPort, peerPort, storage, respReads);
+        return new DevLayout(nodes + 1, httpPort, respPort, peerPort, storage, respReads, etcdPort);
     }
 
-    /// Compares everything except the reads, which may change at each start.
+    DevLayout withEtcdPort(int port) {
+        return new DevLayout(nodes, httpPort, respPort, peerPort, storage, respReads, port);
+    }
+
+    /// Returns this layout with etcd's own port, if the other ports are the usual ones and it is free.
+    DevLayout withUsualEtcdPort() {
+        if (respPort != Addresses.DEFAULT_RESP.port()) return this;
+        try {
+            var usual = withEtcdPort(USUAL_ETCD_PORT);
+            numbers().forEach(number -> requireFree(usual.etcd(number), "etcd", number));
+            return usual;
+        } catch (Failure taken) {
+            System.out.println(taken.getMessage() + "; for etcd clients, choose one with --etcd-port");
+            return this;
+        }
+    }
+
+    /// Compares everything except what may change at each start.
     boolean isLaidOutAs(DevLayout other) {
         return equals(new DevLayout(other.nodes, other.httpPort, other.respPort, other.peerPort,
-                other.storage, respReads));
+                other.storage, respReads, etcdPort));
     }
 
     List<Integer> numbers() {
@@ -94,6 +117,15 @@ record DevLayout(int nodes, int httpPort, int respPort, int peerPort, StorageKin
         return new Address(HOST, respPort + CLUSTER_PORT_OFFSET + number - 1);
     }
 
+    private Address etcd(int number) {
+        return new Address(HOST, etcdPort + number - 1);
+    }
+
+    /// Returns the value of `--etcd`.
+    String etcdText(int number) {
+        return etcdPort == NO_PORT ? "none" : etcd(number).toString();
+    }
+
     Address peer(int number) {
         return new Address(HOST, peerPort + number - 1);
     }
@@ -103,7 +135,7 @@ record DevLayout(int nodes, int httpPort, int respPort, int peerPort, StorageKin
         return List.of("--resp", resp(number).toString(), "--resp-cluster",
                 respCluster(number).toString(), "--resp-reads", RespReads.text(respReads),
                 "--resp-cluster-reads", RespReads.text(respReads), "--resp-flush", "--storage",
-                storage.label(), "--drain", "0s");
+                storage.label(), "--drain", "0s", "--etcd", etcdText(number));
     }
 
     /// Returns the options of `bell serve` with which the node of the highest number joins the others.
@@ -123,6 +155,7 @@ record DevLayout(int nodes, int httpPort, int respPort, int peerPort, StorageKin
         requireFree(resp(number), "RESP", number);
         requireFree(respCluster(number), "RESP cluster", number);
         requireFree(peer(number), "peer", number);
+        if (etcdPort != NO_PORT) requireFree(etcd(number), "etcd", number);
     }
 
     private static void requireFree(Address address, String what, int number) {

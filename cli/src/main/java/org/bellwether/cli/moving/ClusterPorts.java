@@ -4,12 +4,17 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
+import org.bellwether.archive.importing.ImportState;
 import org.bellwether.archive.resp.Endpoint;
 import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.cli.client.ClusterStatus;
@@ -18,12 +23,14 @@ import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.login.NodeOptions;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.etcd.importing.EtcdImport;
+import org.bellwether.etcd.importing.GatewayClient;
 import org.bellwether.server.tls.ClientTls;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Finds the Redis ports of a cluster, and the login for them.
+/// Finds the Redis ports or the etcd ports of a cluster, and the login for them.
 final class ClusterPorts {
     @Option(names = "--resp", paramLabel = "URL",
             description = "A Redis port of the cluster, as in redis://:PASSWORD@HOST:6401; several hosts are separated by commas (default: the ports that --node names).")
@@ -45,10 +52,8 @@ final class ClusterPorts {
             return given.hosts().stream()
                     .map(host -> new Endpoint(host, given.hasTls() ? tls : null, account)).toList();
         }
-        var status = ClusterStatus.of(nodes.client().ask(NodeClient.Call.get("/v1/cluster")));
-        var ports = status.members().stream().filter(row -> !row.resp().isEmpty())
-                .sorted(Comparator.comparing(row -> !row.id().equals(status.leader())))
-                .map(row -> Address.parse(row.resp())).toList();
+        var status = status();
+        var ports = portsOf(status, ClusterStatus.Row::resp);
         if (ports.isEmpty()) {
             throw new Failure(Exit.USAGE,
                     "no node has a port for Redis clients, which this needs; start one with --resp");
@@ -57,6 +62,62 @@ final class ClusterPorts {
             return ports.stream().map(it -> new Endpoint(it, null, Endpoint.Account.NONE)).toList();
         var account = acceptedAccount(ports.getFirst(), tls, accountsOf(credentials));
         return ports.stream().map(it -> new Endpoint(it, tls, account)).toList();
+    }
+
+    private ClusterStatus status() {
+        return ClusterStatus.of(nodes.client().ask(NodeClient.Call.get("/v1/cluster")));
+    }
+
+    /// Returns that of the leader first.
+    private static List<Address> portsOf(ClusterStatus status,
+            Function<ClusterStatus.Row, String> address) {
+        return status.members().stream()
+                .sorted(Comparator.comparing(row -> !row.id().equals(status.leader()))).map(address)
+                .filter(text -> !text.isEmpty()).map(Address::parse).toList();
+    }
+
+    /// Returns null if the cluster imports nothing.
+    @Nullable
+    ImportState importState() {
+        return hasOnlyEtcdPorts() ? EtcdImport.stateOf(requireEtcd()) : ImportState.of(find());
+    }
+
+    /// @return whether there was an import
+    boolean cancelImport() {
+        return hasOnlyEtcdPorts() ? EtcdImport.cancel(requireEtcd()) : ImportState.cancel(find());
+    }
+
+    private boolean hasOnlyEtcdPorts() {
+        if (url != null) return false;
+        var status = status();
+        return portsOf(status, ClusterStatus.Row::resp).isEmpty()
+                && !portsOf(status, ClusterStatus.Row::etcd).isEmpty();
+    }
+
+    /// @throws Failure if no node has such a port
+    GatewayClient requireEtcd() {
+        var status = status();
+        var ports = portsOf(status, ClusterStatus.Row::etcd);
+        if (ports.isEmpty()) {
+            throw new Failure(Exit.USAGE,
+                    "no node has a port for etcd clients, which this needs; start one with --etcd");
+        }
+        var credentials = nodes.login().credentials();
+        var trust = credentials.tls();
+        if (!status.hasAuthority() || trust == null) return new GatewayClient(ports, null, List.of());
+        return new GatewayClient(
+                trust.isOfCluster() ? ports.stream().map(ClusterPorts::byNumber).toList() : ports, trust,
+                accountsOf(credentials).stream()
+                        .map(account -> Map.entry(account.user(), account.password().toUtf8())).toList());
+    }
+
+    /// See [ClientTls#isOfCluster].
+    private static Address byNumber(Address port) {
+        try {
+            return new Address(InetAddress.getByName(port.host()).getHostAddress(), port.port());
+        } catch (UnknownHostException unknown) {
+            return port;
+        }
     }
 
     static Endpoint.Tls tlsOf(ClientTls trust) {

@@ -8,13 +8,13 @@ import org.bellwether.archive.importing.FileImport;
 import org.bellwether.archive.importing.ImportCheck;
 import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportOptions;
-import org.bellwether.archive.importing.ImportState;
 import org.bellwether.archive.importing.LiveImport;
 import org.bellwether.archive.importing.RedisSource;
 import org.bellwether.archive.resp.RedisUrl;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.Printable;
+import org.bellwether.etcd.importing.EtcdImport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,13 +22,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "import", description = {
-        "Copies a running Redis or Valkey into the cluster and follows it, or loads an RDB file.",
+        "Copies a running Redis, Valkey or etcd into the cluster and follows it, or loads an RDB file.",
         "Until the import ends, nothing expires in the cluster, and other writes are refused. Run it again to resume; an unfinished first copy begins again."},
         subcommands = {ImportCommand.Finish.class, ImportCommand.Status.class,
                 ImportCommand.Cancel.class})
 public final class ImportCommand implements Runnable {
     @Parameters(paramLabel = "SOURCE", arity = "0..1",
-            description = "An RDB file; redis://[USER:PASSWORD@]HOST[:PORT] of a server or of any node of a Redis Cluster; rediss:// with TLS; or redis+sentinel://HOST[:PORT],…/NAME.")
+            description = "An RDB file; redis://[USER:PASSWORD@]HOST[:PORT] of a server or of any node of a Redis Cluster; rediss:// with TLS; redis+sentinel://HOST[:PORT],…/NAME; or etcd://[USER:PASSWORD@]HOST[:PORT],…, and etcds:// with TLS.")
     private @Nullable String source;
 
     @Option(names = "--check",
@@ -57,6 +57,10 @@ public final class ImportCommand implements Runnable {
         var from = source;
         if (from == null)
             throw new Failure(Exit.USAGE, "name a source: an RDB file, or redis://HOST:PORT");
+        if (EtcdUrl.isOne(from)) {
+            importEtcd(EtcdUrl.parse(from));
+            return;
+        }
         var patterns = excluded.stream().map(Bytes::utf8).toList();
         if (RedisUrl.isOne(from)) {
             var url = SourceOptions.parse(from);
@@ -66,7 +70,7 @@ public final class ImportCommand implements Runnable {
         var file = Path.of(from);
         if (!Files.isRegularFile(file)) {
             throw new Failure(Exit.USAGE, "there is no file " + Printable.line(from)
-                    + "; the URL of a server begins with redis://");
+                    + "; the URL of a server begins with redis:// or etcd://");
         }
         ImportOutput.run(output -> {
             if (checks)
@@ -74,6 +78,24 @@ public final class ImportCommand implements Runnable {
             else
                 FileImport.load(file, options(patterns), output);
         });
+    }
+
+    private void importEtcd(EtcdUrl url) {
+        if (checks || scans || !excluded.isEmpty())
+            throw new Failure(Exit.USAGE, "--check, --scan and --exclude are for Redis");
+        var ports = cluster.requireEtcd();
+        ImportOutput.run(output -> untilReplaced(output,
+                () -> new EtcdImport(sourceOptions.connect(url), ports, url.toString(), output)
+                        .follow(flushes)));
+    }
+
+    private static void untilReplaced(ImportOutput output, Runnable follow) {
+        try {
+            follow.run();
+        } catch (ImportException ended) {
+            if (ended.kind() != ImportException.Kind.REPLACED) throw ended;
+            output.say(String.valueOf(ended.getMessage()));
+        }
     }
 
     private ImportOptions options(List<Bytes> patterns) {
@@ -85,12 +107,11 @@ public final class ImportCommand implements Runnable {
             new ImportCheck(patterns, output).of(server, scans);
             return;
         }
-        try (var live = new LiveImport(server, options(patterns), output)) {
-            live.follow();
-        } catch (ImportException ended) {
-            if (ended.kind() != ImportException.Kind.REPLACED) throw ended;
-            output.say(String.valueOf(ended.getMessage()));
-        }
+        untilReplaced(output, () -> {
+            try (var live = new LiveImport(server, options(patterns), output)) {
+                live.follow();
+            }
+        });
     }
 
     @Command(name = "finish", description = {
@@ -113,12 +134,18 @@ public final class ImportCommand implements Runnable {
 
         @Override
         public void run() {
-            var ports = cluster.find();
             ImportOutput.run(output -> {
-                var state = ImportState.of(ports);
+                var state = cluster.importState();
+                if (state != null && EtcdUrl.isOne(state.source())) {
+                    var source = sourceOptions.connect(EtcdUrl.parse(url == null ? state.source() : url));
+                    new EtcdImport(source, cluster.requireEtcd(), state.source(), output)
+                            .finish(!writersAreStopped);
+                    return;
+                }
                 if (state == null || !RedisUrl.isOne(state.source()))
                     throw new Failure(Exit.NO,
-                            "the cluster follows no Redis; see `bell import status`");
+                            "the cluster follows no server; see `bell import status`");
+                var ports = cluster.find();
                 var source = sourceOptions
                         .connect(SourceOptions.parse(url == null ? state.source() : url));
                 if (!source.isCopiedIn(state)) {
@@ -156,7 +183,7 @@ public final class ImportCommand implements Runnable {
         @Override
         public void run() {
             ImportOutput.run(output -> {
-                var state = ImportState.of(cluster.find());
+                var state = cluster.importState();
                 if (state == null) {
                     output.say("the cluster imports nothing");
                     return;
@@ -184,7 +211,7 @@ public final class ImportCommand implements Runnable {
 
         @Override
         public void run() {
-            ImportOutput.run(output -> output.say(ImportState.cancel(cluster.find())
+            ImportOutput.run(output -> output.say(cluster.cancelImport()
                     ? "the import has ended; its keys stay, and may be incomplete"
                     : "the cluster imports nothing"));
         }

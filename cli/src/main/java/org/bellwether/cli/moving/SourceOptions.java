@@ -1,13 +1,17 @@
 package org.bellwether.cli.moving;
 
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.archive.importing.RedisSource;
 import org.bellwether.archive.resp.RedisUrl;
 import org.bellwether.cli.login.LoginOptions;
 import org.bellwether.cli.options.PasswordFile;
+import org.bellwether.cli.options.PemFiles;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.etcd.importing.GatewayClient;
 import org.bellwether.server.tls.ClientTls;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -19,8 +23,16 @@ final class SourceOptions {
     private @Nullable Path passwordFile;
 
     @Option(names = "--source-ca", paramLabel = "FILE",
-            description = "For rediss://: the certificates that the source's must be signed by (default: the public authorities).")
+            description = "For rediss:// and etcds://: the certificates that the source's must be signed by (default: the public authorities).")
     private @Nullable Path ca;
+
+    @Option(names = "--source-cert", paramLabel = "FILE",
+            description = "For etcds://: the certificate to show to the source.")
+    private @Nullable Path certificate;
+
+    @Option(names = "--source-key", paramLabel = "FILE",
+            description = "The key of --source-cert (default: in the same file).")
+    private @Nullable Path key;
 
     @Option(names = "--spool", paramLabel = "DIR",
             description = "Where the source's snapshot waits until it is written (default: the folder for temporary files).")
@@ -38,9 +50,26 @@ final class SourceOptions {
         return spool;
     }
 
+    private ClientTls trust() {
+        return ca == null ? ClientTls.ofPublicAuthorities() : LoginOptions.trusting(ca);
+    }
+
+    GatewayClient connect(EtcdUrl url) {
+        var tls = url.hasTls() ? trust() : null;
+        if (tls != null && certificate != null) {
+            tls = tls.showing(PemFiles.key(key == null ? certificate : key),
+                    PemFiles.certificates(certificate));
+        }
+        var passwords = passwordFile == null
+                ? List.of(url.password())
+                : PasswordFile.spellings(passwordFile);
+        return new GatewayClient(url.hosts(), tls, url.user().isEmpty()
+                ? List.of()
+                : passwords.stream().map(password -> Map.entry(url.user(), password)).toList());
+    }
+
     RedisSource connect(RedisUrl url) {
-        var tls = ClusterPorts
-                .tlsOf(ca == null ? ClientTls.ofPublicAuthorities() : LoginOptions.trusting(ca));
+        var tls = ClusterPorts.tlsOf(trust());
         return new RedisSource(passwordFile == null
                 ? url
                 : url.withPassword(Bytes.utf8(PasswordFile.spellings(passwordFile).getFirst())),

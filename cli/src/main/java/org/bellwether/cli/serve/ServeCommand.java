@@ -115,6 +115,9 @@ public final class ServeCommand implements Runnable {
             description = "Address that Redis clients are told instead of --resp.")
     private @Nullable Address advertiseResp;
 
+    @Mixin
+    private EtcdOptions etcd = new EtcdOptions();
+
     @Option(names = "--resp-cluster", paramLabel = "HOST:PORT",
             converter = RespAddress.Converter.class,
             description = "Listening address for Redis Cluster clients, or none (the default). They are redirected to the leader, and can read from replicas after READONLY.")
@@ -238,7 +241,8 @@ public final class ServeCommand implements Runnable {
         boolean isNew = (fresh || !join.isEmpty()) && !Bootstrap.isNode(dir);
         var contacts = isNew && !fresh ? security.contacts(join) : null;
         var host = chooseAddresses(isNew, contacts != null && contacts.isInvited());
-        var config = config();
+        var etcdAddress = etcd.address(host);
+        var config = config(etcdAddress);
         var warning = heapWarning(Runtime.getRuntime().maxMemory());
         if (warning != null) log.warn("{}", warning);
         if (isNew) {
@@ -247,7 +251,7 @@ public final class ServeCommand implements Runnable {
         }
         new Listeners().add("--http", config.http()).add("--peer", config.peer())
                 .add("--resp", resp.address()).add("--resp-cluster", respCluster.address())
-                .add("--resp-sentinel", respSentinel.address());
+                .add("--resp-sentinel", respSentinel.address()).add("--etcd", etcdAddress);
         if (contacts != null) {
             new Joining(config, name, contacts, log).join();
         } else if (isNew) {
@@ -274,17 +278,18 @@ public final class ServeCommand implements Runnable {
             output.awaitWritten();
         }, "stop"));
         var self = server.self();
-        var redis = (resp.address() == null ? "" : ", redis on " + resp.address())
+        var others = (resp.address() == null ? "" : ", redis on " + resp.address())
                 + (respCluster.address() == null
                         ? ""
                         : ", redis cluster on " + respCluster.address())
                 + (respSentinel.address() == null
                         ? ""
-                        : ", redis sentinel on " + respSentinel.address());
+                        : ", redis sentinel on " + respSentinel.address())
+                + (etcdAddress == null ? "" : ", etcd on " + etcdAddress);
         var login = LoginOptions.ofNode(LocalNodes.in(dir));
         System.out.println("serving %s on %s://%s%s, peers on %s, data in %s, process %d"
                 .formatted(self.name(), login.tls() == null ? "http" : "https",
-                        describe(server.http(), self.http()), redis,
+                        describe(server.http(), self.http()), others,
                         describe(server.peer(), self.peer()), dir, ProcessHandle.current().pid()));
         if (isNew && !join.isEmpty()) {
             Thread.ofPlatform().daemon().name("join-progress")
@@ -355,7 +360,7 @@ public final class ServeCommand implements Runnable {
                 : bound + " (announced as " + advertised + ")";
     }
 
-    private ServerConfig config() {
+    private ServerConfig config(@Nullable Address etcdAddress) {
         try {
             var config = new ServerConfig(dir, http, peer, false).withSecurity(security.config())
                     .withDeadAfter(deadAfter)
@@ -366,7 +371,7 @@ public final class ServeCommand implements Runnable {
                     .withSnapshotRate(snapshotRate)
                     .withScriptTime(scriptTime)
                     .withLogKeep(logKeep, logKeepTime);
-            config = advertise.of(config).withBrowsers(httpHosts, httpOrigins);
+            config = etcd.addTo(advertise.of(config), etcdAddress).withBrowsers(httpHosts, httpOrigins);
             var password = respPasswordFile == null ? null : PasswordFile.ofPorts(respPasswordFile);
             if (resp.address() != null) {
                 config = config.withResp(resp.address(), advertiseResp, respReads, password);

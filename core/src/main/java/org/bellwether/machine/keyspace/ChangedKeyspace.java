@@ -331,6 +331,22 @@ public final class ChangedKeyspace implements Keyspace {
                 row.expires()));
     }
 
+    /// Gives an existing key the revisions and the version of another one.
+    public void backdate(Location key, Versioned other) {
+        var rowKey = catalog().rowKey(key.database(), key.key());
+        var row = rows.get(rowKey);
+        if (row == null || other.version() < 1) return;
+        put(rowKey, new Versioned(row.value(), other.created(), other.modified(),
+                Long.signum(row.version()) * other.version(), row.expires()));
+    }
+
+    /// Raises the revision to this one, if it is lower. The history so far ends.
+    public void skipTo(Revision least) {
+        if (least.compareTo(revision) > 0) revision = least;
+        var catalog = rows.editCatalog();
+        catalog.history = catalog.history.losing(revision);
+    }
+
     /// Deletes a key, but keeps the blocks of its collection.
     ///
     /// @return whether the key existed

@@ -50,7 +50,12 @@ public record LeaseRow(long id, long serial, long ttlMillis, String owner, int s
     }
 
     public boolean isUsableBy(String user) {
-        return user.equals(LeaseEdit.ANY_USER) || user.equals(owner);
+        return mayUse(user, owner);
+    }
+
+    /// A lease without an owner is for all users.
+    public static boolean mayUse(String user, String owner) {
+        return user.equals(LeaseEdit.ANY_USER) || owner.equals(LeaseEdit.ANY_USER) || user.equals(owner);
     }
 
     /// Adds a lease, unless it exists.

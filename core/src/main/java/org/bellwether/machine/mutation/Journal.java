@@ -87,6 +87,11 @@ public final class Journal {
             case Mutation.DropLease(long id) -> out.u8(MutationCodes.DROP_LEASE).number(id);
             case Mutation.Remember(var id, var content, long deadline) ->
                 out.u8(MutationCodes.REMEMBER).bytes(id).bytes(content).number(deadline);
+            case Mutation.Backdate(var _, var created, var modified, long version) ->
+                out.u8(MutationCodes.BACKDATE).number(created.number()).number(modified.number())
+                        .number(version);
+            case Mutation.SkipTo(var revision) ->
+                out.u8(MutationCodes.SKIP_TO).number(revision.number());
             case Mutation.BeginHistory(var prefix) ->
                 out.u8(MutationCodes.BEGIN_HISTORY).bytes(prefix);
             case Mutation.Advance _ -> out.u8(MutationCodes.ADVANCE);

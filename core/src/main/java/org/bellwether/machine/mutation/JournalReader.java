@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Revision;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
@@ -46,6 +47,10 @@ public final class JournalReader {
             case MutationCodes.DROP_LEASE -> new Mutation.DropLease(in.number());
             case MutationCodes.REMEMBER ->
                 new Mutation.Remember(in.bytes(), in.bytes(), position());
+            case MutationCodes.BACKDATE -> new Mutation.Backdate(key(),
+                    new Revision(in.upTo(Long.MAX_VALUE)), new Revision(in.upTo(Long.MAX_VALUE)),
+                    in.upTo(Long.MAX_VALUE));
+            case MutationCodes.SKIP_TO -> new Mutation.SkipTo(new Revision(in.upTo(Long.MAX_VALUE)));
             case MutationCodes.BEGIN_HISTORY -> new Mutation.BeginHistory(in.bytes());
             case MutationCodes.EDIT ->
                 new Mutation.Edit(key(), oneOf(MutationCodes.EDITS), patch());

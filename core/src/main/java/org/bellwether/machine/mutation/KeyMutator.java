@@ -70,6 +70,9 @@ public final class KeyMutator {
             case Mutation.Remember(var id, var content, long deadline) ->
                 OutcomeRows.add(keyspace, id, content, deadline);
             case Mutation.BeginHistory(var prefix) -> keyspace.beginHistory(prefix);
+            case Mutation.Backdate(var key, var created, var modified, long version) ->
+                keyspace.backdate(key, new Versioned(Bytes.EMPTY, created, modified, version));
+            case Mutation.SkipTo(var revision) -> keyspace.skipTo(revision);
             case Mutation.Advance _ -> keyspace.advance();
             case Mutation.Edit edit -> edit(edit);
             case Mutation.Delete(var key) -> {

@@ -6,6 +6,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyChange;
 import org.bellwether.api.KeyEvent;
 import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.Revision;
 import org.bellwether.api.Settings;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Upload;
@@ -116,6 +117,13 @@ public sealed interface Mutation {
 
     /// Begins the history of the keys with a prefix.
     record BeginHistory(Bytes prefix) implements Direct {}
+
+    /// Gives an existing key other revisions and another version.
+    record Backdate(Location key, Revision created, Revision modified,
+            long version) implements Direct, OfKey {}
+
+    /// Raises the revision to this one, if it is lower. The history so far ends.
+    record SkipTo(Revision revision) implements Direct {}
 
     // Collections as a whole.
 

@@ -47,6 +47,8 @@ final class MutationCodes {
     static final int DROP_LEASE = 37;
     static final int REMEMBER = 38;
     static final int BEGIN_HISTORY = 39;
+    static final int BACKDATE = 40;
+    static final int SKIP_TO = 41;
 
     /// Flags of a put.
     static final int SETS_EXPIRY = 1;

@@ -12,6 +12,7 @@ import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.node.loop.Loop;
 
 /// Counts the time of all leases, for one term of a leader (ADR 27).
@@ -36,6 +37,7 @@ final class LeaseClock {
     /// The slots below this one were not read yet. A removal moves only the last lease, and only down.
     private int unloaded;
     private int ending;
+    private boolean isImporting;
     private long elapsedNanos;
     private long readNanos;
 
@@ -88,8 +90,7 @@ final class LeaseClock {
 
     void arrived(LeaseEdit.Renew renewal) {
         var timer = timers.get(renewal.id());
-        if (timer != null && (renewal.user().equals(LeaseEdit.ANY_USER)
-                || renewal.user().equals(timer.owner)))
+        if (timer != null && LeaseRow.mayUse(renewal.user(), timer.owner))
             start(timer, timer.ttlMillis);
     }
 
@@ -115,7 +116,11 @@ final class LeaseClock {
         unloaded = Math.min(unloaded, machine.catalog().side().leases());
         for (int i = 0; i < LOADED_PER_TICK && unloaded > 0; i++)
             track(machine.leaseIdAt(--unloaded), false);
-        if (machine.catalog().settings().isImporting()) return;
+        boolean wasImporting = isImporting;
+        isImporting = machine.catalog().settings().isImporting();
+        // The holders of imported leases could not renew them so far.
+        if (wasImporting && !isImporting) restart();
+        if (isImporting) return;
         var due = new ArrayList<Timer>(0);
         while (ending + due.size() < ENDING_MAX && !byDeadline.isEmpty()
                 && byDeadline.getFirst().deadlineMicros < now)

@@ -6,10 +6,15 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.api.Member;
 import org.bellwether.api.RespAddresses;
+import org.bellwether.server.frontend.FrontEnd;
 import org.bellwether.server.http.BrowserAccess;
 import org.bellwether.server.resp.connection.RespConfig;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +28,11 @@ import org.jspecify.annotations.Nullable;
 /// @param advertisedPeer null for the address on which it listens
 /// @param resp           for Redis clients: at most one endpoint of each kind
 /// @param browsers       what web pages may do with the HTTP API
+/// @param frontEnds      for the clients of other protocols
 public record Endpoints(@Nullable Address http, @Nullable Address peer,
         @Nullable Address advertisedHttp,
-        @Nullable Address advertisedPeer, List<RespEndpoint> resp, BrowserAccess browsers) {
+        @Nullable Address advertisedPeer, List<RespEndpoint> resp, BrowserAccess browsers,
+        List<FrontEnd.Port> frontEnds) {
 
     /// An endpoint for Redis clients.
     ///
@@ -50,7 +57,7 @@ public record Endpoints(@Nullable Address http, @Nullable Address peer,
     Endpoints withAdvertised(@Nullable Address newHttp, @Nullable Address newPeer) {
         requireReachable("http", http, newHttp);
         requireReachable("peer", peer, newPeer);
-        return new Endpoints(http, peer, newHttp, newPeer, resp, browsers);
+        return new Endpoints(http, peer, newHttp, newPeer, resp, browsers, frontEnds);
     }
 
     private static void requireReachable(String name, @Nullable Address listen,
@@ -83,12 +90,30 @@ public record Endpoints(@Nullable Address http, @Nullable Address peer,
     }
 
     Endpoints withBrowsers(BrowserAccess access) {
-        return new Endpoints(http, peer, advertisedHttp, advertisedPeer, resp, access);
+        return new Endpoints(http, peer, advertisedHttp, advertisedPeer, resp, access, frontEnds);
+    }
+
+    Endpoints withFrontEnd(FrontEnd.Port added) {
+        requireReachable(added.protocol(), added.address(), added.advertised());
+        return new Endpoints(http, peer, advertisedHttp, advertisedPeer, resp, browsers,
+                Stream.concat(frontEnds.stream(), Stream.of(added)).toList());
+    }
+
+    /// Returns the address that the clients of each front end are told, by protocol.
+    ///
+    /// @param publicPeer its host replaces `0.0.0.0`
+    public Map<String, Address> frontEndAddresses(Address publicPeer) {
+        var all = new TreeMap<String, Address>();
+        for (var port : frontEnds) {
+            var address = Objects.requireNonNullElse(port.advertised(), port.address());
+            all.put(port.protocol(),
+                    isWildcard(address) ? new Address(publicPeer.host(), address.port()) : address);
+        }
+        return all;
     }
 
     private Endpoints withResp(List<RespEndpoint> all) {
-        return new Endpoints(http, peer, advertisedHttp, advertisedPeer, List.copyOf(all),
-                browsers);
+        return new Endpoints(http, peer, advertisedHttp, advertisedPeer, List.copyOf(all), browsers, frontEnds);
     }
 
     /// Returns the addresses that the membership should have for this node.
@@ -127,6 +152,7 @@ public record Endpoints(@Nullable Address http, @Nullable Address peer,
         for (var address : Arrays.asList(self.resp().standalone(), self.resp().cluster(), http,
                 peer))
             if (address != null && !isWildcard(address)) names.add(address.host());
+        frontEndAddresses(self.peer()).values().forEach(address -> names.add(address.host()));
         names.addAll(browsers.hosts());
         return names;
     }

@@ -16,6 +16,8 @@ public final class ListenCheck {
         if (config.peer() != null) refuseIfTaken("peer", config.peer());
         for (var resp : config.endpoints().resp())
             refuseIfTaken("RESP", resp.address());
+        for (var port : config.endpoints().frontEnds())
+            refuseIfTaken(port.protocol(), port.address());
     }
 
     private static void refuseIfTaken(String what, Address address) throws StartException {

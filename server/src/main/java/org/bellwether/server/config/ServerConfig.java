@@ -12,6 +12,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.server.config.Endpoints.RespEndpoint;
+import org.bellwether.server.frontend.FrontEnd;
 import org.bellwether.server.http.BrowserAccess;
 import org.bellwether.server.resp.connection.RespConfig;
 import org.bellwether.server.resp.connection.RespConfig.Roles;
@@ -33,7 +34,7 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
     /// @param peer for other nodes; null for the address in the membership
     public ServerConfig(Path dir, @Nullable Address http, @Nullable Address peer,
             boolean insecure) {
-        this(dir, new Endpoints(http, peer, null, null, List.of(), BrowserAccess.DEFAULT),
+        this(dir, new Endpoints(http, peer, null, null, List.of(), BrowserAccess.DEFAULT, List.of()),
                 new SecurityConfig(insecure, null, false),
                 StorageKind.ROCKSDB,
                 MemoryBudget.embedded(MemoryBudget.EMBEDDED_TABLES_BYTES),
@@ -80,7 +81,7 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
 
     public ServerConfig withAddresses(Address http, Address peer) {
         return with(new Endpoints(http, peer, endpoints.advertisedHttp(),
-                endpoints.advertisedPeer(), endpoints.resp(), endpoints.browsers()));
+                endpoints.advertisedPeer(), endpoints.resp(), endpoints.browsers(), endpoints.frontEnds()));
     }
 
     /// Sets the addresses at which others reach this node, if it listens on different ones.
@@ -117,6 +118,13 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
         var config = new RespConfig(Consistency.LINEARIZABLE, password, false);
         return with(endpoints.withResp(new RespEndpoint(address, null,
                 config.withRoles(new Roles(Roles.DEFAULT_NAME, false, true)))));
+    }
+
+    /// Adds a port for the clients of another protocol.
+    ///
+    /// @throws IllegalArgumentException if its advertised address cannot be reached
+    public ServerConfig withFrontEnd(FrontEnd.Port port) {
+        return with(endpoints.withFrontEnd(port));
     }
 
     /// Allows Redis clients to remove all keys at once.

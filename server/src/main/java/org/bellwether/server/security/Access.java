@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.bellwether.api.Adopt;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.KeyRange;
@@ -150,7 +151,8 @@ public final class Access {
         if (request instanceof Command.Change && !(request instanceof Command.SetScripts)
                 && !(request instanceof Command.StopProgram))
             return forbidden("change the cluster");
-        if (request instanceof SettingsEdit || request instanceof NoteEdit)
+        if (request instanceof SettingsEdit || request instanceof NoteEdit
+ || request instanceof Adopt)
             return forbidden("change the settings");
         if (request instanceof LeaseEdit edit)
             return edit instanceof LeaseEdit.End || !mayWriteAnyKey()

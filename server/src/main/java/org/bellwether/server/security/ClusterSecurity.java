@@ -4,18 +4,16 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.net.InetAddress;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.SecurityRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +37,8 @@ public final class ClusterSecurity implements AutoCloseable {
     private final Map<UserPassword, Login> logins = new HashMap<>();
     /// One for each trusted authority.
     private final Map<Authority, Login> nodeLogins = new HashMap<>();
+    /// Of the clients with a certificate, by the name of the user.
+    private final Map<String, Login> certified = new HashMap<>();
     /// By the name of the user; filled by [#accessOf].
     private final Map<String, Access> accessByUser = new HashMap<>();
     private volatile @Nullable SecuritySettings settings;
@@ -123,14 +123,10 @@ public final class ClusterSecurity implements AutoCloseable {
         logins.entrySet().removeIf(entry -> {
             var login = entry.getValue();
             var user = now.user(login.user());
-            if (user == null || !user.enabled()
-                    || !user.passwords().contains(entry.getKey().hash())) {
-                login.end();
-                return true;
-            }
-            login.change(Access.of(user));
-            return false;
+            return !follows(login,
+                    user != null && user.passwords().contains(entry.getKey().hash()) ? user : null);
         });
+        certified.values().removeIf(login -> !follows(login, now.user(login.user())));
         nodeLogins.entrySet().removeIf(entry -> {
             boolean isTrusted = now.authorities().contains(entry.getKey());
             if (!isTrusted) entry.getValue().end();
@@ -140,6 +136,58 @@ public final class ClusterSecurity implements AutoCloseable {
             nodeLogins.computeIfAbsent(authority,
                     _ -> new Login(NODE_USER, Access.EVERYTHING));
         }
+    }
+
+    /// Gives a login the rights of its user, or ends it.
+    ///
+    /// @return whether it goes on
+    private static boolean follows(Login login, @Nullable User user) {
+        if (user == null || !user.enabled()) {
+            login.end();
+            return false;
+        }
+        login.change(Access.of(user));
+        return true;
+    }
+
+    /// Returns the login of a client whose certificate names this user; null if it may not log in.
+    public @Nullable Login logInWithCertificate(String name, InetAddress from) {
+        var now = settings;
+        var user = now == null ? null : now.user(name);
+        var login = user == null || !user.enabled()
+                ? null
+                : certified.computeIfAbsent(name, _ -> new Login(name, Access.of(user)));
+        record(name, from, login == null ? new Answer.Wrong() : new Answer.Welcome(login));
+        return login;
+    }
+
+    /// Returns a [token][LoginTokens] for a client that has just [logged in][#logIn].
+    public String tokenOf(Login login) {
+        var secret = logins.entrySet().stream().filter(each -> each.getValue().equals(login))
+                .map(each -> each.getKey().hash().hash()).findFirst().orElse(Bytes.EMPTY);
+        return LoginTokens.create(Objects.requireNonNull(settings).authority(), login.user(), secret,
+                System.currentTimeMillis());
+    }
+
+    /// Returns null if the token is wrong, or has ended.
+    public @Nullable Login logInWithToken(String token) {
+        var now = settings;
+        var name = LoginTokens.userOf(token, System.currentTimeMillis());
+        if (now == null || name == null) return null;
+        var user = now.user(name);
+        for (var authority : now.authorities()) {
+            if (name.equals(NODE_USER) && LoginTokens.isSigned(token, authority, Bytes.EMPTY))
+                return nodeLogins.get(authority);
+            if (user == null || !user.enabled()) continue;
+            for (var hash : user.passwords())
+                if (LoginTokens.isSigned(token, authority, hash.hash())) return loginOf(user, hash);
+        }
+        return null;
+    }
+
+    private Login loginOf(User user, PasswordHash hash) {
+        return logins.computeIfAbsent(new UserPassword(user.name(), hash),
+                _ -> new Login(user.name(), Access.of(user)));
     }
 
     /// Returns the login of a Redis client that has sent the password of its port. It has the rights of the user `default`;
@@ -275,8 +323,7 @@ public final class ClusterSecurity implements AutoCloseable {
         var hash = passwords.known(name, password);
         if (user == null || !user.enabled() || hash == null || !user.passwords().contains(hash))
             return new Answer.Wrong();
-        return new Answer.Welcome(logins.computeIfAbsent(new UserPassword(name, hash),
-                _ -> new Login(name, Access.of(user))));
+        return new Answer.Welcome(loginOf(user, hash));
     }
 
     private Answer logInNode(byte[] token) {
@@ -312,13 +359,7 @@ public final class ClusterSecurity implements AutoCloseable {
     /// Returns the password of [#NODE_USER]. It follows from the key of the authority, so every node knows it, and it changes
     /// with that key.
     public static String nodeToken(Authority authority) {
-        try {
-            var mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(authority.privateKey().array(), "HmacSHA256"));
-            return HexFormat.of().formatHex(mac.doFinal("bellwether node".getBytes(US_ASCII)));
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("Java has no HMAC", missing);
-        }
+        return Secrets.sign(authority.privateKey(), "bellwether node");
     }
 
     @Override

@@ -6,6 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.HexFormat;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.bellwether.api.Bytes;
 
 /// Makes passwords and the secrets of invitations. They have 130 random bits, so their SHA-256 can be stored.
@@ -45,6 +48,17 @@ public final class Secrets {
                     MessageDigest.getInstance("SHA-256").digest(secret.getBytes(US_ASCII)));
         } catch (GeneralSecurityException missing) {
             throw new IllegalStateException("Java has no SHA-256", missing);
+        }
+    }
+
+    /// Returns the HMAC of a text, in hexadecimal digits.
+    static String sign(Bytes key, String text) {
+        try {
+            var mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key.array(), "HmacSHA256"));
+            return HexFormat.of().formatHex(mac.doFinal(text.getBytes(UTF_8)));
+        } catch (GeneralSecurityException missing) {
+            throw new IllegalStateException("Java has no HMAC", missing);
         }
     }
 }

@@ -1,6 +1,5 @@
 package org.bellwether.server.tls;
 
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -30,7 +29,7 @@ public final class CertificateFiles {
     private volatile @Nullable String warning;
 
     /// @param content of both files
-    private record Loaded(List<String> content, SslContext context, Instant end) {}
+    private record Loaded(List<String> content, ServerIdentity identity, Instant end) {}
 
     /// @param certificateFile PEM: the certificate, then those of intermediate authorities
     /// @param keyFile         PEM, without a passphrase; it may be the same file
@@ -41,8 +40,8 @@ public final class CertificateFiles {
         this.loaded = load(read());
     }
 
-    SslContext context() {
-        return loaded.context();
+    ServerIdentity identity() {
+        return loaded.identity();
     }
 
     @Nullable
@@ -103,18 +102,18 @@ public final class CertificateFiles {
     }
 
     /// Java's own TLS is slower, but signs with more kinds of keys, such as Ed25519.
-    private static SslContext serve(PrivateKey key, X509Certificate... chain) throws SSLException {
+    private static ServerIdentity serve(PrivateKey key, X509Certificate... chain) throws SSLException {
         try {
-            return tried(TlsContexts.forClients(TlsContexts.PROVIDER, key, chain));
+            return tried(new ServerIdentity(TlsContexts.PROVIDER, key, chain));
         } catch (SSLException unfit) {
             if (TlsContexts.PROVIDER == SslProvider.JDK) throw unfit;
-            return tried(TlsContexts.forClients(SslProvider.JDK, key, chain));
+            return tried(new ServerIdentity(SslProvider.JDK, key, chain));
         }
     }
 
-    private static SslContext tried(SslContext context) throws SSLException {
-        TrialHandshake.perform(context);
-        return context;
+    private static ServerIdentity tried(ServerIdentity identity) throws SSLException {
+        TrialHandshake.perform(identity.context(TlsProfile.PLAIN));
+        return identity;
     }
 
     private static Pem parse(Path file, String content) throws IOException {

@@ -8,6 +8,7 @@ import java.net.http.HttpClient;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.NoSuchAlgorithmException;
+import java.security.PrivateKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -15,6 +16,7 @@ import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
 
 /// TLS for our own programs that connect to the HTTP ports of a cluster.
 ///
@@ -25,10 +27,17 @@ public final class ClientTls {
     public static final String SERVER_NAME = "cluster.bellwether.invalid";
 
     private final SSLContext context;
+    /// Null for the public authorities.
+    private final TrustManager @Nullable [] trust;
     private final boolean isOfCluster;
 
-    private ClientTls(SSLContext context, boolean isOfCluster) {
+    private ClientTls(boolean isOfCluster, TrustManager... trust) {
+        this(newContext(trust), trust, isOfCluster);
+    }
+
+    private ClientTls(SSLContext context, TrustManager @Nullable [] trust, boolean isOfCluster) {
         this.context = context;
+        this.trust = trust;
         this.isOfCluster = isOfCluster;
     }
 
@@ -45,8 +54,8 @@ public final class ClientTls {
             if (authorities.isEmpty())
                 throw new IllegalArgumentException("there is no certificate");
             return authorities.stream().allMatch(Certificates::isOfCluster)
-                    ? new ClientTls(newContext(new AuthorityTrust(authorities)), true)
-                    : new ClientTls(newContext(usualTrust(authorities)), false);
+                    ? new ClientTls(true, new AuthorityTrust(authorities))
+                    : new ClientTls(false, usualTrust(authorities));
         } catch (GeneralSecurityException | IOException garbled) {
             throw new IllegalArgumentException("this is no certificate in the PEM format", garbled);
         }
@@ -54,18 +63,18 @@ public final class ClientTls {
 
     /// Trusts the cluster with this fingerprint, see [Certificates#fingerprint].
     public static ClientTls recognising(String fingerprint) {
-        return new ClientTls(newContext(new AuthorityTrust(fingerprint)), true);
+        return new ClientTls(true, new AuthorityTrust(fingerprint));
     }
 
     /// Trusts the other nodes of a node. Must not be called on the event loop.
     public static ClientTls ofNode(TlsContexts contexts) {
-        return new ClientTls(contexts.blocking(), true);
+        return new ClientTls(contexts.blocking(), new TrustManager[]{contexts.trust()}, true);
     }
 
     /// Trusts the public authorities that Java knows.
     public static ClientTls ofPublicAuthorities() {
         try {
-            return new ClientTls(SSLContext.getDefault(), false);
+            return new ClientTls(SSLContext.getDefault(), null, false);
         } catch (NoSuchAlgorithmException missing) {
             throw new IllegalStateException("Java has no TLS", missing);
         }
@@ -80,6 +89,20 @@ public final class ClientTls {
     /// For connections other than those of [#configure].
     public SSLContext context() {
         return context;
+    }
+
+    /// Returns the same trust for a client that shows a certificate.
+    ///
+    /// @throws IllegalArgumentException if Java cannot use the key
+    public ClientTls showing(PrivateKey key, List<X509Certificate> chain) {
+        try {
+            var shown = SSLContext.getInstance("TLS");
+            shown.init(TlsContexts.keyManagers(key, chain.toArray(X509Certificate[]::new)), trust,
+                    null);
+            return new ClientTls(shown, trust, isOfCluster);
+        } catch (GeneralSecurityException | IOException unfit) {
+            throw new IllegalArgumentException("this key cannot be used", unfit);
+        }
     }
 
     public HttpClient.Builder configure(HttpClient.Builder client) {

@@ -34,7 +34,7 @@ public record Pem(List<X509Certificate> certificates, @Nullable PrivateKey key) 
     }
 
     /// @throws IllegalArgumentException if the text is garbled; the message contains nothing of it
-    static Pem parse(String text) {
+    public static Pem parse(String text) {
         var certificates = new ArrayList<X509Certificate>();
         PrivateKey key = null;
         var converter = new JcaPEMKeyConverter();

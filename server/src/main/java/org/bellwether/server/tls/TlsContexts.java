@@ -13,6 +13,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -36,7 +37,7 @@ public final class TlsContexts {
     private final NodeCertificate own;
     private final X509Certificate newestAuthority;
     private final AuthorityTrust trust;
-    private final SslContext clients;
+    private final ServerIdentity clients;
     private final SslContext accept;
     private final SslContext dial;
     private @Nullable SSLContext blocking;
@@ -57,19 +58,12 @@ public final class TlsContexts {
             authorities.add(Certificates.decode(authority.certificate()));
         this.newestAuthority = authorities.getLast();
         this.trust = new AuthorityTrust(authorities);
-        this.clients = forClients(PROVIDER, own.key(), own.chainArray());
+        this.clients = new ServerIdentity(PROVIDER, own.key(), own.chainArray());
         this.accept = SslContextBuilder.forServer(own.key(), own.chainArray()).sslProvider(PROVIDER)
                 .protocols(NEWEST).trustManager(trust).clientAuth(ClientAuth.REQUIRE).build();
         this.dial = SslContextBuilder.forClient().sslProvider(PROVIDER).protocols(NEWEST)
                 .keyManager(own.key(), own.chainArray()).trustManager(trust)
                 .endpointIdentificationAlgorithm(null).build();
-    }
-
-    /// Versions before 1.2 have known weaknesses.
-    static SslContext forClients(SslProvider provider, PrivateKey key, X509Certificate... chain)
-            throws SSLException {
-        return SslContextBuilder.forServer(key, chain).sslProvider(provider)
-                .protocols(NEWEST, "TLSv1.2").build();
     }
 
     /// Whether connections without TLS are refused.
@@ -85,7 +79,7 @@ public final class TlsContexts {
         return own;
     }
 
-    SslContext clients() {
+    ServerIdentity clients() {
         return clients;
     }
 
@@ -104,18 +98,27 @@ public final class TlsContexts {
         var made = blocking;
         if (made != null) return made;
         try {
-            var store = KeyStore.getInstance("PKCS12");
-            store.load(null, null);
-            store.setKeyEntry("node", own.key(), NO_PASSWORD, own.chainArray());
-            var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(store, NO_PASSWORD);
             made = SSLContext.getInstance("TLS");
-            made.init(keys.getKeyManagers(), new TrustManager[]{trust}, null);
+            made.init(keyManagers(own.key(), own.chainArray()), new TrustManager[]{trust}, null);
         } catch (GeneralSecurityException | IOException failed) {
             throw new IllegalStateException("cannot prepare TLS", failed);
         }
         blocking = made;
         return made;
+    }
+
+    static KeyManager[] keyManagers(PrivateKey key, X509Certificate... chain)
+            throws GeneralSecurityException, IOException {
+        var store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setKeyEntry("own", key, NO_PASSWORD, chain);
+        var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(store, NO_PASSWORD);
+        return keys.getKeyManagers();
+    }
+
+    AuthorityTrust trust() {
+        return trust;
     }
 
     /// Checks a link that may have been opened with earlier settings.

@@ -23,13 +23,14 @@ public final class TlsDetector extends ByteToMessageDecoder {
     private static final long CLIENT_HELLO_MILLIS_MAX = 10_000;
 
     private final NodeTls tls;
-    private final boolean isForNodes;
+    /// Null for the connections of other nodes.
+    private final @Nullable TlsProfile profile;
     private final byte[] refusal;
     private boolean isRefused;
 
-    private TlsDetector(NodeTls tls, boolean isForNodes, byte[] refusal) {
+    private TlsDetector(NodeTls tls, @Nullable TlsProfile profile, byte[] refusal) {
         this.tls = tls;
-        this.isForNodes = isForNodes;
+        this.profile = profile;
         this.refusal = refusal;
     }
 
@@ -37,12 +38,16 @@ public final class TlsDetector extends ByteToMessageDecoder {
     ///
     /// @param refusal what a plain connection is sent if the cluster requires TLS
     public static void addTo(Channel accepted, NodeTls tls, byte[] refusal) {
-        accepted.pipeline().addLast(new TlsDetector(tls, false, refusal));
+        addTo(accepted, tls, TlsProfile.PLAIN, refusal);
+    }
+
+    public static void addTo(Channel accepted, NodeTls tls, TlsProfile profile, byte[] refusal) {
+        accepted.pipeline().addLast(new TlsDetector(tls, profile, refusal));
     }
 
     /// Like [#addTo], for the connection of another node, which must show its certificate.
     public static void addToPeer(Channel accepted, NodeTls tls, byte[] refusal) {
-        accepted.pipeline().addLast(new TlsDetector(tls, true, refusal));
+        accepted.pipeline().addLast(new TlsDetector(tls, null, refusal));
     }
 
     /// Whether the connection is known to be without TLS. One that has sent nothing yet may still begin a handshake; if it
@@ -89,13 +94,14 @@ public final class TlsDetector extends ByteToMessageDecoder {
     /// Returns null if this node has no certificate.
     private @Nullable ChannelHandler handler(ChannelHandlerContext context,
             @Nullable TlsContexts current) {
-        var files = isForNodes ? null : tls.files();
+        var alloc = context.alloc();
+        if (profile == null) return current == null ? null : current.accept().newHandler(alloc);
+        var files = tls.files();
         if (current == null)
-            return files == null ? null : files.context().newHandler(context.alloc());
-        if (isForNodes) return current.accept().newHandler(context.alloc());
-        if (files == null) return current.clients().newHandler(context.alloc());
-        return new SniHandler(name -> ClientTls.SERVER_NAME.equals(name)
+            return files == null ? null : files.identity().context(profile).newHandler(alloc);
+        if (files == null) return current.clients().context(profile).newHandler(alloc);
+        return new SniHandler(name -> (ClientTls.SERVER_NAME.equals(name)
                 ? current.clients()
-                : files.context(), CLIENT_HELLO_BYTES_MAX, CLIENT_HELLO_MILLIS_MAX);
+                : files.identity()).context(profile), CLIENT_HELLO_BYTES_MAX, CLIENT_HELLO_MILLIS_MAX);
     }
 }

@@ -20,11 +20,11 @@ import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.server.TamperedFolder;
+import org.bellwether.server.config.StartException;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.Stranger;
 import org.bellwether.tests.harness.TestCluster;
 import org.bellwether.tests.history.Traffic;
-import org.bellwether.server.config.StartException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -145,7 +145,7 @@ class VerifyTest {
     }
 
     private static Row row(String name, String http) {
-        return new Row(name, name, "voter", true, true, http, http, "", 0, 0, 0, 0, 0, null,
+        return new Row(name, name, "voter", true, true, http, http, "", "", 0, 0, 0, 0, 0, null,
                 List.of());
     }
 

@@ -47,6 +47,7 @@ class ArchitectureTest {
     private static final String JDK = "java..";
     private static final String SLF4J = "org.slf4j..";
     private static final String HASH4J = "com.dynatrace.hash4j..";
+    private static final String PROTOBUF = "com.google.protobuf..";
     private static final String NETTY = "io.netty..";
     /// Passwords, certificates and TLS of the JDK.
     private static final String JDK_SECURITY = "javax..";
@@ -198,10 +199,12 @@ class ArchitectureTest {
             module("server.text").outside(JDK),
             module("server.tls").uses("server.text", "server.security", "api")
                     .outside(JDK, JDK_SECURITY, NETTY, SLF4J, "org.bouncycastle.."),
+            module("server.frontend").uses("server.connections", "server.security", "server.tls", "api")
+                    .outside(JDK, NETTY),
             module("server.client").uses("server.tls", "api").outside(JDK),
             module("server.http.exchange").uses("server.connections", "server.security", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
-            module("server.http.routes").uses("server.json").uses("archive.backups")
+            module("server.http.routes").uses("server.json", "server.frontend").uses("archive.backups")
                     .uses("server.http.exchange", "server.client", "server.tls", "server.security",
                             "server.connections", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
@@ -254,7 +257,7 @@ class ArchitectureTest {
                     .outside(JDK, SLF4J, "io.micrometer..", "io.prometheus.."),
             module("server.transport").uses("server.tls", "server.loop", "transport", "log", "api")
                     .outside(JDK, JDK_SECURITY, SLF4J, NETTY),
-            module("server.config")
+            module("server.config").uses("server.frontend")
                     .uses("server.resp.connection", "server.http", "server.tls", "server.security",
                             "server.connections", "node.config", "storage.rocksdb", "api")
                     .outside(JDK, "com.sun.management.."),
@@ -271,7 +274,7 @@ class ArchitectureTest {
                     .outside(JDK, SLF4J),
             module("server").uses("archive.exporting", "archive.backups")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",
-                            "server.transport", "server.metrics",
+                            "server.transport", "server.metrics", "server.frontend",
                             "server.loop", "server.resp", "server.resp.connection", "server.http",
                             "server.http.routes", "server.tls", "server.security",
                             "server.connections", "node", "node.state", "node.log", "node.context",
@@ -279,6 +282,14 @@ class ArchitectureTest {
                             "storage", "log", "raft", "api")
                     .outside(JDK, "com.sun.management..", SLF4J, NETTY,
                             "com.fasterxml.uuid.."),
+            module("etcd.proto").outside(JDK, PROTOBUF),
+            etcdPart("etcd.rpc").uses("server.frontend", "server.tls")
+                    .outside(JDK_SECURITY, "javax.naming..", SLF4J, NETTY),
+            etcdPart("etcd.store").uses("etcd.rpc"),
+            etcdPart("etcd.keys").uses("etcd.store", "etcd.rpc"),
+            etcdPart("etcd.admin").uses("etcd.keys", "etcd.store", "etcd.rpc", "server.frontend"),
+            etcdPart("etcd.importing").uses("etcd.admin", "etcd.store", "etcd.rpc", "archive.importing", "server.tls"),
+            etcdPart("etcd").uses("etcd.admin", "etcd.keys", "etcd.store", "etcd.rpc", "server.frontend"),
             module("embedded")
                     .uses("server", "server.folder", "server.config", "server.client", "server.tls",
                             "server.json", "server.security", "api")
@@ -306,7 +317,7 @@ class ArchitectureTest {
             cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server.folder",
                     "server.tls"),
             commands("cli.serve").uses("server", "server.folder", "server.config", "server.tls",
-                    "server.security").outside(SLF4J),
+                    "server.security", "server.text", "server.frontend", "etcd").outside(SLF4J),
             commands("cli.keys").uses("server.json").outside("io.avaje.."),
             commands("cli.monitoring"),
             commands("cli.coordination"),
@@ -319,13 +330,18 @@ class ArchitectureTest {
                     .uses("server.offline", "server.folder", "server.config"),
             commands("cli.moving")
                     .uses("archive.importing", "archive.resp", "redis.dump", "redis.rdb",
-                            "server.folder", "server.tls")
+                            "server.folder", "server.tls", "etcd.importing")
                     .outside(JDK_SECURITY),
             cliPart("cli").uses("cli.coordination", "cli.moving", "cli.backup", "cli.security",
                     "cli.membership",
                     "cli.monitoring",
                     "cli.keys", "cli.serve", "cli.dev", "cli.options", "simulation", "server",
                     "server.config"));
+
+    private static Module etcdPart(String name) {
+        return module(name).uses("etcd.proto", "server.connections", "server.security", "api")
+                .outside(JDK, PROTOBUF);
+    }
 
     /// One package, without those below it, and the packages its classes may depend on.
     record Module(String name, List<String> allowed) {

@@ -23,12 +23,13 @@ import org.bellwether.transport.Ports;
 public final class Terminal implements AutoCloseable {
     private static final int PORTS_PER_KIND = 9;
     private static final Pattern PORT = Pattern.compile("\\b(74|75|64)([01])([1-9])\\b");
+    private static final Pattern ETCD_PORT = Pattern.compile("\\b(2379|238[01])\\b");
     private static final Pattern NODE = Pattern
             .compile("(?:[A-Z_]+=\\S+ )?(?:\\./)?bell (serve|dev)(?! add| restart)\\b");
     private static final String END = "-- exit code ";
 
     private final Path dir;
-    private final int ports = Ports.row(4 * PORTS_PER_KIND + 1);
+    private final int ports = Ports.row(5 * PORTS_PER_KIND + 1);
     private final List<BellProcess> nodes = new ArrayList<>();
     private final Process shell;
     private final Writer input;
@@ -80,7 +81,9 @@ public final class Terminal implements AutoCloseable {
     }
 
     public String withOwnPorts(String text) {
-        return PORT.matcher(text).replaceAll(port -> {
+        var withEtcd = ETCD_PORT.matcher(text).replaceAll(port -> Integer
+                .toString(ports + 4 * PORTS_PER_KIND + 1 + Integer.parseInt(port.group()) - 2379));
+        return PORT.matcher(withEtcd).replaceAll(port -> {
             int kind = switch (port.group(1) + port.group(2)) {
                 case "740" -> 0;
                 case "750" -> 1;
@@ -105,7 +108,7 @@ public final class Terminal implements AutoCloseable {
                 .replaceFirst(".*?\\bbell ", "").strip().split("\\s+")));
         boolean isDev = words.getFirst().equals("dev");
         for (var option : isDev
-                ? List.of("--http-port 7401", "--peer-port 7501", "--resp-port 6401")
+                ? List.of("--http-port 7401", "--peer-port 7501", "--resp-port 6401", "--etcd-port 2379")
                 : List.of("--http 127.0.0.1:7401", "--peer 127.0.0.1:7501",
                         "--resp 127.0.0.1:6401")) {
             var parts = withOwnPorts(option).split(" ");

@@ -54,6 +54,7 @@ public final class TestCluster implements AutoCloseable {
     private final Mode mode;
     /// Whether the nodes listen for Redis clients.
     private final boolean redis;
+    private final boolean etcd;
     /// The nodes that clients use.
     private volatile List<Integer> nodes;
     private final Map<Integer, BellProcess> running = new TreeMap<>();
@@ -63,7 +64,7 @@ public final class TestCluster implements AutoCloseable {
 
     /// The protocols that the nodes serve.
     private enum Service {
-        HTTP, REDIS, SECURE_REDIS
+        HTTP, REDIS, SECURE_REDIS, ETCD, SECURE_ETCD
     }
 
     /// How the JVMs of the nodes run.
@@ -122,14 +123,31 @@ public final class TestCluster implements AutoCloseable {
         return new TestCluster(dir, 3, 3, Mode.STEADY, Service.SECURE_REDIS, List.of());
     }
 
+    /// Starts three nodes with ports for the clients of Redis and of etcd.
+    public static TestCluster withEtcd(Path dir, String... options) throws StartException {
+        return new TestCluster(dir, 3, 3, Mode.USUAL, Service.ETCD, List.of(options));
+    }
+
+    /// Like [#withEtcd], with more memory and the faster compiler.
+    public static TestCluster largeWithEtcd(Path dir) throws StartException {
+        return new TestCluster(dir, 3, 3, Mode.LARGE, Service.ETCD, List.of());
+    }
+
+    /// Like [#secureWithRedis], with ports for the clients of etcd too.
+    public static TestCluster secureWithEtcd(Path dir, int nodes, String... options)
+            throws StartException {
+        return new TestCluster(dir, nodes, nodes, Mode.STEADY, Service.SECURE_ETCD, List.of(options));
+    }
+
     private TestCluster(Path dir, int founding, int room, Mode mode, Service service,
             List<String> options) throws StartException {
         this.dir = dir;
         this.mode = mode;
         this.redis = service != Service.HTTP;
-        this.secure = service == Service.SECURE_REDIS;
+        this.etcd = service == Service.ETCD || service == Service.SECURE_ETCD;
+        this.secure = service == Service.SECURE_REDIS || service == Service.SECURE_ETCD;
         this.room = room;
-        this.firstPort = Ports.row(4 * room);
+        this.firstPort = Ports.row((etcd ? 5 : 4) * room);
         this.options = options;
         this.nodes = IntStream.rangeClosed(1, founding).boxed().toList();
         var founders = new ArrayList<Founder>();
@@ -187,6 +205,10 @@ public final class TestCluster implements AutoCloseable {
         return new Address("127.0.0.1", firstPort + 3 * room + node - 1);
     }
 
+    public Address etcd(int node) {
+        return new Address("127.0.0.1", firstPort + 4 * room + node - 1);
+    }
+
     public void start(int node) {
         run(node, List.of()).awaitLine("serving");
     }
@@ -219,6 +241,7 @@ public final class TestCluster implements AutoCloseable {
             args.addAll(List.of("--resp", resp(node).toString(), "--resp-cluster",
                     respCluster(node).toString()));
         }
+        if (etcd) args.addAll(List.of("--etcd", etcd(node).toString()));
         args.addAll(more);
         var process = BellProcess.startWith(jvm, args.toArray(String[]::new));
         running.put(node, process);

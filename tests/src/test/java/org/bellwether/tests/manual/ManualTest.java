@@ -25,7 +25,7 @@ class ManualTest {
     /// With the cluster that the README starts.
     private static final String[] FIRST_HOUR = {"README.md", "docs/command-line.md", "docs/http.md",
             "docs/redis-compatibility.md", "docs/scripts.md", "docs/monitoring.md",
-            "docs/coordination.md", "docs/cache.md"};
+            "docs/coordination.md", "docs/coming-from-etcd.md", "docs/cache.md"};
     /// With nodes of their own.
     private static final String[] OPERATION = {"docs/running-nodes.md", "docs/membership.md",
             "docs/backup-and-repair.md"};
@@ -54,8 +54,8 @@ class ManualTest {
     }
 
     private static void followAll(Path dir, String... pages) throws IOException {
-        assumeTrue(Terminal.has("curl") && Terminal.has("redis-cli"),
-                "curl and redis-cli are not on the PATH");
+        assumeTrue(Terminal.has("curl") && Terminal.has("redis-cli") && Terminal.has("etcdctl"),
+                "curl, redis-cli and etcdctl are not on the PATH");
         Files.copy(ROOT.resolve("README.md"), dir.resolve("README.md"));
         try (var terminal = new Terminal(dir)) {
             for (var page : pages)

@@ -2,6 +2,7 @@ package org.bellwether.node.writes.v4;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.bellwether.api.Adopt;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -60,7 +61,7 @@ record ValueUse(Location key, @Nullable Location source, long added, long reache
             }
             case Command.Batch _, Command.Transaction _, Command.InDatabase _, Once _ ->
                 throw new IllegalStateException("a part contains other requests");
-            case Command.AnyCall _, Command.Clear _, Command.Change _, Command.Program _, Upload _, ScriptEdit _, SettingsEdit _, NoteEdit _, Txn _, LeaseEdit _, KeepHistory _ ->
+            case Command.AnyCall _, Command.Clear _, Command.Change _, Command.Program _, Upload _, ScriptEdit _, SettingsEdit _, NoteEdit _, Txn _, LeaseEdit _, KeepHistory _, Adopt _ ->
                 {
                 }
         }

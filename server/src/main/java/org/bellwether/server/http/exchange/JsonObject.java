@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Item;
 import org.bellwether.api.Limits;
@@ -30,9 +31,15 @@ public final class JsonObject {
     ///
     /// @param role null to leave it out
     public static JsonObject of(Member member, @Nullable String role) {
+        return of(member, role, Map.of());
+    }
+
+    /// @param ports its further addresses, by protocol
+    public static JsonObject of(Member member, @Nullable String role, Map<String, Address> ports) {
         var addresses = new JsonObject().with("http", member.http()).with("peer", member.peer())
                 .withPresent("resp", member.resp().standalone())
                 .withPresent("resp_cluster", member.resp().cluster());
+        ports.forEach(addresses::with);
         return new JsonObject().with("id", member.id()).with("name", member.name())
                 .withPresent("role", role).with("voter", member.voter())
                 .with("addresses", addresses);

@@ -22,6 +22,7 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Setting;
 import org.bellwether.server.connections.ProcessUsage;
+import org.bellwether.server.frontend.AnnouncedPorts;
 import org.bellwether.server.http.exchange.BadRequest;
 import org.bellwether.server.http.exchange.Exchange;
 import org.bellwether.server.http.exchange.JsonObject;
@@ -172,11 +173,12 @@ public final class ClusterRoutes {
         return memory;
     }
 
-    private static JsonObject member(@Nullable NodeId leader, ClusterView.Peer peer) {
+    private JsonObject member(@Nullable NodeId leader, ClusterView.Peer peer) {
         var member = peer.member();
         var troubles = Arrays.stream(Trouble.values()).filter(peer.troubles()::contains)
                 .map(trouble -> trouble.name().toLowerCase(Locale.ROOT)).toList();
-        return JsonObject.of(member, member.id().equals(leader) ? "leader" : "replica")
+        return JsonObject.of(member, member.id().equals(leader) ? "leader" : "replica",
+ AnnouncedPorts.of(member.id(), store.settings()))
                 .with("applied_index", peer.appliedIndex()).with("lag", peer.lag())
                 .with("lag_bytes", peer.lagBytes() < 0 ? null : peer.lagBytes())
                 .with("lag_ms", millis(peer.sinceLevel()))

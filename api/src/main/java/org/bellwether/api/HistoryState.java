@@ -1,0 +1,11 @@
+package org.bellwether.api;
+
+/// Whether the cluster keeps the changes of some keys.
+public enum HistoryState {
+    /// It does.
+    KEPT,
+    /// It would after a [KeepHistory].
+    NOT_BEGUN,
+    /// Its settings or its rules forbid that.
+    FORBIDDEN
+}

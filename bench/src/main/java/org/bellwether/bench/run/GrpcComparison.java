@@ -1,0 +1,89 @@
+package org.bellwether.bench.run;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.bellwether.etcd.proto.Compare;
+import org.bellwether.etcd.proto.PutRequest;
+import org.bellwether.etcd.proto.RangeRequest;
+import org.bellwether.etcd.proto.TxnRequest;
+
+/// Measures the clients of etcd by gRPC, on Bellwether and on etcd.
+final class GrpcComparison {
+    private static final String SERVICE = "/etcdserverpb.KV/";
+    private static final int KEYS = 1_000;
+    private static final int STORED_KEYS = 1_000_000;
+    private static final int KEYS_PER_TXN = 20;
+    private static final ByteString VALUE = ByteString.copyFromUtf8("v".repeat(128));
+
+    private GrpcComparison() {}
+
+    static void measure(RunOptions options, Launcher launcher, ResultPage page) throws IOException {
+        if (!Launcher.isInstalled("etcd")) {
+            System.err.println("gRPC is left out: it needs etcd");
+            return;
+        }
+        var ours = new BellNodes(launcher, options.home()).startAllForEtcd("bellwether");
+        var etcd = new Peers(launcher).etcd("etcd");
+        var loads = List.of(load("put", "Put", number -> put(number % KEYS)),
+                load("range of one key", "Range",
+                        number -> RangeRequest.newBuilder().setKey(key(number % KEYS)).build()),
+                load("transaction", "Txn", GrpcComparison::compareAndPut));
+        var turns = new Turns(options);
+        turns.add(ours, loads);
+        turns.add(etcd, loads);
+        turns.run();
+        var table = new ResultTable("load", "Bellwether /s", "etcd /s", "ratio", "p99, ms", "etcd",
+                "processor, µs", "etcd");
+        for (var load : loads) {
+            table.add(load.name(),
+                    ResultTable.whole(turns.median(ours, load, Turns.Sample::perSecond)),
+                    ResultTable.whole(turns.median(etcd, load, Turns.Sample::perSecond)),
+                    ResultTable.tenths(turns.ratio(ours, etcd, load, Turns.Sample::perSecond)),
+                    ResultTable.tenths(turns.median(ours, load, Turns.Sample::p99Millis)),
+                    ResultTable.tenths(turns.median(etcd, load, Turns.Sample::p99Millis)),
+                    ResultTable.whole(turns.median(ours, load, Turns.Sample::micros)),
+                    ResultTable.whole(turns.median(etcd, load, Turns.Sample::micros)));
+        }
+        page.put("etcd", launcher.version("etcd", "--version"));
+        page.put("grpc", table);
+        page.put("grpcmemory", ResultTable.whole(megabytesWhenFilled(ours)));
+        page.put("etcdmemory", ResultTable.whole(megabytesWhenFilled(etcd)));
+    }
+
+    private static Load load(String name, String method, LongFunction<Message> requests) {
+        return new Load(name, (servers, _, count) -> new GrpcLoad(SERVICE + method, requests)
+                .run(servers.port(), count));
+    }
+
+    private static ByteString key(long number) {
+        return ByteString.copyFromUtf8("key/" + number);
+    }
+
+    private static PutRequest put(long number) {
+        return PutRequest.newBuilder().setKey(key(number)).setValue(VALUE).build();
+    }
+
+    /// Has the shape of an update of Kubernetes. Its comparison holds.
+    private static TxnRequest compareAndPut(long number) {
+        var key = key(number % KEYS);
+        var txn = TxnRequest.newBuilder().addCompare(Compare.newBuilder().setKey(key)
+                .setTarget(Compare.Target.MOD).setResult(Compare.Relation.GREATER).setModRevision(0));
+        txn.addSuccessBuilder().setRequestPut(put(number % KEYS));
+        txn.addFailureBuilder().getRequestRangeBuilder().setKey(key);
+        return txn.build();
+    }
+
+    private static long megabytesWhenFilled(ServerGroup servers) throws IOException {
+        new GrpcLoad(SERVICE + "Txn", number -> {
+            var txn = TxnRequest.newBuilder();
+            for (int i = 0; i < KEYS_PER_TXN; i++)
+                txn.addSuccessBuilder().setRequestPut(put(number * KEYS_PER_TXN + i));
+            return txn.build();
+        }).run(servers.port(), STORED_KEYS / KEYS_PER_TXN);
+        servers.awaitQuiet();
+        return servers.leaderMegabytes();
+    }
+}

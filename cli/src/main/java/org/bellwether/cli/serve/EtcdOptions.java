@@ -1,0 +1,60 @@
+package org.bellwether.cli.serve;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.bellwether.api.Address;
+import org.bellwether.cli.options.Addresses;
+import org.bellwether.cli.options.PemFiles;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.etcd.EtcdPort;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.text.SavedText;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/// The options of `bell serve` for the clients of etcd.
+final class EtcdOptions {
+    @Option(names = "--etcd", paramLabel = "[HOST:]PORT",
+            description = "Listening address for etcd clients, or none (the default). A port alone, such as 2379, is opened on the host of --listen.")
+    private String listen = "none";
+
+    @Option(names = "--advertise-etcd", paramLabel = "HOST:PORT", converter = Addresses.class,
+            description = "Address that etcd clients are told instead of --etcd.")
+    private @Nullable Address advertised;
+
+    @Option(names = "--etcd-client-ca", paramLabel = "FILE",
+            description = "An etcd client with a certificate that one of these has signed is logged in as the user of its common name.")
+    private @Nullable Path clientAuthorities;
+
+    /// Returns null for none.
+    ///
+    /// @param host on which the node opens all its ports; null if there is none
+    @Nullable
+    Address address(@Nullable String host) {
+        var text = SavedText.keyword(listen);
+        if (text.equals("none")) return null;
+        try {
+            return text.matches("[0-9]{1,5}")
+                    ? new Address(host == null ? Addresses.DEFAULT_HTTP.host() : host,
+                            Integer.parseInt(text))
+                    : new Addresses().convert(listen);
+        } catch (TypeConversionException | IllegalArgumentException malformed) {
+            throw new Failure(Exit.USAGE, "--etcd: " + malformed.getMessage());
+        }
+    }
+
+    /// @param address null for none
+    /// @throws IllegalArgumentException if the options do not fit
+    ServerConfig addTo(ServerConfig config, @Nullable Address address) {
+        if (address != null) {
+            return config.withFrontEnd(EtcdPort.at(address, advertised, clientAuthorities == null
+                    ? List.of()
+                    : PemFiles.certificates(clientAuthorities)));
+        }
+        if (advertised == null && clientAuthorities == null) return config;
+        throw new IllegalArgumentException(
+                "--advertise-etcd and --etcd-client-ca need a listening address in --etcd");
+    }
+}

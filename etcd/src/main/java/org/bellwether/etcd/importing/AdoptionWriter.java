@@ -1,0 +1,154 @@
+package org.bellwether.etcd.importing;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.bellwether.api.Traits;
+import org.bellwether.archive.importing.ImportException;
+import org.bellwether.archive.importing.ImportState;
+import org.bellwether.etcd.admin.ImportService;
+import org.bellwether.etcd.proto.ImportRequest;
+import org.bellwether.etcd.proto.ImportResponse;
+import org.bellwether.etcd.proto.KeyValueEvent;
+import org.bellwether.etcd.proto.LeaseRequest;
+import org.bellwether.etcd.proto.LeaseResponse;
+import org.bellwether.etcd.proto.NoFields;
+
+/// Writes changes of the source to the cluster, in batches. Each batch also replaces the note of the
+/// import, so only one process can write, and the note tells where to resume.
+final class AdoptionWriter {
+    /// With one more key, a request is still within the port's limit.
+    private static final int BATCH_BYTES = 400 * 1024;
+    private static final int BATCH_PARTS_MAX = 2_000;
+    private static final String SHARD = "all";
+
+    private final GatewayClient source;
+    private final GatewayClient cluster;
+    private final String url;
+    /// Marks the notes of this process.
+    private final String owner = UUID.randomUUID().toString();
+    /// The leases that the cluster is known to have.
+    private final Set<Long> leases = new HashSet<>();
+    private final ImportRequest.Builder batch = ImportRequest.newBuilder();
+    private String note = "";
+    private long batches;
+    private long bytes;
+    private long position;
+
+    AdoptionWriter(GatewayClient source, GatewayClient cluster, String url) {
+        this.source = source;
+        this.cluster = cluster;
+        this.url = url;
+    }
+
+    static String noteOf(GatewayClient cluster) {
+        return cluster.call(ImportService.STATE, NoFields.getDefaultInstance(),
+                ImportResponse.getDefaultInstance()).getNote();
+    }
+
+    /// Returns the source's revision that a note shows the cluster to have; 0 before the first copy is complete.
+    static long positionIn(String note) {
+        var shard = ImportState.parse(note).positions().get(SHARD);
+        return shard == null ? 0 : shard.offset();
+    }
+
+    long position() {
+        return position;
+    }
+
+    /// Takes the import over from any other process.
+    void takeOver(String present) {
+        note = present;
+        position = positionIn(present);
+        flush();
+    }
+
+    /// Drops the batch, and goes on from what the cluster has.
+    ///
+    /// @throws ImportException if another process has taken over
+    void resume() {
+        batch.clear();
+        bytes = 0;
+        leases.clear();
+        requireOwnership();
+        position = positionIn(note);
+    }
+
+    void requireOwnership() {
+        note = noteOf(cluster);
+        if (ImportState.parse(note).batch().startsWith(owner)) return;
+        throw new ImportException(ImportException.Kind.REPLACED, note.isEmpty()
+                ? "the import has ended"
+                : "another process has taken over the import");
+    }
+
+    /// @param revision of the source, at which the key is like this
+    void add(KeyValueEvent event, long revision) {
+        if (event.getSerializedSize() > BATCH_BYTES) flushIfAny();
+        if (event.getKv().getLease() != Traits.NO_LEASE) grant(event.getKv().getLease());
+        batch.addEvents(event).setRevision(Math.max(revision, batch.getRevision()));
+        bytes += event.getSerializedSize();
+        flushIfFull();
+    }
+
+    /// A lease that has ended since is granted too: the deletes of its keys follow.
+    void grant(long id) {
+        if (!leases.add(id)) return;
+        var lease = source.call("kv/lease/timetolive", LeaseRequest.newBuilder().setID(id).build(),
+                LeaseResponse.getDefaultInstance());
+        batch.addLeasesBuilder().setID(id).setTTL(lease.getGrantedTTL());
+    }
+
+    void endLease(long id) {
+        leases.remove(id);
+        batch.addEndedLeases(id);
+    }
+
+    private int parts() {
+        return batch.getEventsCount() + batch.getLeasesCount() + batch.getEndedLeasesCount();
+    }
+
+    void flushIfFull() {
+        if (bytes >= BATCH_BYTES || parts() >= BATCH_PARTS_MAX) flush();
+    }
+
+    private void flushIfAny() {
+        if (parts() > 0) flush();
+    }
+
+    /// Writes the batch, after which the cluster has all of a revision.
+    ///
+    /// @param revision 0 if it has only parts
+    void reach(long revision) {
+        position = revision;
+        batch.setRevision(Math.max(revision, batch.getRevision()));
+        flush();
+    }
+
+    private void flush() {
+        write(new ImportState(url, List.of(), owner + "-" + ++batches, position == 0
+                ? Map.of()
+                : Map.of(SHARD, new ImportState.StreamPosition("revision", position, 0, 0))).toNote());
+    }
+
+    /// Writes the batch, and lets clients write.
+    void end() {
+        flushIfAny();
+        write("");
+    }
+
+    private void write(String next) {
+        try {
+            cluster.call(ImportService.APPLY, batch.setExpectedNote(note).setNote(next).build(),
+                    ImportResponse.getDefaultInstance());
+        } catch (GatewayClient.Declined refused) {
+            if (batches > 1) requireOwnership();
+            throw ImportException.refused("the cluster refuses a write: " + refused.getMessage());
+        }
+        note = next;
+        batch.clear();
+        bytes = 0;
+    }
+}

@@ -1,0 +1,112 @@
+package org.bellwether.etcd.rpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.Message;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import java.util.List;
+import org.bellwether.etcd.proto.RangeResponse;
+import org.jspecify.annotations.Nullable;
+
+/// A call as one request of HTTP/1.1. Each response of a stream is a line `{"result":…}`.
+final class JsonRpc extends Rpc {
+    private final JsonConnection connection;
+    private boolean hasSentHead;
+    /// What comes before the next key of a response in parts; null for any other response.
+    private @Nullable String separator;
+
+    JsonRpc(RpcClient client, RpcMethod method, JsonConnection connection) {
+        super(client, method);
+        this.connection = connection;
+    }
+
+    void onBody(String body) {
+        guard(() -> {
+            var objects = JsonMessages.split(body);
+            if (method.shape() != RpcMethod.Shape.MANY_TO_MANY)
+                objects = List.of(objects.isEmpty() ? "{}" : objects.getFirst());
+            for (var object : objects) {
+                var request = JsonMessages.parse(object, method.request());
+                if (request.getSerializedSize() > MESSAGE_BYTES_MAX)
+                    throw RpcError.Known.TOO_LARGE.error();
+                received(request);
+            }
+            inputEnded();
+        });
+    }
+
+    @Override
+    void write(Message response) {
+        var json = JsonMessages.print(response);
+        if (method.shape() == RpcMethod.Shape.ONE_TO_ONE)
+            writeWhole(HttpResponseStatus.OK, json);
+        else
+            writeChunk("{\"result\":" + json + "}\n");
+    }
+
+    @Override
+    void writeHead(RangeResponse head, long keyBytes) {
+        var json = JsonMessages.print(head);
+        writeChunk(json.substring(0, json.length() - 1) + ",\"kvs\":[");
+        separator = "";
+    }
+
+    @Override
+    void writeKeys(RangeResponse part) {
+        var json = JsonMessages.print(part);
+        writeChunk(separator + json.substring(json.indexOf('[') + 1, json.lastIndexOf(']')));
+        separator = ",";
+    }
+
+    private void writeWhole(HttpResponseStatus status, String json) {
+        var response = JsonConnection.responseOf(status, HttpHeaderValues.APPLICATION_JSON, json);
+        var _ = client.channel().write(response, sending(response.content().readableBytes()));
+    }
+
+    private void writeChunk(String text) {
+        if (!hasSentHead) {
+            var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+            head.headers().set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON);
+            HttpUtil.setTransferEncodingChunked(head, true);
+            var _ = client.channel().write(head);
+            hasSentHead = true;
+        }
+        var bytes = text.getBytes(UTF_8);
+        var _ = client.channel().write(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes)),
+                sending(bytes.length));
+    }
+
+    @Override
+    void writeEnd(@Nullable RpcError error) {
+        if (error != null && separator != null) {
+            client.abort();
+            return;
+        }
+        if (error != null && !hasSentHead) {
+            writeWhole(HttpResponseStatus.valueOf(error.code().httpStatus), jsonOf(error));
+        } else if (hasSentHead || method.shape() != RpcMethod.Shape.ONE_TO_ONE) {
+            writeChunk(error != null ? jsonOf(error) : separator != null ? "]}" : "");
+            var _ = client.channel().write(LastHttpContent.EMPTY_LAST_CONTENT);
+        }
+        connection.answered();
+    }
+
+    /// etcd 3.6 has dropped the field `error`, which older clients need.
+    private String jsonOf(RpcError error) {
+        var text = JsonMessages.quoted(error.text());
+        var code = error.code();
+        if (method.shape() == RpcMethod.Shape.ONE_TO_ONE)
+            return "{\"error\":" + text + ",\"message\":" + text + ",\"code\":" + code.number + "}";
+        return ("{\"error\":{\"grpc_code\":%d,\"code\":%1$d,\"http_code\":%d,\"message\":%s,"
+                + "\"http_status\":\"%s\"}}\n").formatted(code.number, code.httpStatus, text,
+                        HttpResponseStatus.valueOf(code.httpStatus).reasonPhrase());
+    }
+}

@@ -1,0 +1,13 @@
+package org.bellwether.server.tls;
+
+import java.security.cert.X509Certificate;
+import java.util.List;
+
+/// What a port asks of TLS beside the node's certificate.
+///
+/// @param protocols         for ALPN, the preferred one first
+/// @param clientAuthorities a client may show a certificate that one of them has signed
+public record TlsProfile(List<String> protocols, List<X509Certificate> clientAuthorities) {
+    /// Neither ALPN nor certificates of clients.
+    public static final TlsProfile PLAIN = new TlsProfile(List.of(), List.of());
+}

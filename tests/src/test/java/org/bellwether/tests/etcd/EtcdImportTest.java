@@ -1,0 +1,81 @@
+package org.bellwether.tests.etcd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.Set;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.etcd.proto.LeaseListResponse;
+import org.bellwether.etcd.proto.NoFields;
+import org.bellwether.etcd.rpc.JsonMessages;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.BellProcess;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `bell import etcd://…` from a real etcd that takes random requests meanwhile.
+@Timeout(300)
+class EtcdImportTest {
+    @Test
+    void keysKeepTheirRevisionsAndLeases_throughACompactionAndARestart(@TempDir Path dir)
+            throws Exception {
+        long seed = Long.getLong("bellwether.seed", 1);
+        System.out.println("EtcdImportTest has the seed " + seed);
+        var requests = new RandomRequests(seed);
+        try (var etcd = new RealEtcd(dir.resolve("etcd"));
+                var node = new EtcdNodeInProcess(dir.resolve("node"))) {
+            String[] command = {"import", "etcd://" + etcd.address, "--node=" + node.http};
+            for (int i = 0; i < 100; i++)
+                etcd.gateway.put("\u00ff" + i, "x".repeat(i == 0 ? 1_500_000 : 10_000));
+            node.gateway.put("own", "key");
+            assertTrue(Typed.run(Exit.NO, command).contains("the cluster has keys"));
+            try (var first = BellProcess.start(command[0], command[1], command[2], "--flush")) {
+                change(etcd.gateway, requests);
+                first.awaitLine("the cluster follows");
+                change(etcd.gateway, requests);
+                awaitEqual(etcd.gateway, node.gateway);
+                assertTrue(node.gateway.post("kv/put", "{\"key\":\"YQ==\"}").body().contains("importing"));
+            }
+
+            change(etcd.gateway, requests);
+            etcd.gateway.post("kv/compaction", "{\"revision\":" + etcd.gateway.put("last", "") + "}");
+            etcd.gateway.post("lease/grant", "{\"ID\":77,\"TTL\":10000}");
+            try (var second = BellProcess.start(command)) {
+                awaitEqual(etcd.gateway, node.gateway);
+                change(etcd.gateway, requests);
+                Typed.run(Exit.OK, "import", "finish", command[2]);
+                assertEquals(0, second.awaitExit(), second::text);
+            }
+
+            var source = etcd.gateway.range(Gateway.ALL);
+            assertEquals(source.getKvsList(), node.gateway.range(Gateway.ALL).getKvsList());
+            assertEquals(leasesOf(etcd.gateway), leasesOf(node.gateway));
+            assertTrue(node.gateway.put("after", "") > source.getHeader().getRevision());
+            assertTrue(etcd.gateway.post("kv/put", "{\"key\":\"YQ==\"}").body().contains("space exceeded"));
+        }
+    }
+
+    private static void change(Gateway etcd, RandomRequests requests) {
+        long revision = etcd.put("changes", "");
+        for (int i = 0; i < 100; i++) {
+            var request = requests.next(revision);
+            var body = JsonMessages.print(request.message());
+            if (!request.path().equals("kv/range") && !body.contains("request_range"))
+                etcd.post(request.path(), body);
+        }
+    }
+
+    private static void awaitEqual(Gateway etcd, Gateway node) {
+        var keys = Gateway.ALL.toBuilder().setKeysOnly(true).build();
+        var expected = etcd.range(keys).getKvsList();
+        Await.until("equal keys", () -> node.range(keys).getKvsList().equals(expected));
+    }
+
+    private static Set<LeaseListResponse.Lease> leasesOf(Gateway server) {
+        return Set.copyOf(server.call("lease/leases", NoFields.getDefaultInstance(),
+                LeaseListResponse.getDefaultInstance()).getLeasesList());
+    }
+}
