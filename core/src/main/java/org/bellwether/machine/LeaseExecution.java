@@ -92,7 +92,8 @@ record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
         long bytes = (long) lease.keyBytes() + key.length();
         return bytes <= Limits.LEASE_KEY_BYTES_MAX
                 ? null
-                : new Refusal.OverLimit("lease", bytes, Limits.LEASE_KEY_BYTES_MAX, "bytes of keys");
+                : new Refusal.OverLimit("lease", bytes, Limits.LEASE_KEY_BYTES_MAX,
+                        "bytes of keys");
     }
 
     private Outcome describe(LeaseRow lease) {

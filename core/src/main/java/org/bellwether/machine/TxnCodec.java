@@ -142,7 +142,8 @@ final class TxnCodec {
 
     static Adopt readAdopt(FieldReader from) {
         return new Adopt(new NoteEdit(from.text(), from.text(), from.text()), from.revision(),
-                from.list(1, "leases", () -> new LeaseEdit.Grant(from.i64(), from.i64(), from.text())),
+                from.list(1, "leases",
+                        () -> new LeaseEdit.Grant(from.i64(), from.i64(), from.text())),
                 from.list(1, "changes", () -> new Adopt.KeyState(from.bytes(),
                         from.bool() ? ItemFields.readVersioned(from) : null, from.i64())),
                 from.list(Long.BYTES, "leases", from::i64));

@@ -50,7 +50,8 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
                     add(database, step, parts);
             }
             case Once(var _, var command) -> add(database, command, parts);
-            case Txn _, LeaseEdit _, KeepHistory _, Adopt _ -> parts.add(new RequestPart(database, request));
+            case Txn _, LeaseEdit _, KeepHistory _, Adopt _ ->
+                parts.add(new RequestPart(database, request));
             case Upload.Finish finish -> parts.add(new RequestPart(finish.database(), finish));
             case Read.ScanDatabase(int other, var scan) -> add(other, scan, parts);
             case Command.Rename _, Command.Copy _, Command.Clear _, Command.Change _, Command.Program _, Upload.Piece _, ScriptEdit _, SettingsEdit _, Read _ ->

@@ -145,7 +145,8 @@ public final class Server implements AutoCloseable {
                 .toList();
         resp.forEach(server -> server.secure(security, tls));
         for (var port : config.endpoints().frontEnds())
-            frontEnds.put(port, port.factory().apply(new FrontEnd.Host(store, loop, security, tls)));
+            frontEnds.put(port,
+                    port.factory().apply(new FrontEnd.Host(store, loop, security, tls)));
         var descriptors = ClientDescriptors.ofProcess();
         var memory = new SharedMemory(config.memory().clientBytes());
         ports().values().forEach(port -> port.share(descriptors, memory));

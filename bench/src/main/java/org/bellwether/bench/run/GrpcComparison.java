@@ -70,7 +70,8 @@ final class GrpcComparison {
     private static TxnRequest compareAndPut(long number) {
         var key = key(number % KEYS);
         var txn = TxnRequest.newBuilder().addCompare(Compare.newBuilder().setKey(key)
-                .setTarget(Compare.Target.MOD).setResult(Compare.Relation.GREATER).setModRevision(0));
+                .setTarget(Compare.Target.MOD).setResult(Compare.Relation.GREATER)
+                .setModRevision(0));
         txn.addSuccessBuilder().setRequestPut(put(number % KEYS));
         txn.addFailureBuilder().getRequestRangeBuilder().setKey(key);
         return txn.build();

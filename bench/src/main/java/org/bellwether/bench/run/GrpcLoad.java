@@ -56,7 +56,8 @@ final class GrpcLoad {
     GrpcLoad(String path, LongFunction<Message> requests) {
         this.requests = requests;
         var block = new ByteArrayOutputStream();
-        var fields = List.of(":method", "POST", ":scheme", "http", ":path", path, ":authority", "bench",
+        var fields = List.of(":method", "POST", ":scheme", "http", ":path", path, ":authority",
+                "bench",
                 "content-type", "application/grpc", "te", "trailers");
         for (int i = 0; i < fields.size(); i++) {
             // Literals that are not indexed (RFC 7541 §6.2.2).
@@ -137,7 +138,8 @@ final class GrpcLoad {
                 case SETTINGS -> {
                     if (!hasEndFlag) frame(0, SETTINGS, END, 0);
                 }
-                case PING -> frame(Long.BYTES, PING, END, 0).putLong(in.getLong(start + HEAD_BYTES));
+                case PING ->
+                    frame(Long.BYTES, PING, END, 0).putLong(in.getLong(start + HEAD_BYTES));
                 case RESET, GOAWAY -> throw new IOException("the server has ended a call");
                 default -> {
                 }

@@ -109,11 +109,13 @@ final class DevCluster {
     }
 
     private String table(Sight sight) {
-        var table = new TextTable().row("NODE", "ROLE", "HTTP", "REDIS", "ETCD", "PEER", "DATA", "PID");
+        var table = new TextTable().row("NODE", "ROLE", "HTTP", "REDIS", "ETCD", "PEER", "DATA",
+                "PID");
         running.forEach((number, process) -> {
             String name = DevLayout.name(number);
             table.row(name, name.equals(sight.leader()) ? "leader" : "replica",
-                    "http://" + layout.http(number), layout.resp(number).toString(), layout.etcdText(number),
+                    "http://" + layout.http(number), layout.resp(number).toString(),
+                    layout.etcdText(number),
                     layout.peer(number).toString(),
                     folder(number).toString(), Long.toString(process.pid()));
         });

@@ -147,8 +147,9 @@ public final class DevCommand implements Runnable {
                 peerPort == null ? base.peerPort() : peerPort,
                 storage == null ? base.storage() : storage,
                 respReads == null ? base.respReads() : respReads,
- etcdPort == null ? base.etcdPort() : etcdPort);
-        if (etcdPort == null && (wanted.etcdPort() == DevLayout.NO_PORT || wanted.etcdPort() == DevLayout.USUAL_ETCD_PORT))
+                etcdPort == null ? base.etcdPort() : etcdPort);
+        if (etcdPort == null && (wanted.etcdPort() == DevLayout.NO_PORT
+                || wanted.etcdPort() == DevLayout.USUAL_ETCD_PORT))
             wanted = wanted.withEtcdPort(DevLayout.NO_PORT).withUsualEtcdPort();
         if (found == null) {
             refuseTakenPorts(wanted);

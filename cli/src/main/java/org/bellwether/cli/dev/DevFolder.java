@@ -126,7 +126,7 @@ public final class DevFolder implements AutoCloseable {
                     number(saved, "resp-port"), number(saved, "peer-port"),
                     new StorageKinds().convert(saved.getProperty("storage", "rocksdb")),
                     new RespReads().convert(saved.getProperty("resp-reads", "linearizable")),
- Integer.parseInt(saved.getProperty("etcd-port", "0")));
+                    Integer.parseInt(saved.getProperty("etcd-port", "0")));
         } catch (IOException | NumberFormatException | TypeConversionException broken) {
             throw new Failure(Exit.USAGE, "cannot read " + file + ": " + FailureReason.of(broken));
         }
@@ -204,7 +204,9 @@ public final class DevFolder implements AutoCloseable {
                 .replaceFirst("(?m)^resp-reads=.*$",
                         "resp-reads=" + RespReads.text(layout.respReads()))
                 .replaceFirst("(?m)^etcd-port=.*\\R", "")
-                + (layout.etcdPort() == DevLayout.NO_PORT ? "" : "etcd-port=" + layout.etcdPort() + "\n"));
+                + (layout.etcdPort() == DevLayout.NO_PORT
+                        ? ""
+                        : "etcd-port=" + layout.etcdPort() + "\n"));
     }
 
     private static void edit(Path dir, UnaryOperator<String> change) {

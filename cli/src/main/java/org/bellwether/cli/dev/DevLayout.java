@@ -53,7 +53,8 @@ record DevLayout(int nodes, int httpPort, int respPort, int peerPort, StorageKin
 
     /// With the default storage and reads.
     DevLayout(int nodes, int httpPort, int respPort, int peerPort) {
-        this(nodes, httpPort, respPort, peerPort, StorageKind.ROCKSDB, Consistency.LINEARIZABLE, NO_PORT);
+        this(nodes, httpPort, respPort, peerPort, StorageKind.ROCKSDB, Consistency.LINEARIZABLE,
+                NO_PORT);
     }
 
     /// Returns this layout with one more node.
@@ -76,7 +77,8 @@ record DevLayout(int nodes, int httpPort, int respPort, int peerPort, StorageKin
             numbers().forEach(number -> requireFree(usual.etcd(number), "etcd", number));
             return usual;
         } catch (Failure taken) {
-            System.out.println(taken.getMessage() + "; for etcd clients, choose one with --etcd-port");
+            System.out.println(
+                    taken.getMessage() + "; for etcd clients, choose one with --etcd-port");
             return this;
         }
     }

@@ -104,11 +104,14 @@ final class ClusterPorts {
         }
         var credentials = nodes.login().credentials();
         var trust = credentials.tls();
-        if (!status.hasAuthority() || trust == null) return new GatewayClient(ports, null, List.of());
+        if (!status.hasAuthority() || trust == null)
+            return new GatewayClient(ports, null, List.of());
         return new GatewayClient(
-                trust.isOfCluster() ? ports.stream().map(ClusterPorts::byNumber).toList() : ports, trust,
+                trust.isOfCluster() ? ports.stream().map(ClusterPorts::byNumber).toList() : ports,
+                trust,
                 accountsOf(credentials).stream()
-                        .map(account -> Map.entry(account.user(), account.password().toUtf8())).toList());
+                        .map(account -> Map.entry(account.user(), account.password().toUtf8()))
+                        .toList());
     }
 
     /// See [ClientTls#isOfCluster].

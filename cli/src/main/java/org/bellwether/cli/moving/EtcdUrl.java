@@ -32,7 +32,8 @@ record EtcdUrl(boolean hasTls, String user, String password, List<Address> hosts
                 return new EtcdUrl(!parts.group(1).isEmpty(), decoded(parts.group(2)),
                         decoded(parts.group(3)),
                         Stream.of(parts.group(4).split(",", -1)).map(host -> Address
-                                .parse(host.matches(".*:[0-9]+") ? host : host + ":" + PORT)).toList());
+                                .parse(host.matches(".*:[0-9]+") ? host : host + ":" + PORT))
+                                .toList());
             }
         } catch (IllegalArgumentException malformed) {
             // Its message could contain the password.

@@ -137,7 +137,8 @@ public final class ImportCommand implements Runnable {
             ImportOutput.run(output -> {
                 var state = cluster.importState();
                 if (state != null && EtcdUrl.isOne(state.source())) {
-                    var source = sourceOptions.connect(EtcdUrl.parse(url == null ? state.source() : url));
+                    var source = sourceOptions
+                            .connect(EtcdUrl.parse(url == null ? state.source() : url));
                     new EtcdImport(source, cluster.requireEtcd(), state.source(), output)
                             .finish(!writersAreStopped);
                     return;

@@ -25,7 +25,8 @@ public final class PemFiles {
     public static PrivateKey key(Path file) {
         var key = read(file).key();
         if (key == null)
-            throw new Failure(Exit.USAGE, "there is no private key without a passphrase in " + file);
+            throw new Failure(Exit.USAGE,
+                    "there is no private key without a passphrase in " + file);
         return key;
     }
 

@@ -371,7 +371,8 @@ public final class ServeCommand implements Runnable {
                     .withSnapshotRate(snapshotRate)
                     .withScriptTime(scriptTime)
                     .withLogKeep(logKeep, logKeepTime);
-            config = etcd.addTo(advertise.of(config), etcdAddress).withBrowsers(httpHosts, httpOrigins);
+            config = etcd.addTo(advertise.of(config), etcdAddress).withBrowsers(httpHosts,
+                    httpOrigins);
             var password = respPasswordFile == null ? null : PasswordFile.ofPorts(respPasswordFile);
             if (resp.address() != null) {
                 config = config.withResp(resp.address(), advertiseResp, respReads, password);

@@ -55,7 +55,8 @@ public record LeaseRow(long id, long serial, long ttlMillis, String owner, int s
 
     /// A lease without an owner is for all users.
     public static boolean mayUse(String user, String owner) {
-        return user.equals(LeaseEdit.ANY_USER) || owner.equals(LeaseEdit.ANY_USER) || user.equals(owner);
+        return user.equals(LeaseEdit.ANY_USER) || owner.equals(LeaseEdit.ANY_USER)
+                || user.equals(owner);
     }
 
     /// Adds a lease, unless it exists.

@@ -50,7 +50,8 @@ public final class JournalReader {
             case MutationCodes.BACKDATE -> new Mutation.Backdate(key(),
                     new Revision(in.upTo(Long.MAX_VALUE)), new Revision(in.upTo(Long.MAX_VALUE)),
                     in.upTo(Long.MAX_VALUE));
-            case MutationCodes.SKIP_TO -> new Mutation.SkipTo(new Revision(in.upTo(Long.MAX_VALUE)));
+            case MutationCodes.SKIP_TO ->
+                new Mutation.SkipTo(new Revision(in.upTo(Long.MAX_VALUE)));
             case MutationCodes.BEGIN_HISTORY -> new Mutation.BeginHistory(in.bytes());
             case MutationCodes.EDIT ->
                 new Mutation.Edit(key(), oneOf(MutationCodes.EDITS), patch());

@@ -43,7 +43,8 @@ public final class AuthService {
         var none = NoFields.getDefaultInstance();
         routes.add(NAME + "Authenticate", method(user, this::logIn).withoutLogin(),
                 "auth/authenticate");
-        routes.add(NAME + "AuthStatus", method(none, (rpc, _) -> rpc.answer(status())).withoutLogin(),
+        routes.add(NAME + "AuthStatus",
+                method(none, (rpc, _) -> rpc.answer(status())).withoutLogin(),
                 "auth/status");
         routes.add(NAME + "AuthEnable", method(none, (rpc, _) -> requireLogins(rpc, true)),
                 "auth/enable");
@@ -53,8 +54,10 @@ public final class AuthService {
         routes.add(NAME + "UserChangePassword", method(user, this::changePassword),
                 "auth/user/changepw");
         routes.add(NAME + "UserDelete", method(user, this::delete), "auth/user/delete");
-        routes.add(NAME + "UserList", method(none, (rpc, _) -> rpc.answer(UserListResponse.newBuilder()
-                .setHeader(node.header()).addAllUsers(userNames(rpc)).build())), "auth/user/list");
+        routes.add(NAME + "UserList",
+                method(none, (rpc, _) -> rpc.answer(UserListResponse.newBuilder()
+                        .setHeader(node.header()).addAllUsers(userNames(rpc)).build())),
+                "auth/user/list");
         new RoleService(node, this).addTo(routes);
     }
 
@@ -65,7 +68,8 @@ public final class AuthService {
     private void logIn(Rpc rpc, UserRequest request) {
         var security = node.security();
         if (security.settings() == null) throw RpcError.Known.AUTH_NOT_ENABLED.error();
-        security.logIn(request.getName(), request.getPassword().getBytes(UTF_8), rpc.clientAddress(),
+        security.logIn(request.getName(), request.getPassword().getBytes(UTF_8),
+                rpc.clientAddress(),
                 rpc.<ClusterSecurity.Answer>guarded(answer -> {
                     switch (answer) {
                         case ClusterSecurity.Answer.Welcome(var login) ->
@@ -115,7 +119,8 @@ public final class AuthService {
 
     private void changePassword(Rpc rpc, UserRequest request) {
         hashPassword(rpc, request,
-                passwords -> changeUser(rpc, request.getName(), user -> user.withPasswords(passwords)));
+                passwords -> changeUser(rpc, request.getName(),
+                        user -> user.withPasswords(passwords)));
     }
 
     private void hashPassword(Rpc rpc, UserRequest request, Consumer<List<PasswordHash>> done) {

@@ -64,7 +64,8 @@ public record ImportService(EtcdNode node) {
         var kv = event.getKv();
         var value = event.getType() == KeyValueEvent.Kind.DELETE
                 ? null
-                : new Versioned(EtcdTerms.bytesOf(kv.getValue()), revisionOf(kv.getCreateRevision()),
+                : new Versioned(EtcdTerms.bytesOf(kv.getValue()),
+                        revisionOf(kv.getCreateRevision()),
                         revisionOf(kv.getModRevision()), kv.getVersion());
         return new Adopt.KeyState(EtcdTerms.keyOf(kv.getKey()), value, kv.getLease());
     }

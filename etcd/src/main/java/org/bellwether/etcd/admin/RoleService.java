@@ -37,8 +37,9 @@ record RoleService(EtcdNode node, AuthService users) {
         routes.add(name + "UserGrantRole", AuthService.method(GrantRoleRequest.getDefaultInstance(),
                 (rpc, request) -> assign(rpc, request.getUser(), request.getRole(), true)),
                 "auth/user/grant");
-        routes.add(name + "UserRevokeRole", AuthService.method(RevokeRoleRequest.getDefaultInstance(),
-                (rpc, request) -> assign(rpc, request.getName(), request.getRole(), false)),
+        routes.add(name + "UserRevokeRole",
+                AuthService.method(RevokeRoleRequest.getDefaultInstance(),
+                        (rpc, request) -> assign(rpc, request.getName(), request.getRole(), false)),
                 "auth/user/revoke");
         routes.add(name + "RoleAdd", AuthService.method(user, this::add), "auth/role/add");
         routes.add(name + "RoleDelete", AuthService.method(role,
@@ -70,7 +71,8 @@ record RoleService(EtcdNode node, AuthService users) {
         if (!role.equals(ROOT) && !role.equals(name)) throw otherRole();
         users.changeUser(rpc, name, user -> {
             if (role.equals(ROOT))
-                return withRules(user, Rule.ADMIN::equals, grants ? List.of(Rule.ADMIN) : List.of());
+                return withRules(user, Rule.ADMIN::equals,
+                        grants ? List.of(Rule.ADMIN) : List.of());
             return grants ? user : withRules(user, RoleService::isAboutKeys, List.of());
         });
     }
@@ -85,7 +87,8 @@ record RoleService(EtcdNode node, AuthService users) {
                     .error("this user has rules of Redis; change them with ACL SETUSER");
         }
         return user.withRules(
-                Stream.concat(user.rules().stream().filter(removed.negate()), added.stream()).toList());
+                Stream.concat(user.rules().stream().filter(removed.negate()), added.stream())
+                        .toList());
     }
 
     private void grant(Rpc rpc, GrantPermissionRequest request) {

@@ -130,7 +130,8 @@ final class AdoptionWriter {
     private void flush() {
         write(new ImportState(url, List.of(), owner + "-" + ++batches, position == 0
                 ? Map.of()
-                : Map.of(SHARD, new ImportState.StreamPosition("revision", position, 0, 0))).toNote());
+                : Map.of(SHARD, new ImportState.StreamPosition("revision", position, 0, 0)))
+                .toNote());
     }
 
     /// Writes the batch, and lets clients write.

@@ -72,7 +72,8 @@ public final class EtcdImport {
         return reported(() -> {
             var note = AdoptionWriter.noteOf(cluster);
             if (note.isEmpty()) return false;
-            cluster.call(ImportService.APPLY, ImportRequest.newBuilder().setExpectedNote(note).build(),
+            cluster.call(ImportService.APPLY,
+                    ImportRequest.newBuilder().setExpectedNote(note).build(),
                     ImportResponse.getDefaultInstance());
             return true;
         });
@@ -143,10 +144,12 @@ public final class EtcdImport {
             hasEnded = true;
         } finally {
             if (fences && !hasEnded)
-                reporter.say("if the import is unfinished, `etcdctl alarm disarm` lets the source go on");
+                reporter.say(
+                        "if the import is unfinished, `etcdctl alarm disarm` lets the source go on");
         }
-        reporter.say("the cluster has revision " + writer.position() + " of the source, and takes writes"
-                + (fences ? "; the source refuses puts until `etcdctl alarm disarm`" : ""));
+        reporter.say(
+                "the cluster has revision " + writer.position() + " of the source, and takes writes"
+                        + (fences ? "; the source refuses puts until `etcdctl alarm disarm`" : ""));
     }
 
     /// Repeats a task after a broken connection, from the position that the cluster has.
@@ -217,7 +220,7 @@ public final class EtcdImport {
                             present.getKey());
             if (!Objects.equals(wanted, present)) {
                 differing++;
-                writer.add(order <= 0
+                writer.add(wanted != null && order <= 0
                         ? KeyValueEvent.newBuilder().setKv(wanted).build()
                         : deletionOf(Objects.requireNonNull(present)), revision);
             }
@@ -290,8 +293,11 @@ public final class EtcdImport {
     }
 
     private void raiseAlarm() {
-        source.call("maintenance/alarm", AlarmRequest.newBuilder().setAction(AlarmRequest.Action.ACTIVATE)
-                .setMemberID(headerOf(source).getMemberId()).setAlarm(AlarmResponse.Kind.NOSPACE)
-                .build(), AlarmResponse.getDefaultInstance());
+        source.call("maintenance/alarm",
+                AlarmRequest.newBuilder().setAction(AlarmRequest.Action.ACTIVATE)
+                        .setMemberID(headerOf(source).getMemberId())
+                        .setAlarm(AlarmResponse.Kind.NOSPACE)
+                        .build(),
+                AlarmResponse.getDefaultInstance());
     }
 }

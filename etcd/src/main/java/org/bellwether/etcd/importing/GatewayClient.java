@@ -115,7 +115,8 @@ public final class GatewayClient {
     }
 
     private InputStream post(String path, Message request) throws IOException {
-        var builder = HttpRequest.newBuilder(URI.create(scheme + servers.get(current) + "/v3/" + path))
+        var builder = HttpRequest
+                .newBuilder(URI.create(scheme + servers.get(current) + "/v3/" + path))
                 .timeout(TIMEOUT).header("Grpc-Metadata-hasleader", "true")
                 .POST(HttpRequest.BodyPublishers.ofString(JsonMessages.print(request)));
         if (!token.isEmpty()) builder.header("Authorization", token);
@@ -135,10 +136,12 @@ public final class GatewayClient {
     private static String messageIn(HttpResponse<InputStream> response) throws IOException {
         try (var body = response.body()) {
             var text = new String(body.readNBytes(4096), UTF_8);
-            var message = Pattern.compile("\"message\": ?\"((?:[^\"\\\\]|\\\\.)*+)\"").matcher(text);
+            var message = Pattern.compile("\"message\": ?\"((?:[^\"\\\\]|\\\\.)*+)\"")
+                    .matcher(text);
             return message.find()
                     ? JsonMessages.unquoted(message.group(1))
-                    : "status " + response.statusCode() + ", " + text.lines().findFirst().orElse("");
+                    : "status " + response.statusCode() + ", "
+                            + text.lines().findFirst().orElse("");
         }
     }
 }

@@ -56,10 +56,12 @@ final class SourceWatch implements AutoCloseable {
     WatchResponse next(Duration wait) throws InterruptedException {
         var line = lines.poll(wait.toNanos(), TimeUnit.NANOSECONDS);
         if (line == null) return null;
-        var wrapped = JsonMessages.parse(line.isEmpty() ? "{}" : line, WatchLine.getDefaultInstance());
+        var wrapped = JsonMessages.parse(line.isEmpty() ? "{}" : line,
+                WatchLine.getDefaultInstance());
         var response = wrapped.getResult();
         if (!wrapped.hasResult() || response.getCanceled() && response.getCompactRevision() == 0)
-            throw source.failure(new IOException("the watch has ended " + response.getCancelReason()));
+            throw source
+                    .failure(new IOException("the watch has ended " + response.getCancelReason()));
         return response;
     }
 

@@ -48,19 +48,22 @@ record CandidateQueue(EtcdNode node, Rpc rpc, ByteString name) {
     /// Adds the key of a lease, and waits until it is the oldest. The key goes if the call ends before.
     void join(long lease, Bytes value, Consumer<KeyValue> won) {
         if (lease == Traits.NO_LEASE) {
-            node.write(rpc, new LeaseEdit.Grant(lease, OWN_LEASE_MILLIS, rpc.store().login().user()),
+            node.write(rpc,
+                    new LeaseEdit.Grant(lease, OWN_LEASE_MILLIS, rpc.store().login().user()),
                     granted -> join(((Result.Leased) granted.result()).id(), value, won));
             return;
         }
-        var key = EtcdTerms.bytesOf(prefix().concat(ByteString.copyFromUtf8(Long.toString(lease, 16))));
+        var key = EtcdTerms
+                .bytesOf(prefix().concat(ByteString.copyFromUtf8(Long.toString(lease, 16))));
         var get = new Txn.Get(new RangeRead(KeyRange.of(key)));
         var txn = new Txn(List.of(Txn.Compare.valueIs(key, value)), List.of(get),
                 List.of(new Txn.Put(key, value, Traits.ofLease(lease)), get));
         var hasWon = new AtomicBoolean();
         node.withHistory(rpc, txn, range(), () -> {
             rpc.onEnd(() -> {
-                if (!hasWon.get()) rpc.store().write(new Command.Delete(key), EtcdNode.TIMEOUT, _ -> {
-                });
+                if (!hasWon.get())
+                    rpc.store().write(new Command.Delete(key), EtcdNode.TIMEOUT, _ -> {
+                    });
             });
             node.write(rpc, txn, applied -> {
                 var found = (Result.Range) ((Result.Branch) applied.result()).results().getLast();
@@ -87,13 +90,14 @@ record CandidateQueue(EtcdNode node, Rpc rpc, ByteString name) {
     }
 
     private void requireStillThere(KeyValue own, Consumer<KeyValue> then) {
-        node.read(rpc, new Read.Fetch(EtcdTerms.bytesOf(own.getKey()), false), node.local(), read -> {
-            var created = EtcdTerms.revisionOf(own.getCreateRevision());
-            if (((Result.Range) read.result()).items().stream()
-                    .noneMatch(item -> item.value().created().equals(created)))
-                throw RpcError.Code.UNKNOWN.error("mutex: session is expired");
-            then.accept(own);
-        });
+        node.read(rpc, new Read.Fetch(EtcdTerms.bytesOf(own.getKey()), false), node.local(),
+                read -> {
+                    var created = EtcdTerms.revisionOf(own.getCreateRevision());
+                    if (((Result.Range) read.result()).items().stream()
+                            .noneMatch(item -> item.value().created().equals(created)))
+                        throw RpcError.Code.UNKNOWN.error("mutex: session is expired");
+                    then.accept(own);
+                });
     }
 
     /// Passes on a response with the oldest key, or with none.

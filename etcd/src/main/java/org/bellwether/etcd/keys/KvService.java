@@ -100,7 +100,8 @@ public final class KvService {
 
     private void writeOne(Rpc rpc, Txn.Op op, BiFunction<Result, Header, Message> respond) {
         write(rpc, Txn.of(op), Txn.keysOf(op), applied -> rpc.answer(respond.apply(
-                ((Result.Branch) applied.result()).results().getFirst(), node.header(applied.at()))));
+                ((Result.Branch) applied.result()).results().getFirst(),
+                node.header(applied.at()))));
     }
 
     private void write(Rpc rpc, Command command, KeyRange keys, Consumer<Outcome.Applied> done) {

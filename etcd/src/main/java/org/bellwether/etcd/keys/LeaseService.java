@@ -96,7 +96,8 @@ public final class LeaseService {
             var response = responseFor(request.getID()).setTTL(-1);
             if (!hasEnded(outcome)) {
                 var lease = leaseIn(outcome);
-                response.setTTL(lease.leftMillis() / 1_000).setGrantedTTL(lease.ttlMillis() / 1_000);
+                response.setTTL(lease.leftMillis() / 1_000)
+                        .setGrantedTTL(lease.ttlMillis() / 1_000);
                 for (var key : request.getKeys() ? lease.keys() : List.<Bytes>of()) {
                     if (store.access().allows(Right.READ, key))
                         response.addKeys(EtcdTerms.stringOf(key));
@@ -136,7 +137,9 @@ public final class LeaseService {
                     renew(id, attempt + 1);
                     return;
                 }
-                long ttl = hasEnded(outcome) ? 0 : Math.max(1, leaseIn(outcome).ttlMillis() / 1_000);
+                long ttl = hasEnded(outcome)
+                        ? 0
+                        : Math.max(1, leaseIn(outcome).ttlMillis() / 1_000);
                 rpc.send(responseFor(id).setTTL(ttl).build());
                 rpc.receiveNext();
             });

@@ -142,7 +142,8 @@ final class RangeAnswer {
             if (restKeys == 0)
                 rpc.finish();
             else
-                sendRest(Objects.requireNonNull(page.rest(), "the same revision has the same keys"));
+                sendRest(
+                        Objects.requireNonNull(page.rest(), "the same revision has the same keys"));
         }));
     }
 }

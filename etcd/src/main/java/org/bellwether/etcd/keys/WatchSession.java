@@ -106,10 +106,7 @@ public final class WatchSession implements Rpc.Receiver {
 
     private void open(WatchCreateRequest request, KeyRange range, Revision now) {
         rpc.hold(WATCHER_BYTES + 2L * request.getSerializedSize());
-        long id = request.getWatchId();
-        while (request.getWatchId() == 0 && watchers.containsKey(id = nextId++)) {
-            // The client has chosen this one.
-        }
+        long id = request.getWatchId() == 0 ? freeId() : request.getWatchId();
         long start = request.getStartRevision();
         var watcher = new EtcdWatcher(this, id, request, range,
                 start == 0 ? now : EtcdTerms.revisionOf(Math.max(2, start) - 1));
@@ -121,6 +118,12 @@ public final class WatchSession implements Rpc.Receiver {
         else
             watcher.read();
         rpc.receiveNext();
+    }
+
+    private long freeId() {
+        while (watchers.containsKey(nextId))
+            nextId++;
+        return nextId++;
     }
 
     /// @param first the oldest revision, as etcd counts, at which a watch can start

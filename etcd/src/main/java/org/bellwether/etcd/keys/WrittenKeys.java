@@ -37,7 +37,8 @@ final class WrittenKeys {
             if (op instanceof Txn.Put || op instanceof Txn.Update)
                 own.puts.add(Txn.keysOf(op).from());
             // etcd overlooks a range without an end, and clients may rely on that.
-            if (op instanceof Txn.Delete delete && delete.range().to() != null) own.addDelete(delete.range());
+            if (op instanceof Txn.Delete delete && delete.range().to() != null)
+                own.addDelete(delete.range());
             if (own.puts.stream().anyMatch(all::writes)
                     || own.deletes.values().stream().anyMatch(all::putsInto))
                 throw RpcError.Known.DUPLICATE_KEY.error();

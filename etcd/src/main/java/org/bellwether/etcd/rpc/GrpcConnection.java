@@ -49,7 +49,8 @@ final class GrpcConnection extends Http2ConnectionHandler {
     }
 
     private static final class HandlerBuilder
-            extends AbstractHttp2ConnectionHandlerBuilder<GrpcConnection, HandlerBuilder> {
+            extends
+                AbstractHttp2ConnectionHandlerBuilder<GrpcConnection, HandlerBuilder> {
         private final RpcClient client;
 
         HandlerBuilder(RpcClient client) {

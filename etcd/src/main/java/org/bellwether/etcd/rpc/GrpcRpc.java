@@ -104,7 +104,8 @@ final class GrpcRpc extends Rpc {
         try {
             return method.request().getParserForType().parseFrom(bytes);
         } catch (InvalidProtocolBufferException malformed) {
-            throw RpcError.Code.INTERNAL.error("the request is malformed: " + malformed.getMessage());
+            throw RpcError.Code.INTERNAL
+                    .error("the request is malformed: " + malformed.getMessage());
         }
     }
 
@@ -119,14 +120,17 @@ final class GrpcRpc extends Rpc {
         long bytes = head.getSerializedSize() + keyBytes;
         if (bytes > Integer.MAX_VALUE) {
             throw RpcError.Code.RESOURCE_EXHAUSTED
-                    .error("the response has " + bytes + " bytes, and gRPC takes 2 GiB; set a limit");
+                    .error("the response has " + bytes
+                            + " bytes, and gRPC takes 2 GiB; set a limit");
         }
         owedBytes = keyBytes;
         writeMessage(head, (int) bytes);
     }
 
     private void writeMessage(Message start, int length) {
-        if (!hasSentHeaders) writeHeaders(HEADERS, false);
+        if (!hasSentHeaders) {
+            var _ = writeHeaders(HEADERS, false);
+        }
         hasSentHeaders = true;
         var encoded = start.toByteArray();
         writeData(client.channel().alloc().buffer(PREFIX_BYTES + encoded.length).writeByte(0)

@@ -35,7 +35,8 @@ public final class JsonMessages {
             PARSER.merge(json, builder);
         } catch (InvalidProtocolBufferException malformed) {
             var why = String.valueOf(malformed.getMessage());
-            throw RpcError.Code.INVALID_ARGUMENT.error(why.substring(0, Math.min(why.length(), 200)));
+            throw RpcError.Code.INVALID_ARGUMENT
+                    .error(why.substring(0, Math.min(why.length(), 200)));
         }
         return (M) builder.build();
     }

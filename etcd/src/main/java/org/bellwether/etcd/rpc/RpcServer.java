@@ -31,8 +31,12 @@ public final class RpcServer implements FrontEnd {
     private static final long CHECK_MILLIS = 500;
     /// A client that can speak both is no gRPC client: it gets JSON over HTTP/1.1.
     private static final List<String> PROTOCOLS = List.of("http/1.1", "h2");
-    private static final byte[] PLAIN_REFUSED = ("HTTP/1.1 400 Bad Request\r\nConnection: close\r\n"
-            + "\r\nthis port takes TLS only: use https:// instead\n").getBytes(US_ASCII);
+    private static final byte[] PLAIN_REFUSED = """
+            HTTP/1.1 400 Bad Request\r
+            Connection: close\r
+            \r
+            this port takes TLS only: use https:// instead
+            """.getBytes(US_ASCII);
 
     private final Host host;
     private final RpcRoutes routes;

@@ -113,7 +113,8 @@ public record Endpoints(@Nullable Address http, @Nullable Address peer,
     }
 
     private Endpoints withResp(List<RespEndpoint> all) {
-        return new Endpoints(http, peer, advertisedHttp, advertisedPeer, List.copyOf(all), browsers, frontEnds);
+        return new Endpoints(http, peer, advertisedHttp, advertisedPeer, List.copyOf(all), browsers,
+                frontEnds);
     }
 
     /// Returns the addresses that the membership should have for this node.

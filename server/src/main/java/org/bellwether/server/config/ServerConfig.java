@@ -34,7 +34,8 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
     /// @param peer for other nodes; null for the address in the membership
     public ServerConfig(Path dir, @Nullable Address http, @Nullable Address peer,
             boolean insecure) {
-        this(dir, new Endpoints(http, peer, null, null, List.of(), BrowserAccess.DEFAULT, List.of()),
+        this(dir,
+                new Endpoints(http, peer, null, null, List.of(), BrowserAccess.DEFAULT, List.of()),
                 new SecurityConfig(insecure, null, false),
                 StorageKind.ROCKSDB,
                 MemoryBudget.embedded(MemoryBudget.EMBEDDED_TABLES_BYTES),
@@ -81,7 +82,8 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
 
     public ServerConfig withAddresses(Address http, Address peer) {
         return with(new Endpoints(http, peer, endpoints.advertisedHttp(),
-                endpoints.advertisedPeer(), endpoints.resp(), endpoints.browsers(), endpoints.frontEnds()));
+                endpoints.advertisedPeer(), endpoints.resp(), endpoints.browsers(),
+                endpoints.frontEnds()));
     }
 
     /// Sets the addresses at which others reach this node, if it listens on different ones.

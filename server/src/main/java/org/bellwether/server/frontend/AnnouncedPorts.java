@@ -53,9 +53,11 @@ public final class AnnouncedPorts {
         for (var peer : store.cluster().members()) {
             var id = peer.member().id();
             (id.equals(node.self().id()) ? own : of(id, settings)).forEach(
-                    (protocol, address) -> lines.append(id + " " + protocol + " " + address + "\n"));
+                    (protocol, address) -> lines
+                            .append(id + " " + protocol + " " + address + "\n"));
         }
         isWriting = true;
-        store.write(new NoteEdit(NOTE, settings.note(NOTE), lines.toString()), TIMEOUT, _ -> isWriting = false);
+        store.write(new NoteEdit(NOTE, settings.note(NOTE), lines.toString()), TIMEOUT,
+                _ -> isWriting = false);
     }
 }

@@ -152,7 +152,7 @@ public final class Access {
                 && !(request instanceof Command.StopProgram))
             return forbidden("change the cluster");
         if (request instanceof SettingsEdit || request instanceof NoteEdit
- || request instanceof Adopt)
+                || request instanceof Adopt)
             return forbidden("change the settings");
         if (request instanceof LeaseEdit edit)
             return edit instanceof LeaseEdit.End || !mayWriteAnyKey()

@@ -165,7 +165,8 @@ public final class ClusterSecurity implements AutoCloseable {
     public String tokenOf(Login login) {
         var secret = logins.entrySet().stream().filter(each -> each.getValue().equals(login))
                 .map(each -> each.getKey().hash().hash()).findFirst().orElse(Bytes.EMPTY);
-        return LoginTokens.create(Objects.requireNonNull(settings).authority(), login.user(), secret,
+        return LoginTokens.create(Objects.requireNonNull(settings).authority(), login.user(),
+                secret,
                 System.currentTimeMillis());
     }
 

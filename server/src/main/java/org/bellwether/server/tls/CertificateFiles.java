@@ -102,7 +102,8 @@ public final class CertificateFiles {
     }
 
     /// Java's own TLS is slower, but signs with more kinds of keys, such as Ed25519.
-    private static ServerIdentity serve(PrivateKey key, X509Certificate... chain) throws SSLException {
+    private static ServerIdentity serve(PrivateKey key, X509Certificate... chain)
+            throws SSLException {
         try {
             return tried(new ServerIdentity(TlsContexts.PROVIDER, key, chain));
         } catch (SSLException unfit) {

@@ -102,6 +102,7 @@ public final class TlsDetector extends ByteToMessageDecoder {
         if (files == null) return current.clients().context(profile).newHandler(alloc);
         return new SniHandler(name -> (ClientTls.SERVER_NAME.equals(name)
                 ? current.clients()
-                : files.identity()).context(profile), CLIENT_HELLO_BYTES_MAX, CLIENT_HELLO_MILLIS_MAX);
+                : files.identity()).context(profile), CLIENT_HELLO_BYTES_MAX,
+                CLIENT_HELLO_MILLIS_MAX);
     }
 }

@@ -199,12 +199,14 @@ class ArchitectureTest {
             module("server.text").outside(JDK),
             module("server.tls").uses("server.text", "server.security", "api")
                     .outside(JDK, JDK_SECURITY, NETTY, SLF4J, "org.bouncycastle.."),
-            module("server.frontend").uses("server.connections", "server.security", "server.tls", "api")
+            module("server.frontend")
+                    .uses("server.connections", "server.security", "server.tls", "api")
                     .outside(JDK, NETTY),
             module("server.client").uses("server.tls", "api").outside(JDK),
             module("server.http.exchange").uses("server.connections", "server.security", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
-            module("server.http.routes").uses("server.json", "server.frontend").uses("archive.backups")
+            module("server.http.routes").uses("server.json", "server.frontend")
+                    .uses("archive.backups")
                     .uses("server.http.exchange", "server.client", "server.tls", "server.security",
                             "server.connections", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
@@ -288,8 +290,10 @@ class ArchitectureTest {
             etcdPart("etcd.store").uses("etcd.rpc"),
             etcdPart("etcd.keys").uses("etcd.store", "etcd.rpc"),
             etcdPart("etcd.admin").uses("etcd.keys", "etcd.store", "etcd.rpc", "server.frontend"),
-            etcdPart("etcd.importing").uses("etcd.admin", "etcd.store", "etcd.rpc", "archive.importing", "server.tls"),
-            etcdPart("etcd").uses("etcd.admin", "etcd.keys", "etcd.store", "etcd.rpc", "server.frontend"),
+            etcdPart("etcd.importing").uses("etcd.admin", "etcd.store", "etcd.rpc",
+                    "archive.importing", "server.tls"),
+            etcdPart("etcd").uses("etcd.admin", "etcd.keys", "etcd.store", "etcd.rpc",
+                    "server.frontend"),
             module("embedded")
                     .uses("server", "server.folder", "server.config", "server.client", "server.tls",
                             "server.json", "server.security", "api")

@@ -46,7 +46,8 @@ class EtcdClientsTest {
         for (int node : cluster.nodes()) {
             try (var gateway = new Gateway(cluster.etcd(node))) {
                 Await.until("all ports to be announced", () -> gateway
-                        .post("cluster/member/list", "").body().split("clientURLs", -1).length == 4);
+                        .post("cluster/member/list", "").body()
+                        .split("clientURLs", -1).length == 4);
             }
         }
     }
@@ -72,13 +73,15 @@ class EtcdClientsTest {
     void jetcdAndEtcdctl() throws Exception {
         assumeTrue(Terminal.has("etcdctl"), "etcdctl is not installed");
         try (var cluster = TestCluster.withEtcd(dir);
-                var jetcd = Client.builder().endpoints(endpointsOf(cluster).split(",", -1)).build()) {
+                var jetcd = Client.builder().endpoints(endpointsOf(cluster).split(",", -1))
+                        .build()) {
             awaitAnnounced(cluster);
             var seen = new CopyOnWriteArrayList<String>();
             jetcd.getWatchClient().watch(bytes("n"),
                     WatchOption.builder().withRevision(1).build(),
                     response -> response.getEvents()
-                            .forEach(event -> seen.add(event.getKeyValue().getValue().toString(UTF_8))));
+                            .forEach(event -> seen
+                                    .add(event.getKeyValue().getValue().toString(UTF_8))));
             try (var watch = etcdctl(cluster, "watch", "n", "--rev=1");
                     var lock = etcdctl(cluster, "lock", "job")) {
                 var held = lock.awaitLine("job/");
@@ -88,7 +91,8 @@ class EtcdClientsTest {
                 }
                 var numbers = IntStream.rangeClosed(1, WRITES).mapToObj(Integer::toString).toList();
                 watch.awaitLine(Integer.toString(WRITES));
-                assertEquals(numbers, watch.lines().stream().filter(it -> it.matches("[0-9]+")).toList());
+                assertEquals(numbers,
+                        watch.lines().stream().filter(it -> it.matches("[0-9]+")).toList());
                 Await.until(seen::toString, () -> seen.size() >= WRITES);
                 assertEquals(numbers, seen);
                 assertTrue(run(etcdctl(cluster, "get", "job/", "--prefix")).contains(held));
@@ -123,7 +127,8 @@ class EtcdClientsTest {
     @Tag("long")
     void patroni() throws Exception {
         assumeTrue(Terminal.has("patroni"), "patroni is not installed");
-        survivesTheLeader(List.of("/usr/bin/python3", "src/test/resources/applications/patroni_lock.py"),
+        survivesTheLeader(
+                List.of("/usr/bin/python3", "src/test/resources/applications/patroni_lock.py"),
                 cluster -> cluster.etcd(cluster.awaitLeader(cluster.nodes())).toString());
     }
 

@@ -73,7 +73,8 @@ class EtcdConversationsTest {
     }
 
     private static boolean maySeveralFail(String request) {
-        return Pattern.compile("\"(lease|ignore_value|ignore_lease|revision)\"").matcher(request).results()
+        return Pattern.compile("\"(lease|ignore_value|ignore_lease|revision)\"").matcher(request)
+                .results()
                 .count() > 1;
     }
 
@@ -94,7 +95,8 @@ class EtcdConversationsTest {
         }
         if (!(value instanceof Map<?, ?> fields)) return String.valueOf(value);
         var kept = new TreeMap<String, Object>();
-        fields.forEach((name, field) -> kept.put(name.toString(), comparable(field, path, depth + 1)));
+        fields.forEach(
+                (name, field) -> kept.put(name.toString(), comparable(field, path, depth + 1)));
         kept.keySet().removeAll(OWN_FIELDS);
         if (kept.containsKey("grantedTTL")) kept.remove("TTL");
         // Within a transaction, etcd's headers tell whether an earlier operation has written.
@@ -102,7 +104,8 @@ class EtcdConversationsTest {
         return kept;
     }
 
-    private static List<KeyValueEvent> eventsOf(Gateway server, WatchCreateRequest watch, long last) {
+    private static List<KeyValueEvent> eventsOf(Gateway server, WatchCreateRequest watch,
+            long last) {
         var events = new ArrayList<KeyValueEvent>();
         try (var stream = server.watch(WatchRequest.newBuilder().setCreateRequest(watch).build())) {
             var responses = stream.iterator();

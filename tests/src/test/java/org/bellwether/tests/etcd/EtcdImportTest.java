@@ -37,11 +37,13 @@ class EtcdImportTest {
                 first.awaitLine("the cluster follows");
                 change(etcd.gateway, requests);
                 awaitEqual(etcd.gateway, node.gateway);
-                assertTrue(node.gateway.post("kv/put", "{\"key\":\"YQ==\"}").body().contains("importing"));
+                assertTrue(node.gateway.post("kv/put", "{\"key\":\"YQ==\"}").body()
+                        .contains("importing"));
             }
 
             change(etcd.gateway, requests);
-            etcd.gateway.post("kv/compaction", "{\"revision\":" + etcd.gateway.put("last", "") + "}");
+            etcd.gateway.post("kv/compaction",
+                    "{\"revision\":" + etcd.gateway.put("last", "") + "}");
             etcd.gateway.post("lease/grant", "{\"ID\":77,\"TTL\":10000}");
             try (var second = BellProcess.start(command)) {
                 awaitEqual(etcd.gateway, node.gateway);
@@ -54,7 +56,8 @@ class EtcdImportTest {
             assertEquals(source.getKvsList(), node.gateway.range(Gateway.ALL).getKvsList());
             assertEquals(leasesOf(etcd.gateway), leasesOf(node.gateway));
             assertTrue(node.gateway.put("after", "") > source.getHeader().getRevision());
-            assertTrue(etcd.gateway.post("kv/put", "{\"key\":\"YQ==\"}").body().contains("space exceeded"));
+            assertTrue(etcd.gateway.post("kv/put", "{\"key\":\"YQ==\"}").body()
+                    .contains("space exceeded"));
         }
     }
 

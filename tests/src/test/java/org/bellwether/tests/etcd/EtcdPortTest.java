@@ -79,7 +79,8 @@ class EtcdPortTest {
         for (var key : keys)
             jetcd.getKVClient().put(bytes(key), bytes(value)).get();
 
-        var all = jetcd.getKVClient().get(bytes("large/"), GetOption.builder().isPrefix(true).build())
+        var all = jetcd.getKVClient()
+                .get(bytes("large/"), GetOption.builder().isPrefix(true).build())
                 .get();
         assertEquals(keys, all.getKvs().stream().map(kv -> kv.getKey().toString(UTF_8)).toList());
         assertTrue(all.getKvs().stream().allMatch(kv -> kv.getValue().equals(bytes(value))));
@@ -109,7 +110,8 @@ class EtcdPortTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[]", "{", "{\"key\":\"*\"}", "{\"limit\":\"x\"}", "{'key':'YQ=='}", "deep"})
+    @ValueSource(
+            strings = {"[]", "{", "{\"key\":\"*\"}", "{\"limit\":\"x\"}", "{'key':'YQ=='}", "deep"})
     void malformedJsonIsRefused(String body) {
         var response = gateway.post("kv/range", body.replace("deep", "{\"a\":".repeat(100_000)));
         assertEquals(400, response.statusCode(), response::body);
@@ -149,8 +151,9 @@ class EtcdPortTest {
             while (!isOver.get())
                 gateway.put("progress/more", "");
         }, Thread::startVirtualThread);
-        var requests = new ArrayList<>(List.of(watchOf("progress", first), watchOf("progress", first),
-                watchOf("idle", 0)));
+        var requests = new ArrayList<>(
+                List.of(watchOf("progress", first), watchOf("progress", first),
+                        watchOf("idle", 0)));
         requests.addAll(Collections.nCopies(300, WatchRequest.newBuilder()
                 .setProgressRequest(NoFields.getDefaultInstance()).build()));
         long[] last = {first - 1, first - 1};
@@ -159,7 +162,8 @@ class EtcdPortTest {
             for (int answered = 0; answered < 300;) {
                 var response = responses.next();
                 for (var event : response.getEventsList())
-                    assertEquals(++last[(int) response.getWatchId()], event.getKv().getModRevision());
+                    assertEquals(++last[(int) response.getWatchId()],
+                            event.getKv().getModRevision());
                 if (response.getWatchId() >= 0) continue;
                 answered++;
                 long revision = response.getHeader().getRevision();
@@ -221,11 +225,15 @@ class EtcdPortTest {
     void anObserverSeesEachProclamationAndEachLeader() throws Exception {
         var election = jetcd.getElectionClient();
         var name = bytes("election");
-        var first = election.campaign(name, jetcd.getLeaseClient().grant(60).get().getID(), bytes("a"))
+        var first = election
+                .campaign(name, jetcd.getLeaseClient().grant(60).get().getID(), bytes("a"))
                 .get().getLeader();
-        var second = election.campaign(name, jetcd.getLeaseClient().grant(60).get().getID(), bytes("c"));
-        try (var lines = gateway.send(gateway.request("election/observe", "{\"name\":\"ZWxlY3Rpb24=\"}"),
-                HttpResponse.BodyHandlers.ofLines()).body()) {
+        var second = election.campaign(name, jetcd.getLeaseClient().grant(60).get().getID(),
+                bytes("c"));
+        try (var lines = gateway
+                .send(gateway.request("election/observe", "{\"name\":\"ZWxlY3Rpb24=\"}"),
+                        HttpResponse.BodyHandlers.ofLines())
+                .body()) {
             election.proclaim(first, bytes("b")).get();
             election.resign(first).get();
             second.get();
@@ -251,7 +259,8 @@ class EtcdPortTest {
             isOver.set(true);
             writer.get();
             assertEquals(all.getCount(), all.getKvsCount());
-            assertEquals(all.getHeader().getRevision(), all.getKvsList().getLast().getModRevision());
+            assertEquals(all.getHeader().getRevision(),
+                    all.getKvsList().getLast().getModRevision());
         }
     }
 }

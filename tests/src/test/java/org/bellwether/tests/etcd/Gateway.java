@@ -48,7 +48,8 @@ final class Gateway implements AutoCloseable {
     }
 
     <T> HttpResponse<T> send(HttpRequest.Builder request, HttpResponse.BodyHandler<T> body) {
-        return http.sendAsync(request.build(), body).orTimeout(Await.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+        return http.sendAsync(request.build(), body)
+                .orTimeout(Await.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
     }
 
     HttpResponse<String> post(String path, String body) {
@@ -67,7 +68,8 @@ final class Gateway implements AutoCloseable {
 
     /// Returns the revision.
     long put(String key, String value) {
-        return call("kv/put", PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build(),
+        return call("kv/put",
+                PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build(),
                 PutResponse.getDefaultInstance()).getHeader().getRevision();
     }
 

@@ -55,7 +55,7 @@ class KubernetesTest {
         assumeTrue(program != null, "BELLWETHER_KUBE_APISERVER does not name a kube-apiserver,"
                 + " such as that of conda-forge's kubernetes-server");
         try (var cluster = TestCluster.largeWithEtcd(dir.resolve("cluster"));
-                var api = startApiServer(program, cluster)) {
+                var _ = startApiServer(program, cluster)) {
             var start = versionOf(json(call("GET", MAPS, "")));
             var events = new ConcurrentHashMap<String, Integer>();
             var watcher = Thread.ofVirtual().start(() -> watch(start, events));
@@ -64,7 +64,8 @@ class KubernetesTest {
             cluster.kill(cluster.awaitLeader(cluster.nodes()));
             inParallel(OBJECTS / 2, OBJECTS, this::create);
             assertEquals(OBJECTS, listInPages().size());
-            inParallel(0, 500, i -> call("PATCH", MAPS + "/m" + i, "{\"data\":{\"k\":\"patched\"}}"));
+            inParallel(0, 500,
+                    i -> call("PATCH", MAPS + "/m" + i, "{\"data\":{\"k\":\"patched\"}}"));
             inParallel(250, 750, i -> call("DELETE", MAPS + "/m" + i, ""));
 
             assertEquals(OBJECTS - 500, listInPages().size());
@@ -79,9 +80,6 @@ class KubernetesTest {
                     .toList();
             assertTrue(reads.stream().anyMatch(line -> line.contains("fallback=\"false\"")
                     && line.contains("success=\"true\"")), reads::toString);
-            System.out.println(api.lines().stream().filter(line -> line.matches("[EW][0-9].*"))
-                    .filter(line -> !line.contains("connection refused")).limit(40)
-                    .collect(Collectors.joining("\n")));
         } finally {
             http.shutdownNow();
         }
@@ -95,12 +93,16 @@ class KubernetesTest {
         }
         var tokens = Files.writeString(dir.resolve("tokens"), "secret,admin,1,system:masters\n");
         var api = BellProcess.startAs(List.of(program),
-                "--etcd-servers=" + cluster.nodes().stream().map(node -> "http://" + cluster.etcd(node))
-                        .collect(Collectors.joining(",")),
-                "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1", "--secure-port=" + port,
-                "--endpoint-reconciler-type=none", "--cert-dir=" + dir, "--token-auth-file=" + tokens,
+                "--etcd-servers="
+                        + cluster.nodes().stream().map(node -> "http://" + cluster.etcd(node))
+                                .collect(Collectors.joining(",")),
+                "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1",
+                "--secure-port=" + port,
+                "--endpoint-reconciler-type=none", "--cert-dir=" + dir,
+                "--token-auth-file=" + tokens,
                 "--service-account-key-file=" + key, "--service-account-signing-key-file=" + key,
-                "--service-account-issuer=https://127.0.0.1", "--service-cluster-ip-range=10.0.0.0/24",
+                "--service-account-issuer=https://127.0.0.1",
+                "--service-cluster-ip-range=10.0.0.0/24",
                 "--etcd-compaction-interval=20s");
         Await.until(api::text, () -> api.text().contains("Serving securely"));
         http = ClientTls.trusting(Files.readString(dir.resolve("apiserver.crt")))
@@ -114,12 +116,15 @@ class KubernetesTest {
         return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + path))
                 .header("Authorization", "Bearer secret")
                 .header("Content-Type",
-                        method.equals("PATCH") ? "application/merge-patch+json" : "application/json")
+                        method.equals("PATCH")
+                                ? "application/merge-patch+json"
+                                : "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body)).build();
     }
 
     private HttpResponse<String> send(String method, String path, String body) {
-        return http.sendAsync(request(method, path, body), HttpResponse.BodyHandlers.ofString()).join();
+        return http.sendAsync(request(method, path, body), HttpResponse.BodyHandlers.ofString())
+                .join();
     }
 
     private String call(String method, String path, String body) {
@@ -144,12 +149,14 @@ class KubernetesTest {
     private void create(int number) {
         var body = "{\"metadata\":{\"name\":\"m%d\"},\"data\":{\"k\":\"%s\"}}".formatted(number,
                 "v".repeat(1_000));
-        Await.until("m" + number, () -> Set.of(201, 409).contains(send("POST", MAPS, body).statusCode()));
+        Await.until("m" + number,
+                () -> Set.of(201, 409).contains(send("POST", MAPS, body).statusCode()));
     }
 
     private static void inParallel(int from, int to, IntConsumer task) throws Exception {
         try (var pool = Executors.newFixedThreadPool(WRITERS)) {
-            for (var each : IntStream.range(from, to).mapToObj(i -> pool.submit(() -> task.accept(i)))
+            for (var each : IntStream.range(from, to)
+                    .mapToObj(i -> pool.submit(() -> task.accept(i)))
                     .toList())
                 each.get();
         }
@@ -169,8 +176,10 @@ class KubernetesTest {
     /// The API server ends a watch that is slow, or whose cache it fills again.
     private void watch(String start, Map<String, Integer> events) {
         for (var version = new AtomicReference<>(start); !Thread.interrupted();) {
-            try (var lines = http.send(request("GET", MAPS + "?watch=1&resourceVersion=" + version, ""),
-                    HttpResponse.BodyHandlers.ofLines()).body()) {
+            try (var lines = http
+                    .send(request("GET", MAPS + "?watch=1&resourceVersion=" + version, ""),
+                            HttpResponse.BodyHandlers.ofLines())
+                    .body()) {
                 lines.map(KubernetesTest::json).forEach(event -> {
                     events.merge(String.valueOf(event.get("type")), 1, Integer::sum);
                     version.set(versionOf(event.get("object")));

@@ -59,7 +59,7 @@ final class RandomRequests {
     }
 
     private long lease() {
-        return 1 + random.nextInt(LEASES);
+        return 1L + random.nextInt(LEASES);
     }
 
     private ByteString key() {
@@ -101,9 +101,11 @@ final class RandomRequests {
         var range = RangeRequest.newBuilder().setKey(keyOrNone()).setRangeEnd(end())
                 .setKeysOnly(oneIn(5)).setCountOnly(oneIn(8)).setSerializable(oneIn(5));
         if (oneIn(2)) range.setLimit(random.nextInt(5));
-        if (oneIn(4)) range.setRevision(isInTxn ? Math.max(compacted, nearRevision()) : nearRevision());
+        if (oneIn(4))
+            range.setRevision(isInTxn ? Math.max(compacted, nearRevision()) : nearRevision());
         if (oneIn(3)) range.setSortOrderValue(1 + random.nextInt(2));
-        if (range.getSortOrderValue() > 0 && oneIn(2)) range.setSortTargetValue(1 + random.nextInt(4));
+        if (range.getSortOrderValue() > 0 && oneIn(2))
+            range.setSortTargetValue(1 + random.nextInt(4));
         if (oneIn(10)) range.setMinModRevision(nearRevision());
         if (oneIn(10)) range.setMaxModRevision(nearRevision());
         if (oneIn(10)) range.setMinCreateRevision(nearRevision());
@@ -145,7 +147,9 @@ final class RandomRequests {
         if (depth < 2 && oneIn(10)) return op.setRequestTxn(txn(depth + 1)).build();
         if (oneIn(2)) return op.setRequestPut(put()).build();
         // etcd overlooks that a nested delete covers an earlier nested put.
-        return (depth == 0 && oneIn(3) ? op.setRequestDeleteRange(delete()) : op.setRequestRange(range(true))).build();
+        return (depth == 0 && oneIn(3)
+                ? op.setRequestDeleteRange(delete())
+                : op.setRequestRange(range(true))).build();
     }
 
     /// Returns a watch from a revision that is not compacted, on a range that has this key.

@@ -23,7 +23,8 @@ final class RealEtcd implements AutoCloseable {
         address = new Address("127.0.0.1", port);
         process = BellProcess.startAs(List.of("etcd"), "--data-dir", dir.toString(),
                 "--listen-client-urls", "http://" + address, "--advertise-client-urls",
-                "http://" + address, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
+                "http://" + address, "--listen-peer-urls", peer, "--initial-advertise-peer-urls",
+                peer,
                 "--initial-cluster", "default=" + peer);
         gateway = new Gateway(address);
         Await.until(process::text, () -> process.text().contains("serving insecure client requests")

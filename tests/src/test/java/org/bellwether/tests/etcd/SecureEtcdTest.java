@@ -51,7 +51,8 @@ class SecureEtcdTest {
                 "etcdctl or openssl is not installed");
         var newKey = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes ";
         openssl(newKey + "-subj /CN=clients -keyout clients.key -out clients.pem");
-        openssl(newKey + "-subj /CN=app -keyout app.key -out app.pem -CA clients.pem -CAkey clients.key");
+        openssl(newKey
+                + "-subj /CN=app -keyout app.key -out app.pem -CA clients.pem -CAkey clients.key");
         openssl(newKey + "-subj /CN=admin -keyout forged.key -out forged.pem");
         try (var cluster = TestCluster.secureWithEtcd(dir, 2, "--etcd-client-ca",
                 dir.resolve("clients.pem").toString())) {

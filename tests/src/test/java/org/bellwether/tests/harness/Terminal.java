@@ -108,7 +108,8 @@ public final class Terminal implements AutoCloseable {
                 .replaceFirst(".*?\\bbell ", "").strip().split("\\s+")));
         boolean isDev = words.getFirst().equals("dev");
         for (var option : isDev
-                ? List.of("--http-port 7401", "--peer-port 7501", "--resp-port 6401", "--etcd-port 2379")
+                ? List.of("--http-port 7401", "--peer-port 7501", "--resp-port 6401",
+                        "--etcd-port 2379")
                 : List.of("--http 127.0.0.1:7401", "--peer 127.0.0.1:7501",
                         "--resp 127.0.0.1:6401")) {
             var parts = withOwnPorts(option).split(" ");

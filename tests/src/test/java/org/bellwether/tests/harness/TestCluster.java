@@ -136,7 +136,8 @@ public final class TestCluster implements AutoCloseable {
     /// Like [#secureWithRedis], with ports for the clients of etcd too.
     public static TestCluster secureWithEtcd(Path dir, int nodes, String... options)
             throws StartException {
-        return new TestCluster(dir, nodes, nodes, Mode.STEADY, Service.SECURE_ETCD, List.of(options));
+        return new TestCluster(dir, nodes, nodes, Mode.STEADY, Service.SECURE_ETCD,
+                List.of(options));
     }
 
     private TestCluster(Path dir, int founding, int room, Mode mode, Service service,

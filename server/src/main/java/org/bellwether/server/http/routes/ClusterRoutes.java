@@ -178,7 +178,7 @@ public final class ClusterRoutes {
         var troubles = Arrays.stream(Trouble.values()).filter(peer.troubles()::contains)
                 .map(trouble -> trouble.name().toLowerCase(Locale.ROOT)).toList();
         return JsonObject.of(member, member.id().equals(leader) ? "leader" : "replica",
- AnnouncedPorts.of(member.id(), store.settings()))
+                AnnouncedPorts.of(member.id(), store.settings()))
                 .with("applied_index", peer.appliedIndex()).with("lag", peer.lag())
                 .with("lag_bytes", peer.lagBytes() < 0 ? null : peer.lagBytes())
                 .with("lag_ms", millis(peer.sinceLevel()))
