@@ -230,7 +230,7 @@ run_bell() { # JDK JAR ARGUMENT …
       ;;
     simulate) flags="$common_flags -XX:+UseParallelGC $user" cache="" ;;
     # It holds values of 32 MiB, and the names of the keys that it must compare again.
-    import | export) flags="$common_flags $aot_quiet -XX:+UseSerialGC -Xmx512m $user" ;;
+    import | export) flags="$common_flags $aot_quiet -XX:+UseSerialGC -Xmx512m --sun-misc-unsafe-memory-access=allow $user" ;;
     recover | restore | check) flags="$large" ;;
     backup) if typed_option dir "$@" >/dev/null; then flags="$large"; else flags="$small"; fi ;;
     *) flags="$small" ;;
