@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The response is [Result.Done]. If the note or a key is refused, nothing changes.
 ///
-/// @param note     without steps; it changes in the same write
+/// @param note     without steps; it changes in the same write. Its removal takes a revision
 /// @param revision the store has at least this one afterwards; no key has a later one
 /// @param leases   are granted first, unless they exist
 /// @param changes  in their order

@@ -4,7 +4,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Begins the history of a range, unless it is kept already. A [ChangesRead] does that by itself. The
 /// response is [Result.Done], or a [Refusal.Conflict] if the [settings][Setting#HISTORY] forbid it.
-public record KeepHistory(KeyRange range) implements Command {
+///
+/// @param takesRevision whether it takes a revision without changes if the history lacks those of the newest
+///                      one. A watch can then begin *with* the newest revision, and not only after it
+public record KeepHistory(KeyRange range, boolean takesRevision) implements Command {
+    /// Takes no revision.
+    public KeepHistory(KeyRange range) {
+        this(range, false);
+    }
+
     @Override
     public boolean onlyRemoves() {
         return true;

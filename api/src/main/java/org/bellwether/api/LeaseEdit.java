@@ -24,7 +24,7 @@ public sealed interface LeaseEdit extends Command {
     /// Creates a lease.
     ///
     /// @param id    [Traits#NO_LEASE] lets the cluster choose. One that exists is a [Refusal.Conflict]
-    /// @param owner the user who may use it, beside [#ANY_USER]; with that owner, all users may
+    /// @param owner the user who may use it, beside [#ANY_USER]; with that owner, all users may renew it
     record Grant(long id, long ttlMillis, String owner) implements LeaseEdit {
         /// Creates a lease with a new ID.
         public Grant(Duration ttl) {

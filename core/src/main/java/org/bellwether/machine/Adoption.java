@@ -38,6 +38,8 @@ record Adoption(ChangedKeyspace keyspace, EntryExecution execution, Work work) {
             leases.perform(new LeaseEdit.Revoke(id, LeaseEdit.ANY_USER));
         if (adopt.parts() > 0 || adopt.revision().compareTo(keyspace.revision()) > 0)
             execution.keys().apply(new Mutation.SkipTo(adopt.revision()));
+        // At the end of an import, a watch must be able to begin with the newest revision.
+        if (adopt.note().value().isEmpty()) execution.keys().advance();
         return new Outcome.Applied(Result.Done.DONE, keyspace.revision());
     }
 

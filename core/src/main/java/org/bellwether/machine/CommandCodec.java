@@ -180,7 +180,8 @@ public final class CommandCodec {
             case Txn txn -> TxnCodec.write(txn, into.u8(TXN));
             case LeaseEdit edit -> TxnCodec.write(edit, into.u8(EDIT_LEASE));
             case Once(var id, var inner) -> write(inner, into.u8(ONCE).bytes(id));
-            case KeepHistory(var range) -> ItemFields.write(into.u8(KEEP_HISTORY), range);
+            case KeepHistory(var range, boolean takesRevision) ->
+ ItemFields.write(into.u8(KEEP_HISTORY), range).bool(takesRevision);
             case Command.Upgrade _ -> into.u8(UPGRADE);
             case Command.StopProgram _ -> into.u8(STOP_PROGRAM);
             case Command.SetSecurity(var next) -> into.u8(SET_SECURITY).i64(next.version())
@@ -324,7 +325,7 @@ public final class CommandCodec {
             case TXN -> TxnCodec.readTxn(from);
             case EDIT_LEASE -> TxnCodec.readLeaseEdit(from);
             case ADOPT -> TxnCodec.readAdopt(from);
-            case KEEP_HISTORY -> new KeepHistory(ItemFields.readRange(from));
+            case KEEP_HISTORY -> new KeepHistory(ItemFields.readRange(from), from.bool());
             case TRANSACTION -> new Command.Transaction(
                     from.list(12, "watched keys", () -> new Watch(from.bytes(), from.revision())),
                     from.list(1, "steps", () -> readStep(from.u8(), from, calls)));

@@ -149,7 +149,7 @@ final class EntryExecution {
                 yield reader.applied(Result.Done.DONE);
             }
             case NoteEdit edit -> edit(edit);
-            case KeepHistory(var range) -> keepHistory(range);
+            case KeepHistory(var range, boolean takesRevision) -> keepHistory(range, takesRevision);
             case Command.Change _, Command.Program _, Txn _, LeaseEdit _, Once _, Adopt _ ->
                 throw new IllegalArgumentException("not a command for the tables: " + command);
         };
@@ -209,13 +209,16 @@ final class EntryExecution {
         return isEqual == wantsEqual ? null : reader.failed(collection);
     }
 
-    private Outcome keepHistory(KeyRange range) {
+    private Outcome keepHistory(KeyRange range, boolean takesRevision) {
         var catalog = keyspace.catalog();
         var prefix = catalog.history().prefixFor(range, catalog.settings());
         if (prefix == null)
             return new Outcome.Refused(HistoryExtent.forbiddenBy(catalog.settings()));
         if (catalog.history().completeAfter(range) == null)
             keys.apply(new Mutation.BeginHistory(prefix));
+        var now = keyspace.revision();
+        if (takesRevision && !now.equals(Revision.NONE) && now.equals(keyspace.oldestRevisionOf(range)))
+            keys.advance();
         return reader.applied(Result.Done.DONE);
     }
 

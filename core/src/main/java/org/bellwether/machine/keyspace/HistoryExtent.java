@@ -17,11 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The catalog's record of the history: whose changes are kept, and which [HistoryPage]s exist.
 ///
-/// @param firstMillis when the first page was written, or earlier, as [Stamp#elapsedMillis]
+/// @param firstMillis when the first page was written, as [Stamp#elapsedMillis]; for the last pages of a quiet time, when that ended
 /// @param goneThrough changes of this revision or of older ones may be missing
 public record HistoryExtent(List<Kept> kept, long firstPage, long nextPage, long bytes,
         long firstMillis, Revision goneThrough) {
     static final HistoryExtent NONE = new HistoryExtent(List.of(), 0, 0, 0, 0, Revision.NONE);
+    /// As `firstMillis`: only the pages of the last entry are left, which stay until another one follows.
+    static final long AGELESS = Long.MAX_VALUE;
+
     /// Each write of a key looks at all prefixes. One more request begins the history of all keys.
     private static final int PREFIXES_MAX = 32;
     private static final int PREFIX_BYTES_MAX = 64;
@@ -126,7 +129,7 @@ public record HistoryExtent(List<Kept> kept, long firstPage, long nextPage, long
 
     HistoryExtent withPage(long pageBytes, Stamp now) {
         return new HistoryExtent(kept, firstPage, nextPage + 1, bytes + pageBytes,
-                firstPage == nextPage ? now.elapsedMillis() : firstMillis, goneThrough);
+                firstPage == nextPage || firstMillis == AGELESS ? now.elapsedMillis() : firstMillis, goneThrough);
     }
 
     HistoryExtent withoutFirstPage(long pageBytes, Revision itsLast) {

@@ -127,9 +127,13 @@ final class HistoryWriter {
                 && history.isTrimDue(keyspace.now(), settings)) {
             var page = HistoryPage.read(keyspace, history.firstPage());
             var dated = history.withFirstMillis(page.millis());
-            if (page.last().revision().compareTo(history.goneThrough()) > 0
-                    && !dated.isTrimDue(keyspace.now(), settings))
-                return dated;
+            if (page.last().revision().compareTo(history.goneThrough()) > 0) {
+                if (!dated.isTrimDue(keyspace.now(), settings)) return dated;
+                var ageless = history.withFirstMillis(HistoryExtent.AGELESS);
+                if (!ageless.isTrimDue(keyspace.now(), settings) && page.millis() == HistoryPage
+                        .read(keyspace, history.nextPage() - 1).millis())
+                    return ageless;
+            }
             keyspace.rows().put(RowKeys.ofHistoryPage(history.firstPage()), null);
             history = history.withoutFirstPage(ROW_BYTES + page.content().length(),
                     page.last().revision());

@@ -50,11 +50,11 @@ public record LeaseRow(long id, long serial, long ttlMillis, String owner, int s
     }
 
     public boolean isUsableBy(String user) {
-        return mayUse(user, owner);
+        return user.equals(LeaseEdit.ANY_USER) || user.equals(owner);
     }
 
-    /// A lease without an owner is for all users.
-    public static boolean mayUse(String user, String owner) {
+    /// Each user may renew a lease without an owner, and ask for its time.
+    public static boolean mayRenew(String user, String owner) {
         return user.equals(LeaseEdit.ANY_USER) || owner.equals(LeaseEdit.ANY_USER)
                 || user.equals(owner);
     }

@@ -90,7 +90,7 @@ final class LeaseClock {
 
     void arrived(LeaseEdit.Renew renewal) {
         var timer = timers.get(renewal.id());
-        if (timer != null && LeaseRow.mayUse(renewal.user(), timer.owner))
+        if (timer != null && LeaseRow.mayRenew(renewal.user(), timer.owner))
             start(timer, timer.ttlMillis);
     }
 

@@ -36,6 +36,8 @@ final class AdoptionWriter {
     private long batches;
     private long bytes;
     private long position;
+    private long writes;
+    private boolean hasTriedToEnd;
 
     AdoptionWriter(GatewayClient source, GatewayClient cluster, String url) {
         this.source = source;
@@ -56,6 +58,15 @@ final class AdoptionWriter {
 
     long position() {
         return position;
+    }
+
+    /// Returns the number of writes that have succeeded.
+    long writes() {
+        return writes;
+    }
+
+    boolean hasTriedToEnd() {
+        return hasTriedToEnd;
     }
 
     /// Takes the import over from any other process.
@@ -137,6 +148,7 @@ final class AdoptionWriter {
     /// Writes the batch, and lets clients write.
     void end() {
         flushIfAny();
+        hasTriedToEnd = true;
         write("");
     }
 
@@ -149,6 +161,7 @@ final class AdoptionWriter {
             throw ImportException.refused("the cluster refuses a write: " + refused.getMessage());
         }
         note = next;
+        writes++;
         batch.clear();
         bytes = 0;
     }

@@ -142,6 +142,10 @@ public final class EtcdImport {
                 writer.end();
             });
             hasEnded = true;
+        } catch (ImportException failed) {
+            // The answer to the last write may have been lost.
+            hasEnded = writer.hasTriedToEnd() && stateOf(cluster) == null;
+            if (!hasEnded) throw failed;
         } finally {
             if (fences && !hasEnded)
                 reporter.say(
@@ -158,6 +162,7 @@ public final class EtcdImport {
     private void persist(@Nullable Duration patience, Task task) {
         reported(() -> {
             long failingSince = 0;
+            long writes = 0;
             for (boolean isFirst = true;; isFirst = false) {
                 try {
                     if (!isFirst) {
@@ -167,7 +172,8 @@ public final class EtcdImport {
                     task.run();
                     return null;
                 } catch (UncheckedIOException broken) {
-                    if (isFirst) failingSince = System.nanoTime();
+                    if (isFirst || writer.writes() != writes) failingSince = System.nanoTime();
+                    writes = writer.writes();
                     if (patience != null && System.nanoTime() - failingSince > patience.toNanos())
                         throw broken;
                     reporter.progress("trying again: " + broken.getMessage());
@@ -240,6 +246,8 @@ public final class EtcdImport {
     /// Each revision of an etcd has an event, so the last event tells how far the cluster is.
     private void followUpTo(long revision) throws InterruptedException {
         while (writer.position() < revision) {
+            // Renews the login, which a watch cannot.
+            revisionOf(source);
             try (var watch = new SourceWatch(source, writer.position())) {
                 if (!copyChanges(watch, revision)) reconcile();
             }

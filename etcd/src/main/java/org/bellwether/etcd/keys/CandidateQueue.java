@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangesRead;
-import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.HistoryPosition;
+import org.bellwether.api.Item;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Outcome;
@@ -58,34 +58,45 @@ record CandidateQueue(EtcdNode node, Rpc rpc, ByteString name) {
         var get = new Txn.Get(new RangeRead(KeyRange.of(key)));
         var txn = new Txn(List.of(Txn.Compare.valueIs(key, value)), List.of(get),
                 List.of(new Txn.Put(key, value, Traits.ofLease(lease)), get));
-        var hasWon = new AtomicBoolean();
-        node.withHistory(rpc, txn, range(), () -> {
-            rpc.onEnd(() -> {
-                if (!hasWon.get())
-                    rpc.store().write(new Command.Delete(key), EtcdNode.TIMEOUT, _ -> {
-                    });
-            });
-            node.write(rpc, txn, applied -> {
-                var found = (Result.Range) ((Result.Branch) applied.result()).results().getLast();
-                awaitTurn(EtcdTerms.keyValueOf(found.items().getFirst(), true), own -> {
-                    hasWon.set(true);
-                    won.accept(own);
-                });
+        node.withHistory(rpc, txn, range(), () -> rpc.store().write(txn, EtcdNode.TIMEOUT, outcome -> {
+            // Also if the call has ended meanwhile, because a new key must go then.
+            if (outcome instanceof Outcome.Applied(Result.Branch branch, var at))
+                onJoined(((Result.Range) branch.results().getLast()).items().getFirst(), at,
+                        branch.results().size() > 1, won);
+            else
+                rpc.fail(EtcdTerms.errorOf(outcome));
+        }));
+    }
+
+    /// A key from an earlier call may hold the lock. So it goes with this call only once it is known to wait.
+    private void onJoined(Item own, Revision at, boolean wasWritten, Consumer<KeyValue> won) {
+        var mustGo = new AtomicBoolean(wasWritten && own.value().created().equals(at));
+        var isSame = new Txn.Compare(KeyRange.of(own.key()), Txn.Target.CREATED, Txn.Relation.EQUAL,
+                own.value().created().number(), Bytes.EMPTY);
+        var removal = new Txn(List.of(isSame), List.of(new Txn.Delete(isSame.range(), false)), List.of());
+        rpc.onEnd(() -> {
+            if (mustGo.get()) rpc.store().write(removal, EtcdNode.TIMEOUT, _ -> {
             });
         });
+        node.tell(at);
+        rpc.guard(() -> awaitTurn(EtcdTerms.keyValueOf(own, true), () -> mustGo.set(true), key -> {
+            mustGo.set(false);
+            won.accept(key);
+        }));
     }
 
     /// Each client waits only for the key before its own, so a release wakes one of them.
-    private void awaitTurn(KeyValue own, Consumer<KeyValue> won) {
+    private void awaitTurn(KeyValue own, Runnable onWaiting, Consumer<KeyValue> won) {
         find(byCreation(RangeRequest.SortOrder.DESCEND).setKeysOnly(true)
                 .setMaxCreateRevision(own.getCreateRevision() - 1), before -> {
                     if (before.getKvsCount() == 0) {
                         requireStillThere(own, won);
                         return;
                     }
+                    onWaiting.run();
                     awaitChange(KeyRange.of(EtcdTerms.bytesOf(before.getKvs(0).getKey())),
                             EtcdTerms.revisionOf(before.getHeader().getRevision()),
-                            _ -> awaitTurn(own, won));
+                            _ -> awaitTurn(own, onWaiting, won));
                 });
     }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.HistoryPosition;
@@ -50,7 +51,8 @@ final class EtcdWatcher {
         this.session = session;
         this.rpc = session.rpc;
         this.id = id;
-        this.request = request;
+        this.request = request.toBuilder().clearFilters()
+                .addAllFiltersValue(new TreeSet<>(request.getFiltersValueList()).subSet(0, 2)).build();
         this.range = range;
         this.after = HistoryPosition.after(after);
     }
@@ -65,8 +67,10 @@ final class EtcdWatcher {
     }
 
     /// Starts the read that is due, unless it is running.
-    void read() {
-        if (isClosed) return;
+    ///
+    /// @return whether it has started one
+    boolean read() {
+        if (isClosed) return false;
         var barrier = session.barrier();
         if (barrier != null && after.compareTo(HistoryPosition.after(barrier)) >= 0) {
             session.reachedBarrier(this);
@@ -75,10 +79,13 @@ final class EtcdWatcher {
         } else if (barrier == null && !isWaiting) {
             isWaiting = true;
             read(PROGRESS, () -> isWaiting = false);
+            return true;
         } else if (barrier != null && !isProbing) {
             isProbing = true;
             read(Duration.ZERO, () -> isProbing = false);
+            return true;
         }
+        return false;
     }
 
     private void read(Duration timeout, Runnable ended) {
@@ -106,11 +113,11 @@ final class EtcdWatcher {
     }
 
     private void onOutcome(Outcome outcome) {
-        // With an invalid token, the client logs in again and resumes all its watches.
         if (rpc.store().login().hasEnded()) throw RpcError.Known.INVALID_TOKEN.error();
         if (outcome instanceof Outcome.Refused(Refusal.Compacted(var oldest))) {
-            if (after.compareTo(HistoryPosition.after(oldest)) < 0)
-                session.cancelAsCompacted(this, EtcdTerms.numberOf(oldest.next()));
+            if (after.compareTo(HistoryPosition.after(oldest)) >= 0) return;
+            session.node.onHistoryLost(range, oldest);
+            session.cancelAsCompacted(this, EtcdTerms.numberOf(oldest.next()));
             return;
         }
         try {

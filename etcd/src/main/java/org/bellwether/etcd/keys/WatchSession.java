@@ -105,11 +105,11 @@ public final class WatchSession implements Rpc.Receiver {
     }
 
     private void open(WatchCreateRequest request, KeyRange range, Revision now) {
-        rpc.hold(WATCHER_BYTES + 2L * request.getSerializedSize());
         long id = request.getWatchId() == 0 ? freeId() : request.getWatchId();
         long start = request.getStartRevision();
         var watcher = new EtcdWatcher(this, id, request, range,
                 start == 0 ? now : EtcdTerms.revisionOf(Math.max(2, start) - 1));
+        rpc.hold(memoryOf(watcher));
         watchers.put(id, watcher);
         rpc.send(WatchResponse.newBuilder().setHeader(node.header(now)).setWatchId(id)
                 .setCreated(true).build());
@@ -118,6 +118,10 @@ public final class WatchSession implements Rpc.Receiver {
         else
             watcher.read();
         rpc.receiveNext();
+    }
+
+    private static long memoryOf(EtcdWatcher watcher) {
+        return WATCHER_BYTES + 2L * watcher.request.getSerializedSize();
     }
 
     private long freeId() {
@@ -136,7 +140,7 @@ public final class WatchSession implements Rpc.Receiver {
         watchers.remove(watcher.id);
         blocked.remove(watcher);
         watcher.close();
-        rpc.release(WATCHER_BYTES + 2L * watcher.request.getSerializedSize());
+        rpc.release(memoryOf(watcher));
         rpc.send(why.setHeader(node.header()).setWatchId(watcher.id).setCanceled(true).build());
         reachedBarrier(watcher);
     }
@@ -191,8 +195,8 @@ public final class WatchSession implements Rpc.Receiver {
     }
 
     void wakeBlocked() {
-        for (int i = 0; i < WOKEN_MAX && rpc.isWritable() && !blocked.isEmpty(); i++)
-            blocked.removeFirst().read();
+        for (int woken = 0; woken < WOKEN_MAX && rpc.isWritable() && !blocked.isEmpty();)
+            if (blocked.removeFirst().read()) woken++;
         if (blocked.isEmpty() || awaitsWritable || rpc.isWritable()) return;
         awaitsWritable = true;
         rpc.whenWritable(() -> {

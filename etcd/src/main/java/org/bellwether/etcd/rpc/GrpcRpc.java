@@ -40,7 +40,7 @@ final class GrpcRpc extends Rpc {
     private byte @Nullable [] body;
     private int bodyBytes;
     /// The only request, which waits for the end of the client's side.
-    private @Nullable Message only;
+    private byte @Nullable [] only;
     private boolean hasSentHeaders;
     private long owedBytes;
 
@@ -57,10 +57,7 @@ final class GrpcRpc extends Rpc {
             if (!isLast) return;
             if (prefixBytes > 0 || only == null && method.shape() != RpcMethod.Shape.MANY_TO_MANY)
                 throw RpcError.Code.INTERNAL.error("the request is incomplete");
-            if (only != null) {
-                release(only.getSerializedSize());
-                received(only);
-            }
+            if (only != null) pass(only);
             inputEnded();
         });
     }
@@ -75,17 +72,20 @@ final class GrpcRpc extends Rpc {
         data.readBytes(body, bodyBytes, bytes);
         bodyBytes += bytes;
         if (bodyBytes < body.length) return;
-        var request = parse(body);
-        release(body.length);
+        var request = body;
         body = null;
         prefix = prefixBytes = bodyBytes = 0;
         if (method.shape() == RpcMethod.Shape.MANY_TO_MANY) {
-            received(request);
+            pass(request);
         } else {
             if (only != null) throw RpcError.Code.INTERNAL.error("this method takes one request");
-            hold(request.getSerializedSize());
             only = request;
         }
+    }
+
+    private void pass(byte[] request) {
+        release(request.length);
+        received(request.length, () -> parse(request));
     }
 
     private byte[] newBody() {

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A call as one request of HTTP/1.1. Each response of a stream is a line `{"result":…}`.
 final class JsonRpc extends Rpc {
+    private static final int REQUESTS_MAX = 10_000;
+
     private final JsonConnection connection;
     private boolean hasSentHead;
     /// What comes before the next key of a response in parts; null for any other response.
@@ -33,14 +35,17 @@ final class JsonRpc extends Rpc {
             var objects = JsonMessages.split(body);
             if (method.shape() != RpcMethod.Shape.MANY_TO_MANY)
                 objects = List.of(objects.isEmpty() ? "{}" : objects.getFirst());
-            for (var object : objects) {
-                var request = JsonMessages.parse(object, method.request());
-                if (request.getSerializedSize() > MESSAGE_BYTES_MAX)
-                    throw RpcError.Known.TOO_LARGE.error();
-                received(request);
-            }
+            if (objects.size() > REQUESTS_MAX) throw RpcError.Known.TOO_LARGE.error();
+            for (var object : objects)
+                received(object.length(), () -> parse(object));
             inputEnded();
         });
+    }
+
+    private Message parse(String object) {
+        var request = JsonMessages.parse(object, method.request());
+        if (request.getSerializedSize() > MESSAGE_BYTES_MAX) throw RpcError.Known.TOO_LARGE.error();
+        return request;
     }
 
     @Override

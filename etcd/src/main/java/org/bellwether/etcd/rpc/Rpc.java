@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
@@ -39,7 +40,7 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
     final RpcClient client;
     final RpcMethod method;
     private final long beganNanos = System.nanoTime();
-    private final Queue<Message> inbox = new ArrayDeque<>(1);
+    private final Queue<Arrival> inbox = new ArrayDeque<>(1);
     private final List<Runnable> onEnd = new ArrayList<>(0);
     private List<Runnable> onWritable = List.of();
     private @Nullable Receiver receiver;
@@ -48,10 +49,12 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
     private long heldBytes;
     private long unsentBytes;
     /// The request that the receiver has; null if it waits for one.
-    private @Nullable Message current;
+    private @Nullable Arrival current;
     private boolean isDelivering;
     private boolean hasInputEnded;
     private boolean hasEnded;
+
+    private record Arrival(long memory, Supplier<Message> parse) {}
 
     /// Handles the requests of one call. Its methods may throw an [RpcError].
     public interface Receiver {
@@ -80,17 +83,15 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
         });
     }
 
+    /// @param bytes its size
+    /// @param parse called when its turn has come, because a parsed request can be many times as large
     /// @throws RpcError if there is no memory for it
-    final void received(Message request) {
+    final void received(int bytes, Supplier<Message> parse) {
         if (hasEnded) return;
-        hold(memoryOf(request));
-        inbox.add(request);
+        var arrival = new Arrival(OVERHEAD_BYTES + 2L * bytes, parse);
+        hold(arrival.memory);
+        inbox.add(arrival);
         deliver();
-    }
-
-    /// A parsed request with many small parts is larger than its bytes.
-    private static long memoryOf(Message request) {
-        return OVERHEAD_BYTES + 2L * request.getSerializedSize();
     }
 
     final void inputEnded() {
@@ -106,7 +107,7 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
             while (current == null && isWritable() && !inbox.isEmpty()) {
                 var request = inbox.remove();
                 current = request;
-                to.receive(request);
+                to.receive(request.parse.get());
             }
             if (!hasEnded && current == null && inbox.isEmpty() && hasInputEnded) to.endOfInput();
         });
@@ -225,7 +226,7 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
     }
 
     public final void receiveNext() {
-        if (current != null) release(memoryOf(current));
+        if (current != null) release(current.memory);
         current = null;
         deliver();
     }
@@ -242,9 +243,12 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
             onWritable = Stream.concat(onWritable.stream(), Stream.of(task)).toList();
     }
 
-    /// @param task runs however the call ends, and must not throw
+    /// @param task runs however the call ends, or at once if it has; it must not throw
     public final void onEnd(Runnable task) {
-        onEnd.add(task);
+        if (hasEnded)
+            task.run();
+        else
+            onEnd.add(task);
     }
 
     /// Sends one of several responses.

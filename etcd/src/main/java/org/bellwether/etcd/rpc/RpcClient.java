@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /// One connection, whatever its protocol: its calls, its login and its memory.
 final class RpcClient implements ClientConnection {
+    /// A token that was right is checked again after this time, because it ends.
+    private static final Duration LOGIN_CHECK = Duration.ofMinutes(10);
     private static final int STALLED_BYTES = 64 * 1024;
     private static final Duration STALL_MAX = Duration.ofSeconds(5);
 
@@ -44,6 +46,7 @@ final class RpcClient implements ClientConnection {
     private long readNanos;
     /// The last token that was right; empty for a certificate.
     private String token = "";
+    private long checkedNanos;
     private @Nullable UserStore user;
     private boolean hasCalled;
     private boolean isFlushDue;
@@ -82,7 +85,7 @@ final class RpcClient implements ClientConnection {
         if (!needsLogin || security.settings() == null) return storeOf(security.stranger());
         var shown = given == null ? "" : given.toString();
         var known = user;
-        if (known != null && hasLoggedIn()
+        if (known != null && hasLoggedIn() && System.nanoTime() - checkedNanos < LOGIN_CHECK.toNanos()
                 && MessageDigest.isEqual(shown.getBytes(UTF_8), token.getBytes(UTF_8)))
             return known;
         var login = shown.isEmpty() ? certifiedLogin() : security.logInWithToken(shown);
@@ -92,6 +95,7 @@ final class RpcClient implements ClientConnection {
             return storeOf(security.stranger());
         }
         token = shown;
+        checkedNanos = System.nanoTime();
         user = storeOf(login);
         return user;
     }

@@ -29,6 +29,7 @@ public final class EtcdNode {
     private final KeyValueStore store;
     private final ClusterSecurity security;
     private long clusterId;
+    private boolean isRenewingHistory;
     /// The newest revision that a client of this node was told.
     private Revision told = Revision.NONE;
 
@@ -89,10 +90,14 @@ public final class EtcdNode {
 
     public void tryWrite(Rpc rpc, Command command, Consumer<Outcome> done) {
         rpc.perform(command, TIMEOUT, outcome -> {
-            if (outcome instanceof Outcome.Applied(var _, var at) && at.compareTo(told) > 0)
-                told = at;
+            if (outcome instanceof Outcome.Applied(var _, var at)) tell(at);
             done.accept(outcome);
         });
+    }
+
+    /// Notes the revision of a write, for [#local].
+    public void tell(Revision written) {
+        if (written.compareTo(told) > 0) told = written;
     }
 
     /// Begins the history, because a client of etcd may ask for any revision that it is told. That is
@@ -108,11 +113,19 @@ public final class EtcdNode {
             then.run();
             return;
         }
-        store.write(new KeepHistory(range), TIMEOUT, rpc.<Outcome>guarded(outcome -> {
+        store.write(new KeepHistory(range, true), TIMEOUT, rpc.<Outcome>guarded(outcome -> {
             if (!(outcome instanceof Outcome.Applied || outcome instanceof Outcome.Refused))
                 throw RpcError.Known.NO_LEADER.error();
             then.run();
         }));
+    }
+
+    /// Called when a watch finds that the history begins after a revision. If that is the newest one, a
+    /// client that reads again and watches from the revision of its read would fail until the next write.
+    public void onHistoryLost(KeyRange range, Revision through) {
+        if (isRenewingHistory || !through.equals(store.node().revision())) return;
+        isRenewingHistory = true;
+        store.write(new KeepHistory(range, true), TIMEOUT, _ -> isRenewingHistory = false);
     }
 
     /// Returns the revision, as etcd counts, below which a client has compacted the history; 0 for none.

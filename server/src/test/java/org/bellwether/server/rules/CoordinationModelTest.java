@@ -342,7 +342,8 @@ class CoordinationModelTest {
         while (leader.catalog().history().isTrimDue(new Stamp(millis, millis),
                 leader.catalog().settings()))
             append(entry -> entry.removeDue(List.of()));
-        assertEquals(0, replica.catalog().history().bytes());
+        var left = replica.catalog().history();
+        assertEquals(1, left.nextPage() - left.firstPage(), "only the newest write stays");
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.bellwether.etcd.proto.HeaderOnly;
 import org.bellwether.etcd.proto.NoFields;
@@ -201,6 +202,32 @@ class EtcdPortTest {
             assertTrue(responses.get(1).getCanceled());
             assertEquals(revision, responses.get(1).getCompactRevision());
             assertEquals(revision, responses.get(3).getEvents(0).getKv().getModRevision());
+        }
+    }
+
+    /// Vitess and Patroni do that.
+    @Test
+    void aWatchCanStartAtTheRevisionOfARead_alsoOnAQuietCluster(@TempDir Path dir) throws Exception {
+        try (var other = new EtcdNodeInProcess(dir); var redis = other.redis()) {
+            redis.set("quiet/old", "of Redis");
+            redis.configSet("history-seconds", "1");
+            long first = other.gateway.range(Gateway.ALL).getHeader().getRevision();
+            try (var stream = other.gateway.watch(watchOf("quiet", first))) {
+                other.gateway.put("quiet/a", "");
+                assertEquals(1, stream.skip(1).findFirst().orElseThrow().getEventsCount());
+            }
+            var later = new AtomicLong();
+            Await.until("the first write to be gone", () -> {
+                later.set(other.gateway.put("quiet/b", ""));
+                return other.gateway.post("kv/range", "{\"key\":\"YQ==\",\"revision\":" + first + "}").body()
+                        .contains("compacted");
+            });
+            Await.until("all but the last write to be gone", () -> other.gateway
+                    .post("kv/range", "{\"key\":\"YQ==\",\"revision\":" + (later.get() - 2) + "}").body()
+                    .contains("compacted"));
+            try (var stream = other.gateway.watch(watchOf("quiet", later.get()))) {
+                assertEquals(1, stream.skip(1).findFirst().orElseThrow().getEventsCount());
+            }
         }
     }
 
