@@ -181,7 +181,7 @@ public final class CommandCodec {
             case LeaseEdit edit -> TxnCodec.write(edit, into.u8(EDIT_LEASE));
             case Once(var id, var inner) -> write(inner, into.u8(ONCE).bytes(id));
             case KeepHistory(var range, boolean takesRevision) ->
- ItemFields.write(into.u8(KEEP_HISTORY), range).bool(takesRevision);
+                ItemFields.write(into.u8(KEEP_HISTORY), range).bool(takesRevision);
             case Command.Upgrade _ -> into.u8(UPGRADE);
             case Command.StopProgram _ -> into.u8(STOP_PROGRAM);
             case Command.SetSecurity(var next) -> into.u8(SET_SECURITY).i64(next.version())

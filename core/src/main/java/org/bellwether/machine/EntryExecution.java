@@ -217,7 +217,8 @@ final class EntryExecution {
         if (catalog.history().completeAfter(range) == null)
             keys.apply(new Mutation.BeginHistory(prefix));
         var now = keyspace.revision();
-        if (takesRevision && !now.equals(Revision.NONE) && now.equals(keyspace.oldestRevisionOf(range)))
+        if (takesRevision && !now.equals(Revision.NONE)
+                && now.equals(keyspace.oldestRevisionOf(range)))
             keys.advance();
         return reader.applied(Result.Done.DONE);
     }

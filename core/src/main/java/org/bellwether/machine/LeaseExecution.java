@@ -38,7 +38,9 @@ record LeaseExecution(ChangedKeyspace keyspace, KeyMutator keys, Work work) {
                     ? grant(grant)
                     : new Outcome.Refused(new Refusal.Conflict("a lease has this ID already"));
             case LeaseEdit.Renew(var _, var user) ->
-                lease != null && LeaseRow.mayRenew(user, lease.owner()) ? leased(lease, List.of()) : absent;
+                lease != null && LeaseRow.mayRenew(user, lease.owner())
+                        ? leased(lease, List.of())
+                        : absent;
             case LeaseEdit.Describe(var _, var user) ->
                 lease != null && LeaseRow.mayRenew(user, lease.owner()) ? describe(lease) : absent;
             case LeaseEdit.Enumerate(var user) -> enumerate(user);

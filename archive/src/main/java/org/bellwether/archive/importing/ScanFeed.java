@@ -3,6 +3,8 @@ package org.bellwether.archive.importing;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -38,6 +40,7 @@ final class ScanFeed implements ShardFeed {
     /// These belong to the thread that copies.
     private String flushes = "";
     private Bytes functions = Bytes.EMPTY;
+    private List<Bytes> libraries = List.of();
 
     private ScanFeed(ImportRun run, Shard shard) {
         this.run = run;
@@ -226,6 +229,19 @@ final class ScanFeed implements ShardFeed {
         if (dump.equals(functions) || dump.isEmpty()) return;
         run.loadFunctions(Words.of("FUNCTION", "RESTORE", dump, "REPLACE"));
         functions = dump;
+        var names = librariesOf(source);
+        for (var name : libraries)
+            if (!names.contains(name)) run.loadFunctions(Words.of("FUNCTION", "DELETE", name));
+        libraries = names;
+    }
+
+    private static List<Bytes> librariesOf(RespSocket source) throws IOException {
+        source.add("FUNCTION", "LIST");
+        source.flush();
+        var names = new ArrayList<Bytes>();
+        for (var library : RespSocket.list(source.read(), 0))
+            names.add(Bytes.wrap(RespSocket.bytes(RespSocket.list(library, 2).get(1))));
+        return names;
     }
 
     @Override

@@ -129,7 +129,8 @@ public record HistoryExtent(List<Kept> kept, long firstPage, long nextPage, long
 
     HistoryExtent withPage(long pageBytes, Stamp now) {
         return new HistoryExtent(kept, firstPage, nextPage + 1, bytes + pageBytes,
-                firstPage == nextPage || firstMillis == AGELESS ? now.elapsedMillis() : firstMillis, goneThrough);
+                firstPage == nextPage || firstMillis == AGELESS ? now.elapsedMillis() : firstMillis,
+                goneThrough);
     }
 
     HistoryExtent withoutFirstPage(long pageBytes, Revision itsLast) {

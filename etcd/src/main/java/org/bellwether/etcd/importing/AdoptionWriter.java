@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Traits;
 import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportState;
@@ -97,6 +98,14 @@ final class AdoptionWriter {
 
     /// @param revision of the source, at which the key is like this
     void add(KeyValueEvent event, long revision) {
+        var key = event.getKv().getKey();
+        if (key.size() > Limits.DEFAULT.keyBytesMax()) {
+            if (event.getType() == KeyValueEvent.Kind.DELETE) return;
+            throw ImportException.refused(
+                    "the key %s… has %d bytes, and the limit is %d; delete it in the source"
+                            .formatted(key.substring(0, 80).toStringUtf8(), key.size(),
+                                    Limits.DEFAULT.keyBytesMax()));
+        }
         if (event.getSerializedSize() > BATCH_BYTES) flushIfAny();
         if (event.getKv().getLease() != Traits.NO_LEASE) grant(event.getKv().getLease());
         batch.addEvents(event).setRevision(Math.max(revision, batch.getRevision()));

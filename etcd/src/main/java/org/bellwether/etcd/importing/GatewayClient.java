@@ -84,9 +84,11 @@ public final class GatewayClient {
             try {
                 return post(path, request);
             } catch (Declined refused) {
-                if (accounts.isEmpty() || !refused.is(RpcError.Known.NO_USER)
-                        && !refused.is(RpcError.Known.INVALID_TOKEN))
-                    throw refused;
+                // Without a token, a gateway that asks for certificates acts with the rights of its own.
+                boolean needsLogin = refused.is(RpcError.Known.NO_USER)
+                        || refused.is(RpcError.Known.INVALID_TOKEN)
+                        || refused.is(RpcError.Known.PERMISSION_DENIED) && token.isEmpty();
+                if (accounts.isEmpty() || !needsLogin) throw refused;
                 logIn();
                 return post(path, request);
             }
@@ -111,13 +113,29 @@ public final class GatewayClient {
     UncheckedIOException failure(IOException broken) {
         var server = servers.get(current);
         current = (current + 1) % servers.size();
-        return new UncheckedIOException(server + ": " + ImportException.reasonOf(broken), broken);
+        return new UncheckedIOException(server + ": " + explained(ImportException.reasonOf(broken)),
+                broken);
+    }
+
+    /// Replaces the texts of Java and etcd that do not say what to do.
+    private static String explained(String why) {
+        if (why.contains("PKIX"))
+            return "its certificate is not trusted; name its authority with --source-ca";
+        if (why.contains("bad_certificate") || why.contains("certificate_required"))
+            return "it wants a certificate that it trusts; name one with --source-cert";
+        if (why.contains("header parser received no bytes"))
+            return "it closed the connection; if it has TLS, use etcds://, and perhaps --source-cert";
+        if (why.contains("CommonName of client"))
+            return "etcd with logins takes JSON only with a certificate that has no common name; use"
+                    + " such a --source-cert, and the password of a user";
+        return why;
     }
 
     private InputStream post(String path, Message request) throws IOException {
         var builder = HttpRequest
                 .newBuilder(URI.create(scheme + servers.get(current) + "/v3/" + path))
                 .timeout(TIMEOUT).header("Grpc-Metadata-hasleader", "true")
+                .header("Accept", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(JsonMessages.print(request)));
         if (!token.isEmpty()) builder.header("Authorization", token);
         try {
@@ -126,7 +144,7 @@ public final class GatewayClient {
             var why = messageIn(response);
             if (response.statusCode() > 501 || why.equals(RpcError.Known.TOO_MANY_REQUESTS.text()))
                 throw new IOException(why);
-            throw new Declined(why);
+            throw new Declined(explained(why));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new Declined("interrupted");

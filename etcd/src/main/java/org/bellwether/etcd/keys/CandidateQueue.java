@@ -58,14 +58,15 @@ record CandidateQueue(EtcdNode node, Rpc rpc, ByteString name) {
         var get = new Txn.Get(new RangeRead(KeyRange.of(key)));
         var txn = new Txn(List.of(Txn.Compare.valueIs(key, value)), List.of(get),
                 List.of(new Txn.Put(key, value, Traits.ofLease(lease)), get));
-        node.withHistory(rpc, txn, range(), () -> rpc.store().write(txn, EtcdNode.TIMEOUT, outcome -> {
-            // Also if the call has ended meanwhile, because a new key must go then.
-            if (outcome instanceof Outcome.Applied(Result.Branch branch, var at))
-                onJoined(((Result.Range) branch.results().getLast()).items().getFirst(), at,
-                        branch.results().size() > 1, won);
-            else
-                rpc.fail(EtcdTerms.errorOf(outcome));
-        }));
+        node.withHistory(rpc, txn, range(),
+                () -> rpc.store().write(txn, EtcdNode.TIMEOUT, outcome -> {
+                    // Also if the call has ended meanwhile, because a new key must go then.
+                    if (outcome instanceof Outcome.Applied(Result.Branch branch, var at))
+                        onJoined(((Result.Range) branch.results().getLast()).items().getFirst(), at,
+                                branch.results().size() > 1, won);
+                    else
+                        rpc.fail(EtcdTerms.errorOf(outcome));
+                }));
     }
 
     /// A key from an earlier call may hold the lock. So it goes with this call only once it is known to wait.
@@ -73,7 +74,8 @@ record CandidateQueue(EtcdNode node, Rpc rpc, ByteString name) {
         var mustGo = new AtomicBoolean(wasWritten && own.value().created().equals(at));
         var isSame = new Txn.Compare(KeyRange.of(own.key()), Txn.Target.CREATED, Txn.Relation.EQUAL,
                 own.value().created().number(), Bytes.EMPTY);
-        var removal = new Txn(List.of(isSame), List.of(new Txn.Delete(isSame.range(), false)), List.of());
+        var removal = new Txn(List.of(isSame), List.of(new Txn.Delete(isSame.range(), false)),
+                List.of());
         rpc.onEnd(() -> {
             if (mustGo.get()) rpc.store().write(removal, EtcdNode.TIMEOUT, _ -> {
             });

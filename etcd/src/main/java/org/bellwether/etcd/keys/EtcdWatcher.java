@@ -29,7 +29,7 @@ import org.bellwether.etcd.store.EtcdTerms;
 final class EtcdWatcher {
     /// An idle watch that has asked for it gets its position so often.
     private static final Duration PROGRESS = Duration.ofSeconds(5);
-    private static final Duration RETRY = Duration.ofMillis(100);
+    static final Duration RETRY = Duration.ofMillis(100);
     private static final int FRAGMENT_BYTES = 1024 * 1024;
 
     final long id;
@@ -52,7 +52,8 @@ final class EtcdWatcher {
         this.rpc = session.rpc;
         this.id = id;
         this.request = request.toBuilder().clearFilters()
-                .addAllFiltersValue(new TreeSet<>(request.getFiltersValueList()).subSet(0, 2)).build();
+                .addAllFiltersValue(new TreeSet<>(request.getFiltersValueList()).subSet(0, 2))
+                .build();
         this.range = range;
         this.after = HistoryPosition.after(after);
     }

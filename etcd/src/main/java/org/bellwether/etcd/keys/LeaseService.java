@@ -1,7 +1,9 @@
 package org.bellwether.etcd.keys;
 
 import com.google.protobuf.Message;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
@@ -29,6 +31,7 @@ public final class LeaseService {
     public static final long TTL_MIN = 2;
     private static final String NAME = "etcdserverpb.Lease/";
     private static final int RENEWAL_ATTEMPTS_MAX = 3;
+    private static final int RENEWALS_PER_STREAM_MAX = 256;
 
     private final EtcdNode node;
 
@@ -117,8 +120,12 @@ public final class LeaseService {
         });
     }
 
+    /// Go's client renews all its leases on one stream, so renewals run side by side. They are answered
+    /// in their order.
     private final class Renewals implements Rpc.Receiver {
         private final Rpc rpc;
+        private final Queue<Renewal> running = new ArrayDeque<>(1);
+        private boolean hasInputEnded;
 
         Renewals(Rpc rpc) {
             this.rpc = rpc;
@@ -126,28 +133,54 @@ public final class LeaseService {
 
         @Override
         public void receive(Message request) {
-            renew(((LeaseRequest) request).getID(), 1);
+            var renewal = new Renewal(((LeaseRequest) request).getID());
+            running.add(renewal);
+            boolean hasRoom = running.size() < RENEWALS_PER_STREAM_MAX;
+            renew(renewal, 1);
+            if (hasRoom) rpc.receiveNext();
         }
 
         /// A renewal can be repeated, so the stream outlives a leader.
-        private void renew(long id, int attempt) {
+        private void renew(Renewal renewal, int attempt) {
             if (rpc.store().login().hasEnded()) throw RpcError.Known.INVALID_TOKEN.error();
-            node.tryWrite(rpc, new LeaseEdit.Renew(id, rpc.store().leaseUser()), outcome -> {
-                if (outcome instanceof Outcome.Unknown && attempt < RENEWAL_ATTEMPTS_MAX) {
-                    renew(id, attempt + 1);
-                    return;
-                }
-                long ttl = hasEnded(outcome)
-                        ? 0
-                        : Math.max(1, leaseIn(outcome).ttlMillis() / 1_000);
-                rpc.send(responseFor(id).setTTL(ttl).build());
-                rpc.receiveNext();
-            });
+            node.tryWrite(rpc, new LeaseEdit.Renew(renewal.id, rpc.store().leaseUser()),
+                    outcome -> {
+                        if (outcome instanceof Outcome.Unknown && attempt < RENEWAL_ATTEMPTS_MAX) {
+                            renew(renewal, attempt + 1);
+                            return;
+                        }
+                        renewal.ttl = hasEnded(outcome)
+                                ? 0
+                                : Math.max(1, leaseIn(outcome).ttlMillis() / 1_000);
+                        answerInOrder();
+                    });
+        }
+
+        private void answerInOrder() {
+            boolean wasFull = running.size() == RENEWALS_PER_STREAM_MAX;
+            while (!running.isEmpty() && running.element().ttl != Renewal.UNANSWERED) {
+                var renewal = running.remove();
+                rpc.send(responseFor(renewal.id).setTTL(renewal.ttl).build());
+            }
+            if (wasFull && running.size() < RENEWALS_PER_STREAM_MAX) rpc.receiveNext();
+            if (hasInputEnded && running.isEmpty()) rpc.finish();
         }
 
         @Override
         public void endOfInput() {
-            rpc.finish();
+            hasInputEnded = true;
+            answerInOrder();
+        }
+    }
+
+    private static final class Renewal {
+        static final long UNANSWERED = -1;
+
+        final long id;
+        long ttl = UNANSWERED;
+
+        Renewal(long id) {
+            this.id = id;
         }
     }
 }

@@ -85,6 +85,8 @@ public final class WatchSession implements Rpc.Receiver {
                     EtcdNode.TIMEOUT, rpc.<Outcome>guarded(outcome -> {
                         if (outcome instanceof Outcome.Refused)
                             refuse(reasonOf(EtcdTerms.errorOf(outcome)));
+                        else if (outcome.isSafeToRetry())
+                            rpc.later(EtcdWatcher.RETRY, () -> create(request));
                         else
                             open(request, range, EtcdTerms.applied(outcome).at());
                     })));

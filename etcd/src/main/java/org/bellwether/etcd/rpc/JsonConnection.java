@@ -116,7 +116,7 @@ final class JsonConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private void answerPage(RpcRoutes.@Nullable Page page) {
         if (page == null) {
-            answerText(HttpResponseStatus.NOT_FOUND, "this port serves version 3 of etcd's API");
+            answerText(HttpResponseStatus.NOT_FOUND, "this port serves etcd's API below /v3/");
         } else {
             answer(responseOf(
                     page.isWell() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,

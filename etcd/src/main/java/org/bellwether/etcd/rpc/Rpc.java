@@ -279,7 +279,10 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
     }
 
     public final void fail(RpcError error) {
-        end(error);
+        // Go's client gives up a stream for good at "no leader", also one that has asked for none.
+        boolean mustGoOn = method.shape() != RpcMethod.Shape.ONE_TO_ONE && !requiresLeader
+                && error.text().equals(RpcError.Known.NO_LEADER.text());
+        end(mustGoOn ? RpcError.Known.TIMED_OUT.error() : error);
     }
 
     private void end(@Nullable RpcError error) {

@@ -85,7 +85,8 @@ final class RpcClient implements ClientConnection {
         if (!needsLogin || security.settings() == null) return storeOf(security.stranger());
         var shown = given == null ? "" : given.toString();
         var known = user;
-        if (known != null && hasLoggedIn() && System.nanoTime() - checkedNanos < LOGIN_CHECK.toNanos()
+        if (known != null && hasLoggedIn()
+                && System.nanoTime() - checkedNanos < LOGIN_CHECK.toNanos()
                 && MessageDigest.isEqual(shown.getBytes(UTF_8), token.getBytes(UTF_8)))
             return known;
         var login = shown.isEmpty() ? certifiedLogin() : security.logInWithToken(shown);

@@ -119,6 +119,24 @@ class EtcdPortTest {
     }
 
     @Test
+    void manyRenewalsOnOneStreamAreAnsweredInOrder() throws Exception {
+        long lease = jetcd.getLeaseClient().grant(60).get().getID();
+        var ids = IntStream.range(0, 2_000).mapToObj(i -> "" + (i % 3 == 0 ? i + 1 : lease))
+                .toList();
+
+        var answers = gateway
+                .post("lease/keepalive",
+                        String.join("\n", ids.stream().map(id -> "{\"ID\":" + id + "}").toList()))
+                .body().lines().toList();
+
+        assertEquals(ids.size(), answers.size());
+        for (int i = 0; i < ids.size(); i++) {
+            assertTrue(answers.get(i).contains("\"ID\":\"" + ids.get(i) + "\""), answers.get(i));
+            assertEquals(i % 3 != 0, answers.get(i).contains("\"TTL\":\"60\""), answers.get(i));
+        }
+    }
+
+    @Test
     void aWebPageCannotWrite() {
         var response = gateway.send(gateway.request("kv/put", "{\"key\":\"YQ==\"}").header("Origin",
                 "https://site.example"), HttpResponse.BodyHandlers.ofString());
@@ -207,7 +225,8 @@ class EtcdPortTest {
 
     /// Vitess and Patroni do that.
     @Test
-    void aWatchCanStartAtTheRevisionOfARead_alsoOnAQuietCluster(@TempDir Path dir) throws Exception {
+    void aWatchCanStartAtTheRevisionOfARead_alsoOnAQuietCluster(@TempDir Path dir)
+            throws Exception {
         try (var other = new EtcdNodeInProcess(dir); var redis = other.redis()) {
             redis.set("quiet/old", "of Redis");
             redis.configSet("history-seconds", "1");
@@ -219,11 +238,13 @@ class EtcdPortTest {
             var later = new AtomicLong();
             Await.until("the first write to be gone", () -> {
                 later.set(other.gateway.put("quiet/b", ""));
-                return other.gateway.post("kv/range", "{\"key\":\"YQ==\",\"revision\":" + first + "}").body()
+                return other.gateway
+                        .post("kv/range", "{\"key\":\"YQ==\",\"revision\":" + first + "}").body()
                         .contains("compacted");
             });
             Await.until("all but the last write to be gone", () -> other.gateway
-                    .post("kv/range", "{\"key\":\"YQ==\",\"revision\":" + (later.get() - 2) + "}").body()
+                    .post("kv/range", "{\"key\":\"YQ==\",\"revision\":" + (later.get() - 2) + "}")
+                    .body()
                     .contains("compacted"));
             try (var stream = other.gateway.watch(watchOf("quiet", later.get()))) {
                 assertEquals(1, stream.skip(1).findFirst().orElseThrow().getEventsCount());

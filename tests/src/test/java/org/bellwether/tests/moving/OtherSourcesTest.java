@@ -55,9 +55,11 @@ class OtherSourcesTest {
                 var node = cluster.connect()) {
             var load = new RandomWrites();
             load.write(redis, 3_000);
+            redis.functionLoad("#!lua name=gone\nredis.register_function('gone', function() end)");
             load.start(source::connect);
             var importer = cluster.follow(source.url(), "--flush");
             assertTrue(importer.text().contains("so its keys are scanned"), importer::text);
+            redis.functionDelete("gone");
             Contents.say(redis, "CLIENT", "KILL", "TYPE", "pubsub");
             load.awaitMore(3_000);
             Contents.say(redis, "SWAPDB", 0, 2);
