@@ -77,7 +77,7 @@ final class GrpcComparison {
         return txn.build();
     }
 
-    private static long megabytesWhenFilled(ServerGroup servers) throws IOException {
+    private static double megabytesWhenFilled(ServerGroup servers) throws IOException {
         new GrpcLoad(SERVICE + "Txn", number -> {
             var txn = TxnRequest.newBuilder();
             for (int i = 0; i < KEYS_PER_TXN; i++)
@@ -85,6 +85,6 @@ final class GrpcComparison {
             return txn.build();
         }).run(servers.port(), STORED_KEYS / KEYS_PER_TXN);
         servers.awaitQuiet();
-        return servers.leaderMegabytes();
+        return (double) servers.leaderMegabytes();
     }
 }
