@@ -16,7 +16,7 @@ public final class ElectCommand implements Callable<Integer> {
     private String name = "";
 
     @Parameters(index = "1", paramLabel = "VALUE",
-            description = "What others read about the leader, such as its address.")
+            description = "The value that others read, such as the address of the leader.")
     private String value = "";
 
     @Parameters(index = "2..*", arity = "0..*", paramLabel = "COMMAND",

@@ -22,7 +22,7 @@ final class JsonRpc extends Rpc {
 
     private final JsonConnection connection;
     private boolean hasSentHead;
-    /// What comes before the next key of a response in parts; null for any other response.
+    /// The separator before the next key of a response in parts; null for any other response.
     private @Nullable String separator;
 
     JsonRpc(RpcClient client, RpcMethod method, JsonConnection connection) {

@@ -1,4 +1,4 @@
-/// What all services share: the store in etcd's terms.
+/// The store in etcd's terms, shared by all services.
 @NullMarked
 package org.bellwether.etcd.store;
 

@@ -3,7 +3,7 @@ package org.bellwether.server.tls;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
-/// What a port asks of TLS beside the node's certificate.
+/// The TLS settings of one port, apart from the node's certificate.
 ///
 /// @param protocols         for ALPN, the preferred one first
 /// @param clientAuthorities a client may show a certificate that one of them has signed

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What conversations with a real etcd cannot show: sizes, limits, progress, and the other ports.
+/// Tests sizes, limits, progress and the other ports, which conversations with a real etcd do not cover.
 @Timeout(120)
 class EtcdPortTest {
     private static EtcdNodeInProcess node;

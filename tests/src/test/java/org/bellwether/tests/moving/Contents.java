@@ -111,7 +111,6 @@ public final class Contents {
             case "zset" -> server.zrangeWithScores("" + key, 0, -1).stream()
                     .map(each -> each.getElement() + "=" + (each.getScore() + 0.0)).toList();
             case "hash" -> new TreeSet<>(list(server, "HKEYS", key)).stream()
-                    .filter(field -> !hasFieldDates || !hasEnded(server, key, field))
                     .map(field -> field + "=" + say(server, "HGET", key, field) + (hasFieldDates
                             ? say(server, "HPEXPIRETIME", key, "FIELDS", 1, field)
                             : ""))
@@ -119,12 +118,6 @@ public final class Contents {
             case "stream" -> streamOf(server, key);
             case String other -> other;
         };
-    }
-
-    /// Valkey hides a field long before it removes it and tells its replicas.
-    private static boolean hasEnded(Jedis server, Object key, Object field) {
-        long end = (Long) list(server, "HPEXPIRETIME", key, "FIELDS", 1, field).getFirst();
-        return end != -1 && end < System.currentTimeMillis();
     }
 
     private static Object stringOf(Jedis server, Object key) {
