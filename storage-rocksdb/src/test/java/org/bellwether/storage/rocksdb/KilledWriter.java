@@ -2,6 +2,7 @@ package org.bellwether.storage.rocksdb;
 
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.bellwether.api.Bytes;
 import org.bellwether.storage.Restore;
@@ -11,6 +12,8 @@ import org.bellwether.storage.TestCommits;
 
 /// Commits, flushes and restores until it is killed, and prints which index is durable.
 final class KilledWriter {
+    private record Snapshot(Restore restore, long index) {}
+
     private KilledWriter() {}
 
     static RocksConfig small() {
@@ -37,7 +40,7 @@ final class KilledWriter {
                 }
             }
         });
-        var restored = new LinkedBlockingQueue<Restore>();
+        var restored = new LinkedBlockingQueue<Snapshot>();
         while (true) {
             if (random.nextInt(400) == 0) {
                 var now = storage.view();
@@ -47,7 +50,7 @@ final class KilledWriter {
                 });
             }
             if (random.nextInt(4_000) == 0) {
-                // Installs a snapshot that is ahead of this state.
+                // The snapshot is ahead of this state now, but commits may overtake it.
                 var ahead = replay.copy().through(replay.applied() + 1_000);
                 background.put(() -> {
                     var restore = storage.restore();
@@ -57,12 +60,20 @@ final class KilledWriter {
                     if (random.split().nextInt(3) == 0)
                         restore.close();
                     else
-                        restored.add(restore);
+                        restored.add(new Snapshot(restore, ahead.applied()));
                 });
             }
             var arrived = restored.poll();
             if (arrived != null) {
-                storage.install(arrived);
+                if (arrived.index() < storage.appliedIndex()) {
+                    // An earlier state lowers the durable index. The test must hear of that after all earlier
+                    // promises, and before a flush can bring that state to the disk.
+                    var idle = new CountDownLatch(1);
+                    background.put(idle::countDown);
+                    idle.await();
+                    say("durable", Math.min(storage.durableIndex(), arrived.index()), storage);
+                }
+                storage.install(arrived.restore());
                 replay.through(storage.appliedIndex());
                 if (storage.appliedIndex() < replay.applied()) {
                     replay = new BatchReplay(400).through(storage.appliedIndex());
