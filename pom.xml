@@ -25,6 +25,7 @@
     <module>archive</module>
     <module>server</module>
     <module>etcd</module>
+    <module>console</module>
     <module>embedded</module>
     <module>simulation</module>
     <module>cli</module>
@@ -34,7 +35,7 @@
 
   <properties>
     <!-- The version of the program, its packages and its libraries stands only here. -->
-    <revision>0.1.0</revision>
+    <revision>0.2.0</revision>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
@@ -258,6 +259,11 @@
       <dependency>
         <groupId>org.bellwether</groupId>
         <artifactId>bellwether-etcd</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

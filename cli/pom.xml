@@ -33,6 +33,11 @@
     </dependency>
     <dependency>
       <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-console</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
       <artifactId>bellwether-simulation</artifactId>
     </dependency>
     <dependency>
@@ -81,6 +86,24 @@
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>**/module-info.class</exclude>
                   </excludes>
+                </filter>
+                <!-- Of the libraries for browsers, only the files that the console loads. -->
+                <filter>
+                  <artifact>org.webjars.npm:*</artifact>
+                  <includes>
+                    <include>**/preact.umd.js</include>
+                    <include>**/hooks.umd.js</include>
+                    <include>**/uPlot.iife.min.js</include>
+                    <include>**/uPlot.min.css</include>
+                    <include>**/LICENSE</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>org.mvnpm:htm</artifact>
+                  <includes>
+                    <include>**/htm.umd.js</include>
+                    <include>**/LICENSE</include>
+                  </includes>
                 </filter>
               </filters>
               <transformers>

@@ -82,7 +82,7 @@ spec:
                   matchLabels: {app: bellwether}
       containers:
         - name: bellwether
-          image: bellwether:0.1.0
+          image: bellwether:0.2.0
           env:
             - name: POD_NAME
               valueFrom:

@@ -158,6 +158,8 @@ public final class Server implements AutoCloseable {
                                 : null,
                         config.memory().shares()));
         http.serveMetrics(metrics::render, config.security().openMetrics());
+        var reports = new LoadReports(metrics.history(), respBackend.node(), ports());
+        http.serveLoad(reports::load, reports::activity);
         Supplier<List<String>> returned = () -> transport.returnedNodes()
                 .warnings(System.nanoTime());
         http.reportWarnings(returned);

@@ -2,12 +2,15 @@ package org.bellwether.cli.dev;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.bellwether.cli.dev.LeaderWatch.Sight;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
@@ -31,7 +34,9 @@ final class DevCluster {
     /// Numbers of the nodes that do not belong to the cluster, above all those that were removed.
     private final TreeSet<Integer> removed = new TreeSet<>();
     private final CountDownLatch stopping = new CountDownLatch(1);
-    private DevLayout layout;
+    private final Set<Integer> paused = new HashSet<>();
+    private final DevControls controls;
+    private volatile DevLayout layout;
     /// The layout with the node that is joining; null if none is.
     private @Nullable DevLayout growing;
 
@@ -43,6 +48,7 @@ final class DevCluster {
             System.out.println(DevLayout.foreign(dir, number, cluster));
             removed.add(number);
         });
+        this.controls = new DevControls(this, layout);
     }
 
     /// Runs until a signal ends the process.
@@ -55,6 +61,7 @@ final class DevCluster {
         }
         var sight = awaitReady();
         System.out.print(table(sight));
+        System.out.println("console: http://" + layout.http(running.firstKey()) + "/ui");
         System.out.println("ready: " + sight.leader() + " leads in term " + sight.term()
                 + "; try: curl http://" + layout.http(running.firstKey())
                 + "/v1/cluster, or redis-cli -p " + layout.resp(running.firstKey()).port()
@@ -70,8 +77,42 @@ final class DevCluster {
     }
 
     private synchronized void start(int number, List<String> options) {
-        if (stopping.getCount() > 0)
-            running.put(number, NodeProcess.startTied(folder(number), options));
+        if (stopping.getCount() == 0) return;
+        paused.remove(number);
+        running.put(number, NodeProcess.startTied(folder(number),
+                Stream.concat(options.stream(), Stream.of(controls.option())).toList()));
+    }
+
+    /// Called by the thread of the controls. An action that does not fit the node's state does nothing.
+    synchronized void perform(DevControls.Action action, int number) {
+        var process = running.get(number);
+        if (process == null) {
+            if (action == DevControls.Action.START && number <= layout.nodes())
+                DevRestartCommand.ask(folder(number));
+            return;
+        }
+        switch (action) {
+            case KILL -> process.destroyForcibly();
+            case PAUSE -> {
+                if (NodeProcess.signal(process, "STOP")) paused.add(number);
+            }
+            case RESUME -> {
+                if (NodeProcess.signal(process, "CONT")) paused.remove(number);
+            }
+            case START -> {
+            }
+        }
+    }
+
+    /// Returns `running`, `paused` or `stopped` for the name of each node.
+    synchronized Map<String, String> states() {
+        var states = new TreeMap<String, String>();
+        for (int number : layout.numbers()) {
+            states.put(DevLayout.name(number), !running.containsKey(number)
+                    ? "stopped"
+                    : paused.contains(number) ? "paused" : "running");
+        }
+        return states;
     }
 
     private Sight look() {
@@ -225,6 +266,7 @@ final class DevCluster {
     /// Runs at exit. Sends SIGTERM to all nodes, waits for them, and kills those that do not end in time.
     private synchronized void stop() {
         stopping.countDown();
+        List.copyOf(paused).forEach(number -> perform(DevControls.Action.RESUME, number));
         running.values().forEach(Process::destroy);
         long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
         for (var process : running.values()) {

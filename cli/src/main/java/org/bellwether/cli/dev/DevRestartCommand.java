@@ -76,7 +76,7 @@ final class DevRestartCommand implements Runnable {
         return folder.resolve("node.end");
     }
 
-    private static void ask(Path folder) {
+    static void ask(Path folder) {
         try {
             Files.write(request(folder), new byte[0]);
         } catch (IOException broken) {

@@ -116,6 +116,19 @@ final class NodeProcess {
         }
     }
 
+    /// Sends a signal that Java has no call for, such as `STOP`.
+    ///
+    /// @return whether it was sent
+    static boolean signal(Process process, String name) {
+        try {
+            return new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start()
+                    .onExit()
+                    .join().exitValue() == 0;
+        } catch (IOException noShell) {
+            return false;
+        }
+    }
+
     /// Returns the last log line of a node, to explain why it ended.
     static String lastWords(Path folder) {
         try {

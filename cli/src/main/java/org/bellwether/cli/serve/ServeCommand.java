@@ -184,6 +184,10 @@ public final class ServeCommand implements Runnable {
             description = "When told to stop, report that at /readyz for this time, and still serve, so that load balancers send clients elsewhere (default: 2s). A second signal ends it.")
     private Duration drain = Duration.ofSeconds(2);
 
+    @Option(names = "--dev-console", hidden = true, split = ",",
+            description = "For `bell dev`: the origin of its controls, and those of its nodes.")
+    private List<String> devOrigins = List.of();
+
     @Option(names = "--until-eof", hidden = true,
             description = "Stop when standard input ends, so that a node of `bell dev` ends with it.")
     private boolean untilEof;
@@ -371,8 +375,8 @@ public final class ServeCommand implements Runnable {
                     .withSnapshotRate(snapshotRate)
                     .withScriptTime(scriptTime)
                     .withLogKeep(logKeep, logKeepTime);
-            config = etcd.addTo(advertise.of(config), etcdAddress).withBrowsers(httpHosts,
-                    httpOrigins);
+            config = etcd.addTo(advertise.of(config), etcdAddress)
+                    .withBrowsers(httpHosts, httpOrigins).inDevCluster(devOrigins);
             var password = respPasswordFile == null ? null : PasswordFile.ofPorts(respPasswordFile);
             if (resp.address() != null) {
                 config = config.withResp(resp.address(), advertiseResp, respReads, password);

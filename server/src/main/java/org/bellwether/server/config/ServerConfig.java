@@ -154,6 +154,11 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
         return with(endpoints.withBrowsers(BrowserAccess.of(hosts, origins)));
     }
 
+    /// See [BrowserAccess#inDevCluster]. Called after [#withBrowsers].
+    public ServerConfig inDevCluster(List<String> origins) {
+        return with(endpoints.withBrowsers(endpoints.browsers().inDevCluster(origins)));
+    }
+
     /// Returns the public addresses of a new node, whose addresses must be set.
     ///
     /// @throws StartException if others cannot reach them, or it may not listen there

@@ -1,17 +1,20 @@
 package org.bellwether.server.http;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The access that an operator has given to web pages.
 ///
 /// @param hosts   names of the node beside its advertised ones, in lower case
 /// @param origins sites whose pages may use the API, in lower case and without the default port
-public record BrowserAccess(Set<String> hosts, Set<String> origins) {
-    public static final BrowserAccess DEFAULT = new BrowserAccess(Set.of(), Set.of());
+/// @param devOrigins that of the controls of `bell dev`, and then those of its nodes; empty for any other node
+public record BrowserAccess(Set<String> hosts, Set<String> origins, List<String> devOrigins) {
+    public static final BrowserAccess DEFAULT = new BrowserAccess(Set.of(), Set.of(), List.of());
 
     private static final Pattern HOST = Pattern.compile("[a-z0-9._-]+");
     private static final Pattern ORIGIN = Pattern
@@ -22,7 +25,15 @@ public record BrowserAccess(Set<String> hosts, Set<String> origins) {
         return new BrowserAccess(hosts.stream().map(BrowserAccess::host)
                 .collect(Collectors.toUnmodifiableSet()),
                 origins.stream().map(BrowserAccess::origin)
-                        .collect(Collectors.toUnmodifiableSet()));
+                        .collect(Collectors.toUnmodifiableSet()),
+                List.of());
+    }
+
+    /// Lets the consoles of a development cluster use all its nodes, so they outlive their own.
+    public BrowserAccess inDevCluster(List<String> ofDev) {
+        var checked = ofDev.stream().map(BrowserAccess::origin).toList();
+        return new BrowserAccess(hosts, Stream.concat(origins.stream(), checked.stream().skip(1))
+                .collect(Collectors.toUnmodifiableSet()), checked);
     }
 
     private static String host(String text) {

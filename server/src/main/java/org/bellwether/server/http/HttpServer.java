@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.bellwether.api.Address;
 import org.bellwether.api.KeyValueStore;
@@ -34,6 +35,7 @@ import org.bellwether.api.Member;
 import org.bellwether.server.connections.ClientPort;
 import org.bellwether.server.connections.WriteQueue;
 import org.bellwether.server.http.exchange.ConnectionLogin;
+import org.bellwether.server.http.exchange.JsonObject;
 import org.bellwether.server.http.exchange.ProblemResponse;
 import org.bellwether.server.http.exchange.Reply;
 import org.bellwether.server.http.exchange.RouteAccess;
@@ -42,20 +44,26 @@ import org.bellwether.server.http.exchange.Target;
 import org.bellwether.server.http.routes.BackupRoutes;
 import org.bellwether.server.http.routes.ClusterFounder;
 import org.bellwether.server.http.routes.ClusterRoutes;
+import org.bellwether.server.http.routes.ConsoleRoutes;
+import org.bellwether.server.http.routes.ContentsEdit;
+import org.bellwether.server.http.routes.ContentsRead;
 import org.bellwether.server.http.routes.InvitationRoutes;
 import org.bellwether.server.http.routes.JoinRoute;
 import org.bellwether.server.http.routes.KeyStatisticsRoutes;
+import org.bellwether.server.http.routes.KeyTreeRoute;
 import org.bellwether.server.http.routes.KeyValueRoutes;
 import org.bellwether.server.http.routes.KeyWriteRoutes;
 import org.bellwether.server.http.routes.LeaseRoutes;
 import org.bellwether.server.http.routes.ListingRoute;
 import org.bellwether.server.http.routes.MembershipRoutes;
+import org.bellwether.server.http.routes.NodeForwarder;
+import org.bellwether.server.http.routes.NodeReports;
 import org.bellwether.server.http.routes.NodeSecurity;
 import org.bellwether.server.http.routes.OpenApiRoute;
-import org.bellwether.server.http.routes.PageForwarder;
 import org.bellwether.server.http.routes.RoleRoutes;
 import org.bellwether.server.http.routes.ScheduleRoutes;
 import org.bellwether.server.http.routes.SecurityRoutes;
+import org.bellwether.server.http.routes.SessionRoutes;
 import org.bellwether.server.http.routes.SettingsRoutes;
 import org.bellwether.server.http.routes.TxnRoutes;
 import org.bellwether.server.http.routes.UserRoutes;
@@ -103,6 +111,8 @@ public final class HttpServer implements AutoCloseable {
     private final WriteQueue writes;
     private final Routes routes = new Routes();
     private final ClusterRoutes clusterRoutes;
+    private final NodeReports reports;
+    private final ConsoleRoutes console = new ConsoleRoutes();
     private BrowserGuard browsers;
     private final NodeSecurity security;
     private boolean wasRequired;
@@ -138,14 +148,21 @@ public final class HttpServer implements AutoCloseable {
         this.wasRequired = security.cluster().requiresLogin();
         this.writes = new WriteQueue(store, loop, port.memory(), false);
         this.browsers = new BrowserGuard(BrowserAccess.DEFAULT, () -> store.node().self());
-        new KeyValueRoutes(store, new ListingRoute(store,
-                new PageForwarder(limits, loop, security))).addTo(routes);
+        var forwarder = new NodeForwarder(limits, loop, security);
+        this.reports = new NodeReports(store, forwarder, routes);
+        reports.add("/version", RouteAccess.USER, _ -> new JsonObject().with("version", version));
+        new KeyValueRoutes(store, new ListingRoute(store, forwarder)).addTo(routes);
+        KeyTreeRoute.addTo(routes);
+        ContentsRead.addTo(routes);
+        ContentsEdit.addTo(routes);
+        new SessionRoutes(security.cluster()).addTo(routes);
+        console.addTo(routes);
         new KeyWriteRoutes(store).addTo(routes);
         new TxnRoutes(store).addTo(routes);
         new LeaseRoutes(store).addTo(routes);
         new WatchRoute(store, loop).addTo(routes);
         OpenApiRoute.addTo(routes);
-        this.clusterRoutes = new ClusterRoutes(store, version, security);
+        this.clusterRoutes = new ClusterRoutes(store, security);
         clusterRoutes.addTo(routes);
         new RoleRoutes(store, clusterRoutes::notReady).addTo(routes);
         new MembershipRoutes(store).addTo(routes);
@@ -157,7 +174,7 @@ public final class HttpServer implements AutoCloseable {
         new ScheduleRoutes(store).addTo(routes);
         new VerifyRoutes(store).addTo(routes);
         new SettingsRoutes(store).addTo(routes);
-        new KeyStatisticsRoutes(store, loop).addTo(routes);
+        new KeyStatisticsRoutes(store, loop, reports).addTo(routes);
     }
 
     /// Serves `/metrics`. Called before [#bind].
@@ -201,6 +218,15 @@ public final class HttpServer implements AutoCloseable {
     /// Sets what web pages may do. Called before [#bind].
     public void allowBrowsers(BrowserAccess access) {
         browsers = new BrowserGuard(access, () -> store.node().self());
+        console.belongToDevCluster(access.devOrigins());
+    }
+
+    /// Serves the reports about the clients of all ports. Called before [#bind].
+    ///
+    /// @param load gets the last time that the client knows
+    public void serveLoad(LongFunction<JsonObject> load, Supplier<JsonObject> activity) {
+        reports.add("/v1/load", RouteAccess.METRICS, load);
+        reports.add("/v1/activity", RouteAccess.ADMIN, _ -> activity.get());
     }
 
     /// Serves a node that waits for a cluster.

@@ -46,10 +46,15 @@ public final class Metrics implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Metrics.class);
     private static final int WAITING_MAX = 4;
     private static final long THREAD_IDLE_SECONDS = 90;
+    private static final int STEPS_PER_DISK_SAMPLE = 15;
 
     private final ScheduledExecutorService loop;
     private final NodeSampler node;
     private final StorageSampler storage;
+    private final LoadHistory history;
+    /// Written by the thread.
+    private volatile LoadHistory.Sizes sizes = new LoadHistory.Sizes(0, 0, 0);
+    private long steps;
     private final ExecutorService thread = new ThreadPoolExecutor(0, 1, THREAD_IDLE_SECONDS,
             TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_MAX),
             task -> Thread.ofPlatform().name("metrics").daemon().unstarted(task)) {
@@ -102,6 +107,7 @@ public final class Metrics implements AutoCloseable {
         this.loop = loop;
         this.node = new NodeSampler(node, loop, version, ports);
         this.storage = new StorageSampler(storage);
+        this.history = new LoadHistory(ports.values());
     }
 
     /// @param count of the nodes of a replaced cluster that have dialed this one lately; called on the loop
@@ -123,6 +129,25 @@ public final class Metrics implements AutoCloseable {
     /// @param longestTurnNanos returns the longest recent turn of the loop
     public void start(LongSupplier longestTurnNanos) {
         node.start(longestTurnNanos);
+        measureSizes();
+        long millis = LoadHistory.STEP.toMillis();
+        var _ = loop.scheduleWithFixedDelay(() -> {
+            history.add(sizes);
+            measureSizes();
+        }, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void measureSizes() {
+        var before = steps++ % STEPS_PER_DISK_SAMPLE == 0 ? null : sizes;
+        try {
+            thread.execute(() -> sizes = storage.sizes(before));
+        } catch (RejectedExecutionException busy) {
+            // The next step has the earlier sizes.
+        }
+    }
+
+    public LoadHistory history() {
+        return history;
     }
 
     /// Renders the page in the format that the client prefers. Called on the loop.

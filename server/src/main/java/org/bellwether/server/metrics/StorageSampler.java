@@ -52,6 +52,20 @@ final class StorageSampler {
         if (statistics != null) sampleRocksDb(samples, statistics);
     }
 
+    /// @param before whose figures of the disk stay; null to measure them
+    LoadHistory.Sizes sizes(LoadHistory.@Nullable Sizes before) {
+        var process = ProcessUsage.read();
+        long resident = process == null ? 0 : process.residentBytes();
+        if (before != null)
+            return new LoadHistory.Sizes(resident, before.disk(), before.diskFree());
+        try {
+            return new LoadHistory.Sizes(resident, size(logFolder) + size(tablesFolder),
+                    Files.getFileStore(logFolder).getUsableSpace());
+        } catch (IOException unreadable) {
+            return new LoadHistory.Sizes(resident, 0, 0);
+        }
+    }
+
     private void sampleDisk(Samples samples, String folder, Path path) {
         try {
             var disk = Files.getFileStore(path);

@@ -134,6 +134,14 @@ public final class Access {
         return prefixes;
     }
 
+    /// Returns the prefixes for all of whose keys the client has a right, sorted.
+    public List<Bytes> prefixesWith(Right right) {
+        if (allowsAll(right, Bytes.EMPTY)) return List.of(Bytes.EMPTY);
+        return rules.stream().filter(rule -> rule.right() == right).map(Rule::prefix).distinct()
+                .sorted()
+                .toList();
+    }
+
     /// Returns null if the client may do this. Each part of the request is checked.
     public Refusal.@Nullable Forbidden check(StoreRequest request) {
         if (isAdmin) return null;

@@ -170,6 +170,11 @@ public final class ClusterSecurity implements AutoCloseable {
                 System.currentTimeMillis());
     }
 
+    /// Returns whether a token is well-formed and its time is not over. It may still be wrong.
+    public static boolean isInItsTime(String token) {
+        return LoginTokens.userOf(token, System.currentTimeMillis()) != null;
+    }
+
     /// Returns null if the token is wrong, or has ended.
     public @Nullable Login logInWithToken(String token) {
         var now = settings;

@@ -47,6 +47,11 @@ class RouteRightsTest {
         allow(ALL, "", "GET /livez", "GET /readyz", "GET /healthz", "GET /role/leader",
                 "GET /role/replica", "GET /v1/ca.pem");
         allow(USERS, "", "GET /v1/cluster", "GET /version", "GET /openapi.json");
+        allow(ALL, "", "GET /ui", "GET /ui/");
+        allow(USERS, "", "GET /v1/session", "POST /v1/session");
+        allow(READERS, "?prefix=app:", "GET /v1/keys");
+        allow(READERS, "?key=app:k", "GET /v1/keys/contents");
+        allow(WRITERS, "?key=app:k", "POST /v1/keys/contents", "DELETE /v1/keys/contents");
         // A transaction without a body is malformed; CoordinationHttpTest tries its rights.
         allow(USERS, "", "POST /v1/txn", "POST /v1/batch");
         allow(READERS, "?prefix=app:&from=1", "GET /v1/watch");
@@ -55,7 +60,7 @@ class RouteRightsTest {
         allow(ANY_WRITERS, "?ttl=60s", "POST /v1/leases");
         allow(ANY_WRITERS, "1/renew", "POST /v1/leases/");
         allow(ANY_WRITERS, "1", "GET /v1/leases/", "DELETE /v1/leases/");
-        allow(Set.of("metrics", "admin"), "", "GET /metrics");
+        allow(Set.of("metrics", "admin"), "", "GET /metrics", "GET /v1/load");
         allow(READERS, "app:k", "GET /v1/kv/");
         allow(READERS, "?prefix=app:", "GET /v1/kv");
         allow(WRITERS, "app:k", "PUT /v1/kv/", "DELETE /v1/kv/");
@@ -67,7 +72,8 @@ class RouteRightsTest {
                 "POST /v1/security/require", "POST /v1/security/rotate", "GET /v1/audit",
                 "GET /v1/users", "GET /v1/invitations", "POST /v1/invitations",
                 "GET /v1/settings", "PUT /v1/settings", "GET /v1/keys/largest",
-                "GET /v1/keys/busiest", "GET /v1/backups", "PUT /v1/backups", "POST /v1/backups",
+                "GET /v1/keys/busiest", "GET /v1/activity", "GET /v1/backups", "PUT /v1/backups",
+                "POST /v1/backups",
                 "DELETE /v1/backups");
         allow(ADMIN, "x?unknown", "DELETE /v1/cluster/members/", "GET /v1/verify/",
                 "DELETE /v1/verify/", "PUT /v1/security/names/", "DELETE /v1/security/names/",

@@ -48,6 +48,7 @@ import org.bellwether.node.context.Platform;
 import org.bellwether.raft.Membership;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
+import org.bellwether.server.http.exchange.JsonObject;
 import org.bellwether.server.http.exchange.Routes;
 import org.bellwether.server.http.routes.NodeSecurity;
 import org.bellwether.server.loop.EventLoops;
@@ -147,6 +148,7 @@ final class TestServer implements AutoCloseable {
             done.accept("text/plain", new byte[]{'#'});
             return true;
         }, false);
+        http.serveLoad(_ -> new JsonObject(), JsonObject::new);
         // TLS stays optional, so that tests can look at plain bytes.
         security.cluster().onChange(settings -> security.tls().update(settings.withRequired(false),
                 System.currentTimeMillis()));

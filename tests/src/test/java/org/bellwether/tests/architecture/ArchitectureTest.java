@@ -206,7 +206,8 @@ class ArchitectureTest {
             module("server.http.exchange").uses("server.connections", "server.security", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
             module("server.http.routes").uses("server.json", "server.frontend")
-                    .uses("archive.backups")
+                    .uses("archive.backups", "archive.importing", "archive.resp", "redis",
+                            "redis.toolkit")
                     .uses("server.http.exchange", "server.client", "server.tls", "server.security",
                             "server.connections", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
@@ -274,7 +275,9 @@ class ArchitectureTest {
                             "node.log", "node.config", "transport", "machine", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("server").uses("archive.exporting", "archive.backups")
+            module("server")
+                    .uses("archive.exporting", "archive.backups", "server.http.exchange",
+                            "server.resp.statistics")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",
                             "server.transport", "server.metrics", "server.frontend",
                             "server.loop", "server.resp", "server.resp.connection", "server.http",
@@ -317,7 +320,7 @@ class ArchitectureTest {
                     .outside(JDK_SECURITY, "io.avaje.."),
             cliPart("cli.dev").uses("archive.backups", "server.offline", "storage", "raft").uses(
                     "cli.client", "cli.options", "server.folder", "server.config",
-                    "server.client", "server.tls", "disk"),
+                    "server.client", "server.tls", "disk").outside("com.sun.net.httpserver"),
             cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server.folder",
                     "server.tls"),
             commands("cli.serve").uses("server", "server.folder", "server.config", "server.tls",

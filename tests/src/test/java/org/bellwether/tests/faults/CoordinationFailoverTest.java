@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,11 +18,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
-import org.bellwether.tests.harness.Terminal;
+import org.bellwether.tests.harness.Browser;
 import org.bellwether.tests.harness.TestCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -105,7 +103,7 @@ class CoordinationFailoverTest {
 
     @Test
     void aBrowserFollowsAWatchThroughTheDeathOfItsNode() throws Exception {
-        assumeTrue(Terminal.has("chromium"), "chromium is not on the PATH");
+        Browser.assumeInstalled();
         var site = com.sun.net.httpserver.HttpServer
                 .create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         var origin = "http://127.0.0.1:" + site.getAddress().getPort();
@@ -125,23 +123,11 @@ class CoordinationFailoverTest {
                 }
             });
             site.start();
-            var browser = new ProcessBuilder("chromium", "--headless", "--no-sandbox",
-                    "--disable-gpu",
-                    "--disable-background-networking", "--no-proxy-server",
-                    "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
-                    "--remote-debugging-port=0", "--user-data-dir=" + dir.resolve("browser"),
-                    origin)
-                    .redirectErrorStream(true).redirectOutput(dir.resolve("browser.log").toFile())
-                    .start();
-            try {
+            try (var browser = new Browser(dir)) {
+                browser.open(origin);
                 ready.get(120, TimeUnit.SECONDS);
                 countThroughDeaths(cluster);
                 assertEquals(String.join(",", allNumbers()), seen.get(120, TimeUnit.SECONDS));
-            } finally {
-                var all = Stream.concat(browser.descendants(), Stream.of(browser.toHandle()))
-                        .toList();
-                all.forEach(ProcessHandle::destroyForcibly);
-                browser.waitFor();
             }
         } finally {
             site.stop(0);

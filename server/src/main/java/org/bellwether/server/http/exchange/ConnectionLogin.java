@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionLogin {
     private static final String BASIC = "Basic ";
     private static final String BEARER = "Bearer ";
+    private static final String TOKEN = "Token ";
     private static final String WRONG = "wrong user or password";
 
     private final KeyValueStore store;
@@ -62,6 +63,8 @@ public final class ConnectionLogin {
         if (access == RouteAccess.ANYBODY) return stranger;
         var given = request.headers().get(HttpHeaderNames.AUTHORIZATION);
         if (given == null || invitation(request) != null) return stranger;
+        var token = token(request);
+        if (token != null && !ClusterSecurity.isInItsTime(token)) return null;
         return hasLoggedIn() && isKnown(given) ? user : null;
     }
 
@@ -84,6 +87,11 @@ public final class ConnectionLogin {
                 : null;
     }
 
+    /// Returns the token of `POST /v1/session`; null if the request has none.
+    public static @Nullable String token(HttpRequest request) {
+        return after(TOKEN, request.headers().get(HttpHeaderNames.AUTHORIZATION, ""));
+    }
+
     private static @Nullable String after(String scheme, String credentials) {
         return credentials.regionMatches(true, 0, scheme, 0, scheme.length())
                 ? credentials.substring(scheme.length()).strip()
@@ -95,6 +103,13 @@ public final class ConnectionLogin {
     /// @param done told the error, or null if the password is right; called on the event loop, possibly at once
     public void check(HttpRequest request, Consumer<@Nullable Reply> done) {
         var given = String.valueOf(request.headers().get(HttpHeaderNames.AUTHORIZATION));
+        var token = token(request);
+        if (token != null) {
+            var login = security.logInWithToken(token);
+            if (login != null) accept(given, login);
+            done.accept(login == null ? RouteAccess.unauthorized("the token has ended") : null);
+            return;
+        }
         var pair = parse(given);
         if (pair == null) {
             done.accept(RouteAccess.unauthorized("Authorization has the form"
@@ -104,8 +119,7 @@ public final class ConnectionLogin {
         security.logIn(pair.name, pair.password.getBytes(UTF_8), from, answer -> {
             done.accept(switch (answer) {
                 case Answer.Welcome(Login login) -> {
-                    known = given;
-                    user = storeOf(login);
+                    accept(given, login);
                     yield null;
                 }
                 case Answer.Wrong _ -> RouteAccess.unauthorized(WRONG);
@@ -113,6 +127,11 @@ public final class ConnectionLogin {
                         + " or were wrong; nothing happened");
             });
         });
+    }
+
+    private void accept(String header, Login login) {
+        known = header;
+        user = storeOf(login);
     }
 
     private record Credentials(String name, String password) {}

@@ -91,6 +91,14 @@ public final class JsonObject {
         return value == null ? this : with(name, value);
     }
 
+    /// Adds `next`, unless the key is null.
+    public JsonObject withCursor(@Nullable Bytes key) {
+        return withPresent("next",
+                key == null
+                        ? null
+                        : Base64.getUrlEncoder().withoutPadding().encodeToString(key.array()));
+    }
+
     /// Returns the response of a successful request.
     public Reply reply() {
         return new Reply(HttpResponseStatus.OK, Reply.JSON, bytes());

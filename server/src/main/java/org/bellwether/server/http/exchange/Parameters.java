@@ -2,6 +2,7 @@ package org.bellwether.server.http.exchange;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.bellwether.api.Bytes;
@@ -49,6 +50,28 @@ public final class Parameters {
         throw BadRequest.of(name + " is a revision like 17, got '" + Bytes.utf8(text) + "'");
     }
 
+    /// @param absent the result if the parameter is missing
+    public int number(String name, int absent, int min, int max) {
+        var text = optional(name);
+        if (text == null) return absent;
+        int number = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : -1;
+        if (number < min || number > max)
+            throw BadRequest.of(name + " is a number from " + min + " to " + max);
+        return number;
+    }
+
+    /// Returns the key that [JsonObject#withCursor] has encoded; null if the parameter is missing or empty.
+    public @Nullable Bytes cursor() {
+        var text = optional("cursor");
+        try {
+            return text == null || text.isEmpty()
+                    ? null
+                    : Bytes.wrap(Base64.getUrlDecoder().decode(text));
+        } catch (IllegalArgumentException invalid) {
+            throw BadRequest.of("cursor is the field `next` of an earlier response");
+        }
+    }
+
     /// Returns the keys that `prefix`, `start` and `end` leave; null if all three are missing.
     public @Nullable KeyRange range() {
         return rangeOf(bytes("prefix"), bytes("start"), bytes("end"));
@@ -67,7 +90,11 @@ public final class Parameters {
     }
 
     public String required(String name) {
-        var value = optional(name);
+        return new String(requiredBytes(name).array(), UTF_8);
+    }
+
+    public Bytes requiredBytes(String name) {
+        var value = bytes(name);
         if (value == null || value.isEmpty())
             throw BadRequest.of("the query parameter '" + name + "' is missing");
         return value;

@@ -21,6 +21,8 @@ import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Setting;
+import org.bellwether.api.Settings;
+import org.bellwether.archive.importing.ImportState;
 import org.bellwether.server.connections.ProcessUsage;
 import org.bellwether.server.frontend.AnnouncedPorts;
 import org.bellwether.server.http.exchange.BadRequest;
@@ -36,16 +38,14 @@ import org.jspecify.annotations.Nullable;
 /// Serves the membership and the events of the cluster, and the health checks of this node.
 public final class ClusterRoutes {
     private final KeyValueStore store;
-    private final String version;
     private final NodeSecurity security;
     private Map<String, Long> memoryLimits = Map.of();
     private Supplier<List<String>> nodeWarnings = List::of;
     private boolean isStopping;
 
-    public ClusterRoutes(KeyValueStore store, String version, NodeSecurity security) {
+    public ClusterRoutes(KeyValueStore store, NodeSecurity security) {
         this.security = security;
         this.store = store;
-        this.version = version;
     }
 
     public void addTo(Routes routes) {
@@ -55,11 +55,6 @@ public final class ClusterRoutes {
         routes.addHealthCheck("/livez", this::live);
         routes.addHealthCheck(Routes.READY, this::ready);
         routes.addHealthCheck("/healthz", this::ready);
-        routes.add(HttpMethod.GET, "/version", RouteAccess.USER, this::version);
-    }
-
-    private void version(Exchange exchange) {
-        exchange.answer(new JsonObject().with("version", version).reply());
     }
 
     /// @param limits in bytes, by name
@@ -116,6 +111,7 @@ public final class ClusterRoutes {
                         view.members().stream().map(peer -> member(view.leader(), peer)).toList())
                 .with("rules", rules(view.rules())).with("warnings", warnings(view))
                 .with("security", securityMode()).with("write_limit", writeLimit())
+                .withPresent("import", importSummary())
                 .withPresent("backup", ScheduleRoutes.summary(store))
                 .withPresent("memory", memory()).reply());
     }
@@ -142,6 +138,19 @@ public final class ClusterRoutes {
         if (settings != null && settings.authorities().size() > 1)
             warnings.add(SecurityRoutes.PREPARED);
         return warnings;
+    }
+
+    private @Nullable JsonObject importSummary() {
+        if (!store.settings().isImporting()) return null;
+        var state = ImportState.parse(store.settings().note(Settings.IMPORT));
+        var statistics = store.statistics();
+        var usage = statistics == null ? null : statistics.usage();
+        return new JsonObject().with("source", state.source())
+                .with("following", !state.positions().isEmpty())
+                .with("keys",
+                        usage == null
+                                ? null
+                                : usage.keys().stream().mapToLong(Long::longValue).sum());
     }
 
     private JsonObject writeLimit() {

@@ -1,16 +1,15 @@
 package org.bellwether.server.http.routes;
 
-import java.util.Base64;
-import java.util.concurrent.TimeUnit;
 import io.netty.handler.codec.http.HttpMethod;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyStatistics;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
-import org.bellwether.server.http.exchange.BadRequest;
 import org.bellwether.server.http.exchange.Exchange;
 import org.bellwether.server.http.exchange.JsonObject;
 import org.bellwether.server.http.exchange.Parameters;
@@ -28,11 +27,14 @@ public final class KeyStatisticsRoutes {
 
     private final KeyValueStore store;
     private final ScheduledExecutorService loop;
+    private final NodeReports reports;
     private int observers;
 
-    public KeyStatisticsRoutes(KeyValueStore store, ScheduledExecutorService loop) {
+    public KeyStatisticsRoutes(KeyValueStore store, ScheduledExecutorService loop,
+            NodeReports reports) {
         this.store = store;
         this.loop = loop;
+        this.reports = reports;
     }
 
     public void addTo(Routes routes) {
@@ -50,39 +52,18 @@ public final class KeyStatisticsRoutes {
         });
     }
 
-    private static int number(Parameters parameters, String name, int absent, int min, int max) {
-        var text = parameters.optional(name);
-        if (text == null) return absent;
-        int number = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : -1;
-        if (number < min || number > max)
-            throw BadRequest.of(name + " is a number from " + min + " to " + max);
-        return number;
-    }
-
     private void largest(Exchange exchange, KeyStatistics statistics) {
         var parameters = new Parameters(exchange);
-        int database = number(parameters, "database", 0, 0, Limits.DATABASES - 1);
-        int count = number(parameters, "limit", DEFAULT_COUNT, 1, COUNT_MAX);
-        var cursor = Objects.requireNonNullElse(parameters.optional("cursor"), "");
+        int database = parameters.number("database", 0, 0, Limits.DATABASES - 1);
+        int count = parameters.number("limit", DEFAULT_COUNT, 1, COUNT_MAX);
+        var cursor = Objects.requireNonNullElse(parameters.cursor(), Bytes.EMPTY);
         parameters.refuseRemaining();
-        statistics.findLargest(database, keyIn(cursor), count, found -> {
-            var next = found.next();
+        statistics.findLargest(database, cursor, count, found -> {
             exchange.answer(new JsonObject().with("compared", found.keys())
                     .with("keys", found.largest().stream().map(key -> describe(database, key.key())
                             .with("type", key.type()).with("bytes", key.bytes())).toList())
-                    .withPresent("next", next == null
-                            ? null
-                            : Base64.getUrlEncoder().withoutPadding().encodeToString(next.array()))
-                    .reply());
+                    .withCursor(found.next()).reply());
         }, why -> exchange.answer(ProblemResponse.busy(why)));
-    }
-
-    private static Bytes keyIn(String cursor) {
-        try {
-            return Bytes.wrap(Base64.getUrlDecoder().decode(cursor));
-        } catch (IllegalArgumentException invalid) {
-            throw BadRequest.of("cursor is the field `next` of an earlier response");
-        }
     }
 
     private static JsonObject describe(int database, Bytes key) {
@@ -91,9 +72,13 @@ public final class KeyStatisticsRoutes {
 
     private void busiest(Exchange exchange, KeyStatistics statistics) {
         var parameters = new Parameters(exchange);
-        int seconds = number(parameters, "seconds", DEFAULT_SECONDS, 1, SECONDS_MAX);
-        int count = number(parameters, "limit", DEFAULT_COUNT, 1, COUNT_MAX);
+        int seconds = parameters.number("seconds", DEFAULT_SECONDS, 1, SECONDS_MAX);
+        int count = parameters.number("limit", DEFAULT_COUNT, 1, COUNT_MAX);
+        var node = parameters.optional("node");
         parameters.refuseRemaining();
+        if (reports.forwards(exchange, node, "?seconds=" + seconds + "&limit=" + count,
+                Duration.ofSeconds(seconds)))
+            return;
         if (observers == OBSERVERS_MAX) {
             exchange.answer(
                     ProblemResponse.busy(OBSERVERS_MAX + " counts of busy keys are running"));

@@ -35,7 +35,7 @@ public final class ListingRoute {
     private static final int KEYS_DEFAULT = 1_000;
 
     private final KeyValueStore store;
-    private final PageForwarder forwarder;
+    private final NodeForwarder forwarder;
     private final Map<Long, Open> listings = new HashMap<>();
     /// Starts at random, so that a cursor from before a restart names no listing.
     private long lastNumber = ThreadLocalRandom.current().nextLong();
@@ -43,7 +43,7 @@ public final class ListingRoute {
     /// A listing that further pages can be read from.
     private record Open(Listing listing, RangeRead read) {}
 
-    public ListingRoute(KeyValueStore store, PageForwarder forwarder) {
+    public ListingRoute(KeyValueStore store, NodeForwarder forwarder) {
         this.store = store;
         this.forwarder = forwarder;
     }
@@ -186,8 +186,19 @@ public final class ListingRoute {
             Duration timeout) {
         for (var peer : store.cluster().members()) {
             if (!peer.member().id().equals(cursor.node())) continue;
-            forwarder.forward(exchange, peer.member(), "limit=" + request.limit() + "&keys_only="
-                    + (request.shows() == Shows.KEYS) + "&cursor=" + cursor, timeout);
+            var name = peer.member().name();
+            var target = "/v1/kv" + "?limit=" + request.limit() + "&keys_only="
+                    + (request.shows() == Shows.KEYS)
+                    + "&cursor=" + cursor + "&timeout=" + Math.max(1, timeout.toMillis()) + "ms";
+            if (NodeForwarder.isForwarded(exchange)) {
+                exchange.answer(gone("the listing's node has moved to another address"));
+                return;
+            }
+            forwarder.forward(exchange, new NodeForwarder.Errand(peer.member(), target,
+                    name + ", which holds the listing,",
+                    () -> gone(name
+                            + ", which held the listing, runs a version that does not list keys")),
+                    timeout);
             return;
         }
         exchange.answer(gone("the node that held the listing has left the cluster"));

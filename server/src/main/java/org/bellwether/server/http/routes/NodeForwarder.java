@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.server.client.NodeHttp;
@@ -23,11 +24,10 @@ import org.bellwether.server.tls.ClientTls;
 import org.bellwether.server.tls.TlsContexts;
 import org.jspecify.annotations.Nullable;
 
-/// Passes requests for a page of a listing to the node that holds it, over HTTP, and returns its answers.
-public final class PageForwarder {
+/// Passes a `GET` to the one node that can answer it, over HTTP, and returns its answer.
+public final class NodeForwarder {
     /// Marks a request that was passed on, so that it is not passed on again.
     private static final AsciiString FORWARDED = AsciiString.cached("KV-Forwarded");
-    private static final String PATH = "/v1/kv";
     private static final String NODE = "KV-Node";
     private static final int REQUESTS_MAX = 32;
     private static final Duration CONNECT_MAX = Duration.ofSeconds(2);
@@ -47,19 +47,27 @@ public final class PageForwarder {
     private int requests;
 
     /// @param loop the node's event loop
-    public PageForwarder(Limits limits, Executor loop, NodeSecurity security) {
+    public NodeForwarder(Limits limits, Executor loop, NodeSecurity security) {
         this.security = security;
         this.loop = loop;
         this.answerBytesMax = Limits.LISTING_PAGE_BYTES_MAX + OVERHEAD_BYTES
                 + ESCAPED_BYTES * (2L * limits.keyBytesMax() + limits.valueBytesMax());
     }
 
-    /// @param query of the request that the other node gets
-    void forward(Exchange exchange, Member to, String query, Duration timeout) {
-        if (exchange.headers().contains(FORWARDED)) {
-            exchange.answer(ListingRoute.gone("the listing's node has moved to another address"));
-            return;
+    /// @param target  path and query
+    /// @param subject names the node in errors
+    /// @param unknown the reply if the node does not know the request
+    record Errand(Member to, String target, String subject, Supplier<Reply> unknown) {
+        Reply unavailable(String why) {
+            return ProblemResponse.notReady(subject + " " + why);
         }
+    }
+
+    static boolean isForwarded(Exchange exchange) {
+        return exchange.headers().contains(FORWARDED);
+    }
+
+    void forward(Exchange exchange, Errand errand, Duration timeout) {
         if (requests == REQUESTS_MAX) {
             exchange.answer(ProblemResponse.busy(REQUESTS_MAX
                     + " requests are being passed to other nodes, which is the limit"));
@@ -67,8 +75,8 @@ public final class PageForwarder {
         }
         requests++;
         // A thread of its own may wait for DNS and for the other node.
-        Thread.ofVirtual().name("page of " + to.name()).start(() -> {
-            var reply = ask(to, query, timeout);
+        Thread.ofVirtual().name("request to " + errand.to.name()).start(() -> {
+            var reply = ask(errand, timeout);
             try {
                 loop.execute(() -> {
                     requests--;
@@ -92,48 +100,44 @@ public final class PageForwarder {
     }
 
     /// In a secure cluster this node asks in its own name. It has checked the rights of its client.
-    private Reply ask(Member to, String query, Duration timeout) {
+    private Reply ask(Errand errand, Duration timeout) {
+        var to = errand.to;
         try {
             var tls = security.tls().current();
             var settings = security.cluster().settings();
             var http = client(tls);
             var uri = http.uri(NodeHttp.resolved(to.http()),
-                    "%s?%s&timeout=%sms".formatted(PATH, query, Math.max(1, timeout.toMillis())));
+                    errand.target);
             var request = HttpRequest.newBuilder(uri).header(FORWARDED.toString(), "1");
             if (tls != null && settings != null) {
                 request.header("Authorization", "Bearer " + ClusterSecurity.NODE_USER + "."
                         + ClusterSecurity.nodeToken(settings.authority()));
             }
-            return reply(to, http.send(request.build(),
+            return reply(errand, http.send(request.build(),
                     BodyHandlers.limiting(BodyHandlers.ofByteArray(), answerBytesMax),
                     timeout.plus(GRACE)));
         } catch (IOException | IllegalArgumentException failed) {
             boolean isLate = failed instanceof HttpTimeoutException
                     && !(failed instanceof HttpConnectTimeoutException);
-            return unavailable(to,
+            return errand.unavailable(
                     isLate ? "did not answer in time" : "cannot be reached at " + to.http());
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
-            return unavailable(to, "was not asked: this node is closing");
+            return errand.unavailable("was not asked: this node is closing");
         }
     }
 
-    private static Reply reply(Member of, HttpResponse<byte[]> response) {
+    private static Reply reply(Errand errand, HttpResponse<byte[]> response) {
         if (response.statusCode() != 401 && response.headers().firstValue(NODE).isEmpty())
-            return unavailable(of, "has another server at its address " + of.http());
+            return errand.unavailable("has another server at its address " + errand.to.http());
         return switch (response.statusCode()) {
             case 200 -> new Reply(HttpResponseStatus.OK, Reply.JSON, response.body())
                     .ofStoredData();
             case 410, 503 -> ProblemResponse.ofOtherNode(
                     HttpResponseStatus.valueOf(response.statusCode()), response.body());
-            case 401 -> unavailable(of, "does not have the newest security settings yet");
+            case 401 -> errand.unavailable("does not have the newest security settings yet");
             // This node has checked the request, so the other one has other rules.
-            default -> ListingRoute.gone(of.name()
-                    + ", which held the listing, runs a version that does not list keys");
+            default -> errand.unknown.get();
         };
-    }
-
-    private static Reply unavailable(Member node, String why) {
-        return ProblemResponse.notReady(node.name() + ", which holds the listing, " + why);
     }
 }

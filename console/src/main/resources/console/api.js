@@ -1,0 +1,101 @@
+/**
+ * @fileoverview Calls the HTTP API. A login is a token in a header, and never a cookie, so no other site can
+ * use it.
+ */
+import {encode} from './bytes.js';
+
+/**
+ * @typedef {{id: string, name: string, role: string, voter: boolean, up: boolean, addresses: !Object<string, string>,
+ *     lag: number, lag_ms: ?number, heard_ms: ?number, troubles: !Array<string>,
+ *     catch_up: ({percent: number, bytes_per_second: number, left_ms: ?number}|null|undefined)}}
+ */
+export let Member;
+
+/**
+ * @typedef {{term: number, leader: ?string, failures_tolerated: number, security: string, warnings: !Array<string>,
+ *     members: !Array<!Member>, backup: ({age_ms: ?number, in_progress: boolean}|undefined),
+ *     import: ({source: string, following: boolean, keys: ?number}|undefined)}}
+ */
+export let Cluster;
+
+/**
+ * @typedef {{user: string, node: string, admin: boolean, metrics: boolean, read: !Array<!Object>, write: !Array<!Object>,
+ *     token: (string|undefined)}}
+ */
+export let Session;
+
+/**
+ * @typedef {{query: (!Object<string, (string|number|undefined)>|undefined), body: (!Object|undefined),
+ *     headers: (!Object<string, string>|undefined), signal: (!AbortSignal|undefined), timeoutMillis: (number|undefined)}}
+ */
+let Options;
+
+const TOKEN = 'bellwether-token';
+/** The nodes that may be asked; the first one is. Only the console of `bell dev` has more than one. */
+let origins = [location.origin];
+
+export class ApiError extends Error {
+  /** @param {number} status 0 if there is no answer @param {string} message */
+  constructor(status, message) {
+    super(message);
+    /** @const {number} */
+    this.status = status;
+  }
+}
+
+/** @param {!Array<string>} others nodes to ask when the present one fails */
+export function alsoUse(others) {
+  origins = [...new Set([origins[0], ...others])];
+}
+
+/** @return {number} how long a repeated request may take. It is short if another node can be asked */
+export function patienceMillis() {
+  return origins.length > 1 ? 700 : 3000;
+}
+
+/** @param {?string} token null to log out */
+export function setToken(token) {
+  if (token) sessionStorage.setItem(TOKEN, token);
+  else sessionStorage.removeItem(TOKEN);
+  window.dispatchEvent(new Event('login'));
+}
+
+/**
+ * Returns a successful response.
+ * @param {string} method
+ * @param {string} path
+ * @param {!Options=} options the texts in its query are bytes
+ * @return {!Promise<!Response>}
+ */
+export async function send(method, path, {query = {}, body, headers = {}, signal, timeoutMillis = 20e3} = {}) {
+  const pairs = Object.entries(query).filter(([, value]) => value !== undefined).map(([name, value]) => `${name}=${encode(String(value))}`);
+  const token = sessionStorage.getItem(TOKEN);
+  const origin = origins[0];
+  let response;
+  try {
+    response = await fetch(origin + path + (pairs.length > 0 ? '?' + pairs.join('&') : ''), {
+      method, body: body && JSON.stringify(body), headers: {...(token ? {'Authorization': 'Token ' + token} : {}), ...headers},
+      // With credentials, the browser would ask for a password itself.
+      credentials: 'omit', cache: 'no-store', signal: signal ?? AbortSignal.timeout(timeoutMillis),
+    });
+  } catch (unanswered) {
+    if (origins[0] === origin && !signal?.aborted) origins.push(origins.shift());
+    throw new ApiError(0, 'The node does not answer.' + (method === 'GET' ? '' : ' The change may or may not have happened.'));
+  }
+  if (response.ok) return response;
+  if (response.status === 401 && token) setToken(null);
+  const problem = /** @type {{detail: (string|undefined)}} */ (await response.json().catch(() => ({})));
+  const detail = problem.detail ?? `the status is ${response.status}`;
+  throw new ApiError(response.status, detail[0].toUpperCase() + detail.slice(1) + '.');
+}
+
+/**
+ * Returns the JSON of a successful response.
+ * @param {string} method
+ * @param {string} path
+ * @param {!Options=} options
+ * @return {!Promise<?>}
+ */
+export async function call(method, path, options) {
+  return (await send(method, path, options)).json();
+}

@@ -1,0 +1,141 @@
+/** @fileoverview The page of the nodes, their events, backups and imports. */
+import {call, Cluster, Member, patienceMillis, Session} from './api.js';
+import {fromText} from './bytes.js';
+import {DevButtons, DevLoad, useDevNodes} from './dev.js';
+import {ask} from './dialog.js';
+import {clock, count, counted, duration, size} from './format.js';
+import {toneOf, TROUBLES} from './health.js';
+import {Picture, roleOf} from './picture.js';
+import {html, Problem, useLoaded, useState} from './view.js';
+
+/** @typedef {{number: number, time: ?string, kind: string, text: string}} */
+let ClusterEvent;
+
+const EVENTS_MAX = 200;
+const GOOD_EVENTS = ['leader_elected', 'node_joined', 'node_promoted', 'level', 'node_well', 'state_repaired'];
+const BAD_EVENTS = ['leader_lost', 'voter_dead', 'node_troubled', 'state_diverged', 'state_undecided', 'writes_lost', 'entries_forgotten'];
+
+/** @param {!Member} member */
+function moveLeadership(member) {
+  ask({title: `Make ${member.name} the leader?`, text: 'Writes wait for a moment. None is lost.', verb: 'Move leadership',
+    perform: () => call('POST', '/v1/cluster/transfer', {query: {'to': member.id}})});
+}
+
+/** @param {!Member} member */
+function remove(member) {
+  ask({title: `Remove ${member.name}?`, verb: 'Remove', isDangerous: true,
+    text: 'It leaves the cluster for good, and stops. Its folder cannot be used again.',
+    perform: () => call('DELETE', '/v1/cluster/members/' + member.id)});
+}
+
+/** @param {!Cluster} cluster @param {boolean} isDev */
+function invite(cluster, isDev) {
+  const contacts = cluster.members.filter(member => member.up).slice(0, 3).map(member => member.addresses['http']).join(',');
+  const isOpen = cluster.security === 'off';
+  ask({title: 'Invite a node', verb: isOpen ? 'Show the command' : 'Create a token',
+    text: isOpen ? 'A new node joins with one command.' : 'The token lets one node join, within 24 hours.',
+    perform: async () => {
+      if (isDev) return 'bell dev add';
+      if (isOpen) return `bell serve --join ${contacts} --dir FOLDER --http HOST:PORT --peer HOST:PORT --resp HOST:PORT`;
+      const {token} = /** @type {{token: string}} */ (await call('POST', '/v1/invitations', {query: {'expires': '24h', 'once': 'true'}}));
+      return `BELLWETHER_TOKEN=${token} bell serve --join ${contacts}`;
+    }});
+}
+
+/** @param {{member: !Member, isAdmin: boolean, children: *}} props @return {*} */
+function Node({member, isAdmin, children}) {
+  const version = useLoaded(async () => !member.up ? '' :
+    /** @type {{version: string}} */ (await call('GET', '/version', {query: {'node': fromText(member.name)}})).version, [member.id, member.up], 10e3);
+  const progress = member.catch_up;
+  const state = !member.up ? (member.heard_ms === null ? 'not heard' : `silent for ${duration(member.heard_ms)}`)
+    : member.role === 'leader' ? 'orders all writes' : member.lag > 0 ? `${counted(member.lag, 'entry', 'entries')} behind` : 'up to date';
+  return html`
+    <li aria-label=${member.name}>
+      <div class="row spread">
+        <span class="row"><strong>${member.name}</strong><span class="tag ${toneOf(member)}">${roleOf(member)}</span>
+          ${member.troubles.map(trouble => html`<span class="tag warn">${TROUBLES[trouble]?.[0] ?? trouble}</span>`)}</span>
+        <span class="row">
+          ${children}
+          ${isAdmin && html`
+            <button class="small" disabled=${roleOf(member) !== 'voter'} onClick=${() => moveLeadership(member)}>Make leader</button>
+            <button class="small danger" onClick=${() => remove(member)}>Remove</button>`}
+        </span>
+      </div>
+      <span class="quiet">${[state, member.addresses['http'], version.value && 'version ' + version.value].filter(Boolean).join(' · ')}</span>
+      ${progress && html`<label>Catching up at ${size(progress.bytes_per_second)}/s${progress.left_ms === null ? '' : `, ${duration(progress.left_ms)} left`}
+        <progress max="100" value=${progress.percent} /></label>`}
+    </li>`;
+}
+
+/** @return {*} */
+function Events() {
+  // Each node numbers its own events, so another node, or a new start, begins the list again.
+  const events = useLoaded(async before => {
+    const last = before?.[0];
+    const page = after => call('GET', '/v1/cluster/events', {query: {'after': after}, timeoutMillis: patienceMillis()})
+      .then(json => /** @type {!Array<!ClusterEvent>} */ (json['events']));
+    const news = await page(last ? last.number - 1 : 0);
+    const goesOn = last && JSON.stringify(news[0]) === JSON.stringify(last);
+    return (goesOn ? news.reverse().concat(before.slice(1)) : (last ? await page(0) : news).reverse()).slice(0, EVENTS_MAX);
+  }, [], 1000);
+  return html`
+    <section>
+      <h2>Events</h2>
+      <ol class="timeline scroll" tabindex="0">${events.value?.map((/** !ClusterEvent */ event) => html`
+        <li class=${GOOD_EVENTS.includes(event.kind) ? 'good' : BAD_EVENTS.includes(event.kind) ? 'bad' : ''}>
+          <time>${event.time ? clock(event.time) : 'earlier'}</time>${event.text}</li>`)}</ol>
+      ${!events.value && html`<${Problem} text=${events.error} />`}
+    </section>`;
+}
+
+/** @param {{cluster: !Cluster, isAdmin: boolean}} props @return {*} */
+function Backups({cluster: {backup}, isAdmin}) {
+  const takeOne = () => ask({title: 'Take a backup now?', verb: 'Take a backup',
+    text: 'A replica uploads it to the place of the schedule, and checks it. Writes go on.', perform: () => call('POST', '/v1/backups')});
+  return html`
+    <section>
+      <div class="row spread"><h2>Backups</h2>
+        ${isAdmin && backup && html`<button class="small" disabled=${backup.in_progress} onClick=${takeOne}>Take a backup</button>`}</div>
+      ${!backup ? html`<p>None are scheduled. <code>bell backups schedule FOLDER</code> begins them.</p>` : html`
+        <p>${backup.age_ms === null ? 'No backup is checked yet.' : `The last checked backup is ${duration(backup.age_ms)} old.`}</p>
+        ${backup.in_progress && html`<label>A backup is in progress<progress /></label>`}`}
+    </section>`;
+}
+
+/** @param {{cluster: !Cluster}} props @return {*} */
+function Import({cluster}) {
+  const state = cluster.import;
+  return state?.source && html`
+    <section>
+      <h2>Import</h2>
+      <p class="data">${state.source}</p>
+      <p>${state.keys === null ? '' : `The cluster has ${count(state.keys)} keys. `}
+        ${state.following && html`The first copy is complete. <code>bell import finish</code> switches over.`}</p>
+      ${!state.following && html`<label>The first copy is not complete<progress /></label>`}
+    </section>`;
+}
+
+/** @param {{cluster: !Cluster, session: !Session, controls: ?string}} props @return {*} */
+export function ClusterPage({cluster, session, controls}) {
+  const dev = useDevNodes(controls);
+  const hasLoad = useState(false);
+  const members = [...cluster.members].sort((one, other) => one.name.localeCompare(other.name, 'en', {numeric: true}));
+  return html`
+    <div class="split">
+      <section><h2>Term ${cluster.term}</h2><${Picture} cluster=${{...cluster, members}} /></section>
+      <section>
+        <div class="row spread"><h2>Nodes</h2>
+          ${session.admin && html`<button class="small" onClick=${() => invite(cluster, controls !== null)}>Invite a node</button>`}</div>
+        <ul class="nodes">${members.map(member => html`
+          <${Node} key=${member.id} member=${member} isAdmin=${session.admin}>
+            ${dev && html`<${DevButtons} dev=${dev} name=${member.name} onFault=${() => hasLoad.set(true)} />`}
+          <//>`)}</ul>
+        ${dev && html`<${DevLoad} isOn=${hasLoad} />`}
+      </section>
+    </div>
+    <div class="columns">
+      ${session.admin && html`<${Events} />`}
+      <${Backups} cluster=${cluster} isAdmin=${session.admin} />
+      <${Import} cluster=${cluster} />
+    </div>`;
+}

@@ -1,0 +1,81 @@
+/** @fileoverview Only in `bell dev`: kills and pauses nodes, while a small load shows what a client sees. */
+import {call} from './api.js';
+import {count, duration} from './format.js';
+import {html, sleep, State, useEffect, useLoaded, useState} from './view.js';
+
+/** @typedef {{states: !Object<string, string>, perform: function(string, string)}} */
+let DevNodes;
+
+/** @typedef {{bars: !Array<boolean>, written: number, longestMillis: number}} a bar says whether a step had writes */
+let Progress;
+
+const STEP_MILLIS = 100;
+const BARS = 150;
+
+/** @param {?string} controls their origin @return {?DevNodes} */
+export function useDevNodes(controls) {
+  const states = useLoaded(async () => controls ? (await fetch(controls + '/nodes')).json() : {}, [controls], controls ? 500 : 0);
+  if (!controls || !states.value) return null;
+  return {
+    states: /** @type {!Object<string, string>} */ (states.value),
+    perform: (name, action) => fetch(`${controls}/nodes/${name}/${action}`, {method: 'POST'}).then(states.reload, states.reload),
+  };
+}
+
+/** @param {{dev: !DevNodes, name: string, onFault: function()}} props @return {*} */
+export function DevButtons({dev, name, onFault}) {
+  const state = dev.states[name];
+  const button = (/** string */ label, /** boolean */ isEnabled) => html`
+    <button class="small" disabled=${!isEnabled} onClick=${() => {
+      if (state === 'running') onFault();
+      dev.perform(name, label.toLowerCase());
+    }}>${label}</button>`;
+  return state && [button(state === 'stopped' ? 'Start' : 'Kill', true), button(state === 'paused' ? 'Resume' : 'Pause', state !== 'stopped')];
+}
+
+/** @param {{isOn: !State<boolean>}} props @return {*} */
+export function DevLoad({isOn}) {
+  const load = useState(/** @type {!Progress} */ ({bars: [], written: 0, longestMillis: 0}));
+  useEffect(() => {
+    let isOver = !isOn.value;
+    let /** !Array<boolean> */ bars = [];
+    let written = 0;
+    let drawn = 0;
+    let longestMillis = 0;
+    let lastMillis = performance.now();
+    const timer = isOver ? null : setInterval(() => {
+      const hasWritten = written > drawn;
+      drawn = written;
+      bars = bars.slice(1 - BARS).concat(hasWritten);
+      load.set({bars, written, longestMillis});
+    }, STEP_MILLIS);
+    (async () => {
+      for (; !isOver; await sleep(STEP_MILLIS / 5)) {
+        if (document.hidden) {
+          lastMillis = performance.now();
+          continue;
+        }
+        const query = {'ttl': '60s', 'timeout': '400ms'};
+        if (!await call('PUT', '/v1/kv/demo/' + written % 20, {query, body: {written}, timeoutMillis: 600}).catch(() => null)) continue;
+        written++;
+        longestMillis = Math.max(longestMillis, performance.now() - lastMillis);
+        lastMillis = performance.now();
+      }
+    })();
+    return () => {
+      isOver = true;
+      clearInterval(timer);
+    };
+  }, [isOn.value]);
+  const {bars, written, longestMillis} = load.value;
+  return html`
+    <div class="row spread">
+      <span class="grow">${isOn.value ? `${count(written)} writes to demo/. The longest pause was ${duration(longestMillis)}.`
+        : 'Kill or pause the leader, and see another one take over.'}</span>
+      <button class="small" aria-pressed=${isOn.value} onClick=${() => isOn.set(!isOn.value)}>Small load</button>
+    </div>
+    ${isOn.value && html`
+      <svg class="strip" viewBox="0 0 ${BARS} 10" preserveAspectRatio="none" role="img" aria-label="When writes succeeded">
+        ${bars.map((hasWritten, i) => html`<rect class=${hasWritten ? 'good' : 'bad'} x=${i} y=${hasWritten ? 0 : 7} width=".7" height="10" />`)}
+      </svg>`}`;
+}

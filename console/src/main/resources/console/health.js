@@ -1,0 +1,55 @@
+/** @fileoverview Says whether all is well, how many nodes may still fail, and what to do if not. */
+import {Cluster, Member} from './api.js';
+import {counted} from './format.js';
+import {html} from './view.js';
+
+/** @const {!Object<string, !Array<string>>} the name of each trouble, and its remedy */
+export const TROUBLES = {
+  'disk_full': ['disk full', 'Free space on its disk, or delete keys.'],
+  'slow_disk': ['slow disk', 'Look for other programs that use its disk.'],
+  'far_behind': ['far behind', 'It catches up by itself; check its network and disk if that lasts.'],
+  'slow_processor': ['short of processor time', 'Give it more, or stop other programs there.'],
+};
+
+/** @param {!Member} member @return {string} the class of its colour */
+export function toneOf(member) {
+  return !member.up ? 'bad' : member.troubles.length > 0 || member.catch_up ? 'warn' : 'good';
+}
+
+/** @param {!Array<!Member>} members @return {string} */
+function areDown(members) {
+  return `${members.map(member => member.name).join(' and ')} ${members.length === 1 ? 'is' : 'are'} down`;
+}
+
+/** @param {!Cluster} cluster @return {!Array<string>} a tone, the finding, and the advice */
+function judge(cluster) {
+  const down = cluster.members.filter(member => !member.up);
+  const troubled = cluster.members.find(member => member.up && member.troubles.length > 0);
+  const more = down.length > 0 ? 'more ' : '';
+  const margin = cluster.failures_tolerated > 0 ? `${counted(cluster.failures_tolerated, more + 'node')} may fail.`
+    : `Writes stop if ${down.length > 0 ? 'one more' : 'any'} voter fails.`;
+  if (!cluster.leader) {
+    return ['bad', 'There is no leader, so nothing can be written.', 'An election takes a second or two. If this lasts, start the nodes ' +
+      'that are down, or check the network. If a majority is lost for good, see “bell recover”.'];
+  }
+  if (down.length > 0)
+    return ['warn', areDown(down) + '.', `${margin} Start ${down.length === 1 ? 'it' : 'them'} again, or join a new node and remove the old one.`];
+  if (troubled) {
+    const [name, remedy] = TROUBLES[troubled.troubles[0]] ?? [troubled.troubles[0], ''];
+    return ['warn', `${troubled.name} has trouble: ${name}.`, `${margin} ${remedy}`];
+  }
+  if (cluster.failures_tolerated === 0) return ['warn', 'All nodes run, but none may fail.', 'Three voters survive the loss of one.'];
+  return cluster.warnings.length > 0 ? ['warn', 'All nodes run, but see below.', margin] : ['good', 'All is well.', margin];
+}
+
+/** @param {{cluster: !Cluster, error: string}} props @return {*} */
+export function Verdict({cluster, error}) {
+  const [tone, finding, advice] = error ? ['bad', error, 'This page shows its last answer. Open the console of another node:'] : judge(cluster);
+  const notes = error ? cluster.members.filter(member => !member.addresses['http'].endsWith(':0')).map(member =>
+    html`<a href=${`${location.protocol}//${member.addresses['http']}/ui`}>${member.name}</a>`) : cluster.warnings;
+  return html`
+    <div class="verdict ${tone}">
+      <p role="status"><strong>${finding}</strong> ${advice}</p>
+      ${notes.length > 0 && html`<ul>${notes.map(note => html`<li>${note}</li>`)}</ul>`}
+    </div>`;
+}

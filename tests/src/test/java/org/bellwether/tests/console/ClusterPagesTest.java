@@ -1,0 +1,134 @@
+package org.bellwether.tests.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.harness.TestCluster;
+import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.Test;
+
+/// The pages of the cluster and of its load.
+class ClusterPagesTest extends InBrowser {
+    private static final String VERDICT = ".verdict";
+
+    private static String row(String node) {
+        return "li[aria-label=" + node + "]";
+    }
+
+    private String leader() {
+        browser.await(".nodes", "leader\n");
+        return browser.evaluate("document.querySelector('.picture .leader text').textContent");
+    }
+
+    @Test
+    void theFirstMinute_aClickEndsTheLeader_andThePageOutlivesItsOwnNode() throws Exception {
+        int ports = Ports.row(20);
+        try (var dev = BellProcess.start("dev", "--dir=" + dir.resolve("dev"),
+                "--http-port=" + ports,
+                "--peer-port=" + (ports + 3), "--resp-port=" + (ports + 6))) {
+            var url = dev.awaitLine("console: ").substring("console: ".length());
+            browser.open(url);
+            browser.await(VERDICT, "All is well. 1 node may fail.");
+            browser.click("main", "Small load");
+            Await.until("some writes",
+                    () -> browser.text("main").matches("(?s).*[0-9]{3} writes to demo/.*"));
+
+            var first = leader();
+            browser.click(row(first), "Pause");
+            browser.await(VERDICT, first + " is down. Writes stop if one more voter fails.");
+            assertNotEquals(first, leader());
+            browser.await(".timeline", leader() + " leads in term");
+            lookAt("failover");
+            browser.click(row(first), "Resume");
+            browser.await(VERDICT, "All is well.");
+
+            browser.click(row("n1"), "Kill");
+            browser.await(VERDICT, "n1 is down.");
+            browser.click(row("n1"), "Start");
+            browser.await(VERDICT, "All is well.");
+            browser.await(".timeline", "term");
+            lookAt("cluster");
+
+            // Only pages of the nodes may use the controls.
+            var controls = browser
+                    .evaluate("fetch('/ui/dev.json').then(r => r.json()).then(j => j.controls)");
+            try (var client = HttpClient.newHttpClient()) {
+                var request = HttpRequest.newBuilder(URI.create(controls + "/nodes/n1/kill"))
+                        .header("Origin", "http://127.0.0.1:1").POST(BodyPublishers.noBody())
+                        .build();
+                assertEquals(403, client.send(request, BodyHandlers.discarding()).statusCode());
+            }
+        }
+    }
+
+    @Test
+    void anOperatorMovesLeadership_takesABackup_andRemovesADeadNode() throws Exception {
+        try (var cluster = TestCluster.withRedis(dir)) {
+            int leader = cluster.awaitLeader(cluster.nodes());
+            int other = cluster.others(leader).getFirst();
+            browser.open("http://" + cluster.http(leader) + "/ui");
+            browser.await(VERDICT, "All is well.");
+            browser.await(row("n" + other), "version ");
+            assertFalse(browser.text("main").contains("Kill"));
+
+            browser.click(row("n" + other), "Make leader");
+            confirm("Move leadership");
+            browser.await(row("n" + other) + " .tag", "leader");
+
+            Typed.run(Exit.OK, "backups", "schedule",
+                    Files.createDirectory(dir.resolve("backups")).toString(),
+                    "--node=" + cluster.http(leader));
+            browser.await("main", "The last checked backup is");
+            browser.click("main", "Take a backup");
+            confirm("Take a backup");
+
+            browser.click("main", "Invite a node");
+            browser.click("dialog", "Show the command");
+            browser.await("dialog", "bell serve --join");
+            browser.press("Escape");
+
+            cluster.kill(other);
+            browser.await(VERDICT, "n" + other + " is down.");
+            browser.click(row("n" + other), "Remove");
+            confirm("Remove");
+            browser.await(VERDICT, "All nodes run, but none may fail.");
+
+            cluster.kill(leader);
+            browser.await(VERDICT, "The node does not answer.");
+        }
+    }
+
+    @Test
+    void theLoadOfAnotherNode() throws Exception {
+        try (var cluster = TestCluster.steadyWithRedis(dir)) {
+            cluster.awaitLeader(cluster.nodes());
+            browser.open("http://" + cluster.http(1) + "/ui#/load");
+            browser.click("main", "n2");
+            try (var redis = connect(cluster.resp(2))) {
+                redis.clientSetname("<b>worker</b>");
+                redis.configSet("slowlog-log-slower-than", "0");
+                browser.click("main", "Count for 3 s");
+                Await.until(() -> "the load in:\n" + browser.text("main"), () -> {
+                    redis.incr("counter");
+                    redis.get("counter");
+                    return browser.text("main").contains("counter\t0")
+                            && browser.text(".u-legend").matches("(?s).*writes\\s*[1-9].*");
+                });
+                browser.await("main", "<b>worker</b>");
+                browser.await("main", "INCR counter");
+                lookAt("load");
+            }
+        }
+    }
+}

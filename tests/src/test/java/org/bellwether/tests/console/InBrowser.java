@@ -1,0 +1,71 @@
+package org.bellwether.tests.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.bellwether.api.Address;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.Browser;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+
+/// Gives each test a browser, in which no script may fail and no rule of the page may be broken.
+@Tag("long")
+@Timeout(300)
+abstract class InBrowser {
+    @TempDir
+    Path dir;
+    Browser browser;
+
+    @BeforeAll
+    static void needsChromium() {
+        Browser.assumeInstalled();
+    }
+
+    @BeforeEach
+    void openBrowser() throws Exception {
+        browser = new Browser(dir);
+    }
+
+    @AfterEach
+    void closeBrowser() {
+        browser.close();
+        assertEquals(List.of(), browser.faults());
+    }
+
+    static Jedis connect(Address node) {
+        return new Jedis(node.host(), node.port(), Await.TIMEOUT_MILLIS);
+    }
+
+    /// Confirms the open dialog, and waits until it has closed.
+    void confirm(String verb) {
+        browser.click("dialog", verb);
+        Await.until(() -> "the end of: " + browser.text("dialog"),
+                () -> browser.text("dialog").isEmpty());
+    }
+
+    /// Checks that the page fits a desk and a phone, and saves its pictures in `target/screenshots`.
+    void lookAt(String name) throws IOException {
+        var folder = Files.createDirectories(Path.of("target", "screenshots"));
+        for (int width : List.of(390, 1200)) {
+            browser.resize(width, 800);
+            Await.until(name + " to fit " + width + " pixels", () -> browser
+                    .evaluate("document.documentElement.scrollWidth <= " + width).equals("true"));
+            for (var scheme : List.of("dark", "light")) {
+                browser.prefer(scheme);
+                browser.evaluate("Promise.allSettled(document.getAnimations()"
+                        + ".filter(each => each instanceof CSSTransition).map(each => each.finished))");
+                Files.write(folder.resolve(name + "-" + scheme + "-" + width + ".png"),
+                        browser.screenshot());
+            }
+        }
+    }
+}
