@@ -45,8 +45,10 @@ public final class KeyWalk {
             var prefix = prefixes.getFirst();
             from = view.scanAll(prefix.database(), prefix.key(), from == null ? prefix.key() : from,
                     (key, row) -> {
-                        if (!now.isPast(row.expires()))
-                            found.add(StoredKey.of(prefix.database(), key, row));
+                        if (!now.isPast(row.expires())) {
+                            found.add(StoredKey.of(prefix.database(), key, row,
+                                    prefix.database() == 0 && TraitsRow.isLeased(view, key)));
+                        }
                         left[1] -= key.length() + row.value().length();
                         return --left[0] > 0 && left[1] > 0;
                     });

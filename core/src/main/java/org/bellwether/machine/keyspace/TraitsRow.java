@@ -16,7 +16,17 @@ record TraitsRow(Traits traits, long serial, int number) {
     /// Looks for no row in a cluster that has no traits.
     private static @Nullable TraitsRow find(Keyspace keyspace, Bytes rowKey) {
         if (keyspace.catalog().side.traits() == 0) return null;
-        var row = keyspace.row(RowKeys.ofTraits(rowKey));
+        return decode(keyspace.row(RowKeys.ofTraits(rowKey)));
+    }
+
+    /// Returns whether a key of database 0 has a lease. It may block.
+    static boolean isLeased(KeyView view, Bytes key) {
+        if (view.catalog().side.leases() == 0) return false;
+        var row = decode(view.rows().get(RowKeys.ofTraits(view.catalog().rowKey(0, key))));
+        return row != null && row.serial != 0;
+    }
+
+    private static @Nullable TraitsRow decode(@Nullable Versioned row) {
         if (row == null) return null;
         var in = new FieldReader(row.value().array());
         return new TraitsRow(ItemFields.readTraits(in), in.i64(), in.i32());

@@ -1,6 +1,5 @@
 package org.bellwether.node.state;
 
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -11,6 +10,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.StoredKey;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +66,8 @@ record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boo
         return evicts() && (order == Order.LRU || order == Order.LFU);
     }
 
+    /// A key with a lease may be a lock, whose holder would not learn that it is gone.
     boolean allows(StoredKey key) {
-        return !needsExpiry || key.deadline() != Versioned.NEVER;
+        return !key.isLeased() && (!needsExpiry || key.deadline() != Versioned.NEVER);
     }
 }

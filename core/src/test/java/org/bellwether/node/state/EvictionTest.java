@@ -1,17 +1,12 @@
 package org.bellwether.node.state;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.AfterEach;
-import java.nio.file.Path;
-import org.junit.jupiter.api.BeforeEach;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,13 +16,21 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Expiry;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
+import org.bellwether.api.Traits;
+import org.bellwether.api.Txn;
 import org.bellwether.node.LocalCluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A cluster of three nodes with a limit for its stored bytes.
@@ -95,6 +98,21 @@ class EvictionTest {
     private boolean isRefused() {
         return write(new Command.Put(Bytes.utf8("probe"),
                 VALUE)) instanceof Outcome.Refused(Refusal.StorageFull _);
+    }
+
+    @Test
+    void aKeyWithALeaseIsNotEvicted() {
+        limit("allkeys-lru");
+        var lock = Bytes.utf8("lock");
+        write(new LeaseEdit.Grant(7, 600_000, "")).orThrow();
+        write(Txn.of(new Txn.Put(lock, VALUE, Traits.ofLease(7)))).orThrow();
+
+        for (int round = 0; round < 8; round++) {
+            put(0, keys(round + ":", ROOM / 2), Expiry.NEVER);
+            awaitRoom();
+        }
+
+        assertEquals(1, present(List.of(lock)));
     }
 
     @ParameterizedTest
