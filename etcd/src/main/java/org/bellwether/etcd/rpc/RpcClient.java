@@ -112,10 +112,13 @@ final class RpcClient implements ClientConnection {
         try {
             var names = new LdapName(session.getPeerPrincipal().getName()).getRdns().stream()
                     .filter(part -> part.getType().equals("CN")).toList();
-            return names.size() == 1
-                    ? server.host().security()
-                            .logInWithCertificate(names.getFirst().getValue().toString(), address)
-                    : null;
+            if (names.size() != 1) return null;
+            var security = server.host().security();
+            var login = security.logInWithCertificate(names.getFirst().getValue().toString(),
+                    address);
+            if (login == null && security.requiresLogin())
+                throw RpcError.Known.PERMISSION_DENIED.error();
+            return login;
         } catch (SSLPeerUnverifiedException | InvalidNameException none) {
             return null;
         }

@@ -53,6 +53,8 @@ class SecureEtcdTest {
         openssl(newKey + "-subj /CN=clients -keyout clients.key -out clients.pem");
         openssl(newKey
                 + "-subj /CN=app -keyout app.key -out app.pem -CA clients.pem -CAkey clients.key");
+        openssl(newKey
+                + "-subj /CN=nobody -keyout nobody.key -out nobody.pem -CA clients.pem -CAkey clients.key");
         openssl(newKey + "-subj /CN=admin -keyout forged.key -out forged.pem");
         try (var cluster = TestCluster.secureWithEtcd(dir, 2, "--etcd-client-ca",
                 dir.resolve("clients.pem").toString())) {
@@ -77,6 +79,7 @@ class SecureEtcdTest {
             var certificate = " --cert " + dir + "/%s.pem --key " + dir + "/%<s.key";
             expect("OK", "put app/a 2" + certificate.formatted("app"));
             expect("permission denied", "put other 2" + certificate.formatted("app"));
+            expect("permission denied", "put app/a 2" + certificate.formatted("nobody"));
             expect("Error", "put other 2 --command-timeout=2s" + certificate.formatted("forged"));
 
             try (var watch = start("watch app/a --rev=1 " + APP)) {
