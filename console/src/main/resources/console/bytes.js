@@ -46,6 +46,11 @@ export function show(bytes, keepsLines = false) {
   });
 }
 
+/** @param {string} bytes @param {number} count of those that are shown @return {string} */
+export function beginning(bytes, count) {
+  return show(bytes.slice(0, count)) + (bytes.length > count ? '…' : '');
+}
+
 /** @param {string} bytes @return {boolean} whether a text field shows them, and gives them back unchanged */
 export function isText(bytes) {
   return fromText(show(bytes, true)) === bytes;

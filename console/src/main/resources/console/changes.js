@@ -1,6 +1,6 @@
 /** @fileoverview Shows the changes of a prefix as they happen. It resumes after a broken connection. */
 import {ApiError, send} from './api.js';
-import {field, show} from './bytes.js';
+import {beginning, field, show} from './bytes.js';
 import {size} from './format.js';
 import {html, messageOf, Problem, sleep, Table, useEffect, useState} from './view.js';
 
@@ -68,7 +68,7 @@ export function Changes({prefix, linkTo}) {
         <span class="tag ${isReady.value ? 'good' : 'warn'}">${isReady.value ? 'live' : 'not connected'}</span></div>
       <${Problem} text=${problem.value} />
       <${Table} columns=${['#revision', 'event', '$key', '$value']} empty="Nothing has changed yet." rows=${shown.value.map(change => [
-        change.revision, change.cause, html`<a href=${linkTo(field(change, 'key'))}>${show(field(change, 'key').slice(0, 200))}</a>`,
-        change.value_bytes ? size(change.value_bytes) : show(field({...change, 'value': change['value']?.slice(0, 100)}, 'value').slice(0, 100))])} />
+        change.revision, change.cause, html`<a href=${linkTo(field(change, 'key'))}>${beginning(field(change, 'key'), 200)}</a>`,
+        change.value_bytes ? size(change.value_bytes) : beginning(field({...change, 'value': change['value']?.slice(0, 101)}, 'value'), 100)])} />
     </section>`;
 }

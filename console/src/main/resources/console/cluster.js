@@ -80,10 +80,10 @@ function Events() {
   }, [], 1000);
   return html`
     <section>
-      <h2>Events</h2>
+      <h2>Events <span class="quiet">as the answering node saw them</span></h2>
       <ol class="timeline scroll" tabindex="0">${events.value?.map((/** !ClusterEvent */ event) => html`
         <li class=${GOOD_EVENTS.includes(event.kind) ? 'good' : BAD_EVENTS.includes(event.kind) ? 'bad' : ''}>
-          <time>${event.time ? clock(event.time) : 'earlier'}</time>${event.text}</li>`)}</ol>
+          <time>${event.time ? clock(event.time) : 'time unknown'}</time>${event.text}</li>`)}</ol>
       ${!events.value && html`<${Problem} text=${events.error} />`}
     </section>`;
 }
@@ -92,11 +92,15 @@ function Events() {
 function Backups({cluster: {backup}, isAdmin}) {
   const takeOne = () => ask({title: 'Take a backup now?', verb: 'Take a backup',
     text: 'A replica uploads it to the place of the schedule, and checks it. Writes go on.', perform: () => call('POST', '/v1/backups')});
+  const schedule = () => ask({title: 'Take a backup now, and each day?', verb: 'Begin backups',
+    text: 'The writes between them are uploaded too. A folder must be the same for all nodes.',
+    fields: [{name: 'to', label: 'Absolute path of a folder, or s3://BUCKET/PATH', kind: 'text'}],
+    perform: values => call('PUT', '/v1/backups', {body: {'to': values['to']}})});
   return html`
     <section>
       <div class="row spread"><h2>Backups</h2>
-        ${isAdmin && backup && html`<button class="small" disabled=${backup.in_progress} onClick=${takeOne}>Take a backup</button>`}</div>
-      ${!backup ? html`<p>None are scheduled. <code>bell backups schedule FOLDER</code> begins them.</p>` : html`
+        ${isAdmin && html`<button class="small" disabled=${backup?.in_progress} onClick=${backup ? takeOne : schedule}>Take a backup</button>`}</div>
+      ${!backup ? html`<p>None are scheduled.</p>` : html`
         <p>${backup.age_ms === null ? 'No backup is checked yet.' : `The last checked backup is ${duration(backup.age_ms)} old.`}</p>
         ${backup.in_progress && html`<label>A backup is in progress<progress /></label>`}`}
     </section>`;
@@ -109,7 +113,7 @@ function Import({cluster}) {
     <section>
       <h2>Import</h2>
       <p class="data">${state.source}</p>
-      <p>${state.keys === null ? '' : `The cluster has ${count(state.keys)} keys. `}
+      <p>${typeof state.keys === 'number' && `The cluster has ${count(state.keys)} keys. `}
         ${state.following && html`The first copy is complete. <code>bell import finish</code> switches over.`}</p>
       ${!state.following && html`<label>The first copy is not complete<progress /></label>`}
     </section>`;
@@ -128,7 +132,7 @@ export function ClusterPage({cluster, session, controls}) {
           ${session.admin && html`<button class="small" onClick=${() => invite(cluster, controls !== null)}>Invite a node</button>`}</div>
         <ul class="nodes">${members.map(member => html`
           <${Node} key=${member.id} member=${member} isAdmin=${session.admin}>
-            ${dev && html`<${DevButtons} dev=${dev} name=${member.name} onFault=${() => hasLoad.set(true)} />`}
+            ${dev && html`<${DevButtons} dev=${dev} name=${member.name} isUp=${member.up} onFault=${() => hasLoad.set(true)} />`}
           <//>`)}</ul>
         ${dev && html`<${DevLoad} isOn=${hasLoad} />`}
       </section>

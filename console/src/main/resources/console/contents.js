@@ -61,15 +61,38 @@ function Elements({page, target}) {
         [cellOf(group, 'name'), count(group.consumers), count(group.pending), group.lag === null ? 'unknown' : count(group.lag), group.last_delivered_id])} />`}`;
 }
 
+/**
+ * @param {number} database
+ * @param {string} key
+ * @param {string} cursor
+ * @param {number=} limit
+ * @return {!Promise<(!Page|boolean)>} false for an absent key
+ */
+async function load(database, key, cursor, limit) {
+  try {
+    return await call('GET', '/v1/keys/contents', {query: {'database': database, 'key': key, 'cursor': cursor, 'limit': limit}});
+  } catch (failed) {
+    const status = failed instanceof ApiError ? failed.status : 0;
+    if (status === 404) return false;
+    // Some elements of the page may be much larger than the others.
+    if (!limit && (status === 413 || status === 503)) return load(database, key, cursor, 1);
+    throw failed;
+  }
+}
+
 /** @param {{database: number, name: string, mayWrite: boolean, onChange: function()}} props @return {*} */
 export function Contents({database, name, mayWrite, onChange}) {
   const cursors = useState(['0']);
   const cursor = cursors.value[cursors.value.length - 1];
-  const loaded = useLoaded(() => call('GET', '/v1/keys/contents', {query: {'database': database, 'key': name, 'cursor': cursor}})
-    .catch(failed => failed instanceof ApiError && failed.status === 404 ? false : Promise.reject(failed)), [cursor]);
-  const page = /** @type {?Page} */ (loaded.value || null);
+  // The old page stays until the new one is there, and so does the keyboard's focus.
+  const loaded = useLoaded(async () => ({cursor, page: await load(database, name, cursor)}), []);
+  const turnTo = (/** !Array<string> */ next) => {
+    cursors.set(next);
+    loaded.reload();
+  };
+  const page = /** @type {?Page} */ (loaded.value?.page || null);
   const title = html`<h2 class="data">${show(name)}</h2>`;
-  if (!page) return html`<section>${title}<${Problem} text=${loaded.error} />${loaded.value === false && html`<p>This key does not exist.</p>`}</section>`;
+  if (!page) return html`<section>${title}<${Problem} text=${loaded.error} />${loaded.value?.page === false && html`<p>This key does not exist.</p>`}</section>`;
 
   const isString = page.type === 'string';
   const target = {database, key: name, type: page.type, revision: page.revision, mayWrite, reload: loaded.reload};
@@ -87,11 +110,11 @@ export function Contents({database, name, mayWrite, onChange}) {
         </span>
       </div>
       <${Problem} text=${loaded.error} />
-      ${isString ? html`<${StringValue} page=${page} offset=${Number(cursor)} target=${target} />` : html`<${Elements} page=${page} target=${target} />`}
+      ${isString ? html`<${StringValue} page=${page} offset=${Number(loaded.value.cursor)} target=${target} />` : html`<${Elements} page=${page} target=${target} />`}
       ${(page.next || cursors.value.length > 1) && html`
-        <form class="row pages" onSubmit=${event => cursors.set([...cursors.value, submitted(event)['position']])}>
-          <button type="button" class="small" disabled=${cursors.value.length === 1} onClick=${() => cursors.set(cursors.value.slice(0, -1))}>Back</button>
-          <button type="button" class="small" disabled=${!page.next} onClick=${() => cursors.set([...cursors.value, page.next ?? ''])}>Next</button>
+        <form class="row pages" onSubmit=${event => turnTo([...cursors.value, submitted(event)['position']])}>
+          <button type="button" class="small" disabled=${cursors.value.length === 1} onClick=${() => turnTo(cursors.value.slice(0, -1))}>Back</button>
+          <button type="button" class="small" disabled=${!page.next} onClick=${() => page.next !== cursor && turnTo([...cursors.value, page.next ?? ''])}>Next</button>
           ${page.type !== 'hash' && page.type !== 'set' && html`
             <label>from ${isString ? 'byte' : page.type === 'stream' ? 'ID' : 'position'}${' '}
               <input name="position" size="14" required pattern=${page.type === 'stream' ? '[0-9]+(-[0-9]+)?' : '[0-9]{1,10}'} defaultValue=${cursor} /></label>

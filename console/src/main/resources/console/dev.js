@@ -6,10 +6,13 @@ import {html, sleep, State, useEffect, useLoaded, useState} from './view.js';
 /** @typedef {{states: !Object<string, string>, perform: function(string, string)}} */
 let DevNodes;
 
-/** @typedef {{bars: !Array<boolean>, written: number, longestMillis: number}} a bar says whether a step had writes */
+/** @typedef {{bars: !Array<boolean>, written: number, longestMillis: number}} a bar says whether writes went on */
 let Progress;
 
+const PREFIX = 'console-load/';
 const STEP_MILLIS = 100;
+/** A write that takes longer is drawn as a pause. */
+const PAUSE_MILLIS = 200;
 const BARS = 150;
 
 /** @param {?string} controls their origin @return {?DevNodes} */
@@ -22,15 +25,16 @@ export function useDevNodes(controls) {
   };
 }
 
-/** @param {{dev: !DevNodes, name: string, onFault: function()}} props @return {*} */
-export function DevButtons({dev, name, onFault}) {
+/** @param {{dev: !DevNodes, name: string, isUp: boolean, onFault: function()}} props @return {*} */
+export function DevButtons({dev, name, isUp, onFault}) {
   const state = dev.states[name];
   const button = (/** string */ label, /** boolean */ isEnabled) => html`
     <button class="small" disabled=${!isEnabled} onClick=${() => {
       if (state === 'running') onFault();
       dev.perform(name, label.toLowerCase());
     }}>${label}</button>`;
-  return state && [button(state === 'stopped' ? 'Start' : 'Kill', true), button(state === 'paused' ? 'Resume' : 'Pause', state !== 'stopped')];
+  return state && [state === 'running' && !isUp && html`<span class="quiet">starting…</span>`,
+    button(state === 'stopped' ? 'Start' : 'Kill', true), button(state === 'paused' ? 'Resume' : 'Pause', state !== 'stopped')];
 }
 
 /** @param {{isOn: !State<boolean>}} props @return {*} */
@@ -40,13 +44,12 @@ export function DevLoad({isOn}) {
     let isOver = !isOn.value;
     let /** !Array<boolean> */ bars = [];
     let written = 0;
-    let drawn = 0;
     let longestMillis = 0;
     let lastMillis = performance.now();
     const timer = isOver ? null : setInterval(() => {
-      const hasWritten = written > drawn;
-      drawn = written;
-      bars = bars.slice(1 - BARS).concat(hasWritten);
+      const waitMillis = document.hidden ? 0 : performance.now() - lastMillis;
+      longestMillis = Math.max(longestMillis, waitMillis);
+      bars = bars.slice(1 - BARS).concat(waitMillis < PAUSE_MILLIS);
       load.set({bars, written, longestMillis});
     }, STEP_MILLIS);
     (async () => {
@@ -56,7 +59,7 @@ export function DevLoad({isOn}) {
           continue;
         }
         const query = {'ttl': '60s', 'timeout': '400ms'};
-        if (!await call('PUT', '/v1/kv/demo/' + written % 20, {query, body: {written}, timeoutMillis: 600}).catch(() => null)) continue;
+        if (!await call('PUT', '/v1/kv/' + PREFIX + written % 20, {query, body: {written}, timeoutMillis: 600}).catch(() => null)) continue;
         written++;
         longestMillis = Math.max(longestMillis, performance.now() - lastMillis);
         lastMillis = performance.now();
@@ -70,7 +73,7 @@ export function DevLoad({isOn}) {
   const {bars, written, longestMillis} = load.value;
   return html`
     <div class="row spread">
-      <span class="grow">${isOn.value ? `${count(written)} writes to demo/. The longest pause was ${duration(longestMillis)}.`
+      <span class="grow">${isOn.value ? `${count(written)} writes to ${PREFIX}. Red marks a pause; the longest took ${duration(longestMillis)}.`
         : 'Kill or pause the leader, and see another one take over.'}</span>
       <button class="small" aria-pressed=${isOn.value} onClick=${() => isOn.set(!isOn.value)}>Small load</button>
     </div>

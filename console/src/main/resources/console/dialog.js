@@ -26,7 +26,15 @@ export function ask(question) {
   });
   preact.render(html`<${Form} question=${question} dialog=${dialog} />`, dialog);
   dialog.showModal();
+  const first = /** @type {?HTMLInputElement} */ (dialog.querySelector('input[type=text]'));
+  first?.setSelectionRange(first.value.length, first.value.length);
 }
+
+// A question belongs to the page on which it was asked.
+window.addEventListener('hashchange', () => {
+  const open = /** @type {?HTMLDialogElement} */ (document.querySelector('dialog'));
+  open?.close();
+});
 
 /** @param {{field: !Field}} props @return {*} */
 export function Input({field: {name, label, kind, value, choices = []}}) {

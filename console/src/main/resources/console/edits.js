@@ -1,6 +1,6 @@
 /** @fileoverview Changes a key, but only if it is still as the page shows it. */
 import {ApiError, call} from './api.js';
-import {field, fromHex, fromText, isText, show, toHex, toText} from './bytes.js';
+import {beginning, field, fromHex, fromText, isText, toHex, toText} from './bytes.js';
 import {ask, Field} from './dialog.js';
 
 /**
@@ -40,7 +40,7 @@ export function editElement(target, element) {
   const isHex = !isText(before);
   const /** !Array<!Field> */ fields = names.map(name => ({name, label: name[0].toUpperCase() + name.slice(1) + (isHex ? ', in hexadecimal digits' : ''),
     kind: name === 'value' ? 'lines' : 'text', value: isHex ? toHex(before) : toText(before)}));
-  ask({title: `${element ? 'Edit' : target.revision === 0 ? 'Create' : 'Add to'} ${show(target.key.slice(0, 200))}`, verb: 'Save', fields,
+  ask({title: `${element ? 'Edit' : target.revision === 0 ? 'Create' : 'Add to'} ${beginning(target.key, 200)}`, verb: 'Save', fields,
     perform: async values => write(target, 'POST', {...nameOf(element ?? {}),
       ...Object.fromEntries(names.map(name => [name + '_b64', btoa(isHex ? fromHex(values[name]) : fromText(values[name]))]))})});
 }
@@ -53,7 +53,7 @@ export function removeElement(target, element, label) {
 
 /** @param {!Target} target @param {function()} done */
 export function deleteKey(target, done) {
-  ask({title: `Delete ${show(target.key.slice(0, 200))}?`, text: 'All its contents go, on all nodes.', verb: 'Delete', isDangerous: true,
+  ask({title: `Delete ${beginning(target.key, 200)}?`, text: 'All its contents go, on all nodes.', verb: 'Delete', isDangerous: true,
     perform: () => write(target, 'DELETE').then(done)});
 }
 

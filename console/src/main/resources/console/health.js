@@ -25,9 +25,10 @@ function areDown(members) {
 function judge(cluster) {
   const down = cluster.members.filter(member => !member.up);
   const troubled = cluster.members.find(member => member.up && member.troubles.length > 0);
-  const more = down.length > 0 ? 'more ' : '';
+  const behind = cluster.members.find(member => member.up && member.catch_up);
+  const more = down.some(member => member.voter) ? 'more ' : '';
   const margin = cluster.failures_tolerated > 0 ? `${counted(cluster.failures_tolerated, more + 'node')} may fail.`
-    : `Writes stop if ${down.length > 0 ? 'one more' : 'any'} voter fails.`;
+    : `Writes stop if ${more ? 'one more' : 'any'} voter fails.`;
   if (!cluster.leader) {
     return ['bad', 'There is no leader, so nothing can be written.', 'An election takes a second or two. If this lasts, start the nodes ' +
       'that are down, or check the network. If a majority is lost for good, see “bell recover”.'];
@@ -38,7 +39,13 @@ function judge(cluster) {
     const [name, remedy] = TROUBLES[troubled.troubles[0]] ?? [troubled.troubles[0], ''];
     return ['warn', `${troubled.name} has trouble: ${name}.`, `${margin} ${remedy}`];
   }
-  if (cluster.failures_tolerated === 0) return ['warn', 'All nodes run, but none may fail.', 'Three voters survive the loss of one.'];
+  if (behind) return ['warn', `${behind.name} is catching up.`, margin];
+  if (cluster.import)
+    return ['warn', 'The cluster takes no writes of clients.', `${margin} An import or a restore holds them; “bell import status” says how to go on.`];
+  if (cluster.failures_tolerated === 0) {
+    const advice = cluster.members.length < 3 ? 'Invite nodes until there are three.' : 'See “bell voters”.';
+    return ['warn', 'All nodes run, but none may fail.', 'Three voters survive the loss of one. ' + advice];
+  }
   return cluster.warnings.length > 0 ? ['warn', 'All nodes run, but see below.', margin] : ['good', 'All is well.', margin];
 }
 

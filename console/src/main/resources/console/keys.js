@@ -1,6 +1,6 @@
 /** @fileoverview The page of the keys: a tree of one database, beside one key or the changes of a prefix. */
 import {call, Session} from './api.js';
-import {encode, field, fromText, show, toText} from './bytes.js';
+import {beginning, encode, field, fromText, show, toText} from './bytes.js';
 import {Changes} from './changes.js';
 import {Contents} from './contents.js';
 import {submitted} from './dialog.js';
@@ -49,9 +49,9 @@ function Entries({place, prefix, cut, round, cursor}) {
     ${page.keys.map(each => {
       const key = field(each, 'key');
       return html`<li><a href=${addressOf(place, key)} aria-current=${key === place.key}>
-        <span class="data">${show((key.slice(cut) || key).slice(0, 300))}</span><span class="tag">${each.type}</span></a></li>`;
+        <span class="data">${beginning(key.slice(cut) || key, 300)}</span><span class="tag">${each.type}</span></a></li>`;
     })}
-    ${!cursor && !page.next && page.keys.length + page.prefixes.length === 0 && html`<li class="quiet">There are no keys here.</li>`}
+    ${!cursor && !page.next && page.keys.length + page.prefixes.length === 0 && html`<li class="quiet">There were no keys here. “Show” looks again.</li>`}
     ${page.next && (showsMore.value ? html`<${Entries} place=${place} prefix=${prefix} cut=${cut} round=${round} cursor=${page.next} />`
       : html`<li><button class="small" onClick=${() => showsMore.set(true)}>More</button></li>`)}`;
 }
@@ -97,6 +97,7 @@ export function KeysPage({session, query}) {
           ? html`<${Entries} place=${place} prefix=${place.prefix} cut=${0} round=${round.value} />`
           : readable.filter(prefix => prefix.startsWith(place.prefix)).map(prefix => html`
             <${Folder} place=${place} prefix=${prefix} label=${prefix} round=${round.value} />`)}</ul>
+        ${!mayList && html`<p class="quiet">You may read only some keys with this prefix, or none.</p>`}
       </section>
       <div class="columns chosen">
         ${place.key && html`<${Contents} key=${addressOf(place, place.key)} database=${place.database} name=${place.key} mayWrite=${mayWrite} onChange=${reload} />`}

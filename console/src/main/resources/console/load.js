@@ -1,6 +1,6 @@
 /** @fileoverview The page of one node's load: charts, commands, the slow log, busy keys and clients. */
 import {call, Cluster, Session} from './api.js';
-import {encode, field, fromText, show, toText} from './bytes.js';
+import {beginning, encode, field, fromText, show, toText} from './bytes.js';
 import {Chart} from './chart.js';
 import {clock, count, duration, size} from './format.js';
 import {html, messageOf, Problem, Table, useLoaded, useState} from './view.js';
@@ -56,6 +56,7 @@ function BusiestKeys({node}) {
   const {keys, isCounting, error} = state.value;
 
   async function measure() {
+    if (isCounting) return;
     state.set({keys, isCounting: true, error: ''});
     try {
       state.set({keys: (await call('GET', '/v1/keys/busiest', {query: {'node': node}}))['keys'], isCounting: false, error: ''});
@@ -67,7 +68,7 @@ function BusiestKeys({node}) {
   return html`
     <section>
       <div class="row spread"><h2>Busiest keys</h2>
-        <button class="small" disabled=${isCounting} onClick=${measure}>${isCounting ? 'Counting…' : 'Count for 3 s'}</button></div>
+        <button class="small" aria-busy=${isCounting} onClick=${measure}>${isCounting ? 'Counting…' : 'Count for 3 s'}</button></div>
       <${Problem} text=${error} />
       <${Table} columns=${['$key', '#database', '#uses']} empty=${keys ? 'No key was used.' : 'Not counted yet.'} rows=${(keys ?? []).map(each => [
         html`<a href="#/keys?database=${each.database}&key=${encode(field(each, 'key'))}">${show(field(each, 'key'))}</a>`, each.database, count(each.uses)])} />
@@ -88,7 +89,7 @@ function Clients({node}) {
       <${BusiestKeys} key=${node} node=${node} />
       <section><h2>Slow log</h2>
         <${Table} columns=${['#time', '#took', '$command']} empty="No Redis command was slow."
-          rows=${activity.slow.map(each => [clock(each.time), duration(each.us / 1000), show(field(each, 'command').slice(0, 200))])} /></section>
+          rows=${activity.slow.map(each => [clock(each.time), duration(each.us / 1000), beginning(field(each, 'command'), 200)])} /></section>
       <section><h2>Clients</h2>
         <p>${Object.keys(activity.connections).map(port => `${count(activity.connections[port])} ${port.replace('_', ' ')}`).join(' · ')}</p>
         <${Table} columns=${['address', '$name', 'user', 'last command', '#idle']} empty="No Redis client is connected."

@@ -20,7 +20,7 @@ export function Picture({cluster: {members, leader}}) {
   });
   const source = places.find(place => place.member.id === leader);
   return html`
-    <svg class="picture" viewBox=${members.length <= 3 ? '-140 -115 280 230' : '-140 -135 280 270'} role="img"
+    <svg class="picture" viewBox=${members.length === 3 ? '-140 -115 280 230' : '-140 -135 280 270'} role="img"
         aria-label=${members.map(member => `${member.name}: ${roleOf(member)}`).join(', ')}>
       ${source && places.map(({member, x, y}) => html`<line key=${member.id} class=${toneOf(member)} x1=${source.x} y1=${source.y} x2=${x} y2=${y} />`)}
       ${places.map(({member, x, y}) => html`

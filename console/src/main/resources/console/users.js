@@ -19,6 +19,11 @@ function prefixesOf({rights}, right) {
     .map(prefix => prefix ? show(prefix) : 'all').join('\n');
 }
 
+/** @param {!User} user @return {boolean} whether the form gives its rights back unchanged */
+function fitsTheForm({acl, rights}) {
+  return !acl && Object.keys(RIGHTS).every(right => !rights[right + '_b64']?.length && rights[right].every(prefix => prefix !== ALL && !/[\r\n]/.test(prefix)));
+}
+
 /** @param {string} name @param {!Object} body @param {boolean} isNew @return {!Promise<(string|undefined)>} a new password */
 async function save(name, body, isNew) {
   if (!/^[\w.@-]+$/.test(name) || /^\.+$/.test(name)) throw new Error('A name has letters, digits and the characters _ . @ -');
@@ -37,10 +42,14 @@ function edit(user, done) {
     checkbox('enabled', 'Can log in', user?.enabled ?? true),
   ];
   ask({title: user ? `Change ${user.name}` : 'Add a user', verb: 'Save', fields,
-    text: `Write one prefix in each line, or ${ALL} for all.` + (user?.acl ? ' Saving replaces the rules of ACL SETUSER.' : ''),
-    perform: values => {
+    text: `Write one prefix in each line, or ${ALL} for all.`,
+    perform: async values => {
+      if (user && JSON.stringify(await call('GET', '/v1/users/' + user.name)) !== JSON.stringify(user)) {
+        done();
+        throw new Error('This user has changed since the page showed it. Nothing was saved.');
+      }
       const prefixes = Object.keys(RIGHTS).map(name => [name, values[name].split(/\r?\n/).filter(Boolean).map(line => line === ALL ? '' : line)]);
-      const rights = {...user?.rights, ...Object.fromEntries(prefixes), 'metrics': 'metrics' in values, 'admin': 'admin' in values};
+      const rights = {...Object.fromEntries(prefixes), 'metrics': 'metrics' in values, 'admin': 'admin' in values};
       return save(user?.name ?? values['name'], {rights, 'enabled': 'enabled' in values}, !user).finally(done);
     }});
 }
@@ -48,7 +57,7 @@ function edit(user, done) {
 /** @param {!User} user */
 function renewPassword({name}) {
   ask({title: `Give ${name} a new password?`, text: 'Its clients are logged out, unless the old passwords stay valid.', verb: 'Make a password',
-    fields: [{name: 'keep', label: 'Keep the old passwords valid', kind: 'checkbox', value: 'on'}],
+    fields: [{name: 'keep', label: 'Keep the old passwords valid', kind: 'checkbox'}],
     perform: values => save(name, {'new_password': true, 'keep_passwords': 'keep' in values}, false)});
 }
 
@@ -76,7 +85,8 @@ export function UsersPage({cluster, session}) {
           .filter(Boolean).map(tag => html`<span class="tag">${tag}</span> `)}`,
         ...Object.keys(RIGHTS).map(right => prefixesOf(user, right)),
         html`<div class="row">
-          <button onClick=${() => edit(user, loaded.reload)}>Change</button>
+          <button disabled=${!fitsTheForm(user)} title=${fitsTheForm(user) ? '' : 'Use bell user or ACL SETUSER for these rights'}
+            onClick=${() => edit(user, loaded.reload)}>Change</button>
           <button onClick=${() => renewPassword(user)}>New password</button>
           <button class="danger" onClick=${() => remove(user, loaded.reload)}>Remove</button></div>`])} />`}
     </section>`;

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.server.json.JsonValues;
 import org.bellwether.server.security.Right;
@@ -97,6 +98,7 @@ class ContentsHttpTest {
         }
         assertEquals(List.of("z/1", "z/2/"),
                 all("/v1/keys?separators=/&prefix=z/", "key", "keys", "prefixes"));
+        assertEquals(400, server.get("/v1/keys?separators=123456789").statusCode());
         assertEquals(106, all("/v1/keys?limit=7", "key", "keys").size());
         assertEquals(List.of("set"), all("/v1/keys?database=3", "type", "keys"));
     }
@@ -166,6 +168,35 @@ class ContentsHttpTest {
         assertEquals(List.of("b"), all(CONTENTS, "value", "elements"));
         assertEquals(200, server.delete(CONTENTS).statusCode());
         assertEquals(404, server.get(CONTENTS).statusCode());
+    }
+
+    @Test
+    void anEditedStringKeepsItsLeaseAndItsType() throws Exception {
+        var lease = JsonValues.parseObject(edit("/v1/leases?ttl=600s", "").body().getBytes(UTF_8))
+                .get("id");
+        server.put("/v1/kv/k?keep_type&lease=" + lease, "old", "Content-Type", "text/csv");
+        var seen = "\"" + get(CONTENTS).get("revision") + "\"";
+
+        assertEquals(200,
+                edit(CONTENTS, "{'type':'string','value':'new'}", "If-Match", seen).statusCode());
+        assertEquals(412,
+                edit(CONTENTS, "{'type':'string','value':'late'}", "If-Match", seen).statusCode());
+
+        var item = JsonValues.parseObject(
+                server.get("/v1/kv/k", "Accept", "application/json").body().getBytes(UTF_8));
+        assertEquals(List.of("new", "" + lease, "text/csv"),
+                Stream.of("value", "lease", "content_type").map(name -> "" + item.get(name))
+                        .toList());
+    }
+
+    @Test
+    void aPageOfLargeElementsHasFewerOfThem() throws Exception {
+        for (int i = 0; i < 6; i++)
+            editAll("{'type':'list','value':'" + "b".repeat(900_000) + "'}");
+
+        // The store estimates each of them at 512 KiB.
+        assertEquals(4, objects(get(CONTENTS), "elements").size());
+        assertEquals(6, all(CONTENTS, "index", "elements").size());
     }
 
     @Test

@@ -10,8 +10,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
-import org.bellwether.cli.Typed;
-import org.bellwether.cli.terminal.Exit;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.TestCluster;
@@ -27,8 +25,13 @@ class ClusterPagesTest extends InBrowser {
     }
 
     private String leader() {
-        browser.await(".nodes", "leader\n");
-        return browser.evaluate("document.querySelector('.picture .leader text').textContent");
+        var name = new String[1];
+        Await.until("a leader in the picture", () -> {
+            name[0] = browser
+                    .evaluate("document.querySelector('.picture .leader text')?.textContent ?? ''");
+            return !name[0].isEmpty();
+        });
+        return name[0];
     }
 
     @Test
@@ -42,7 +45,7 @@ class ClusterPagesTest extends InBrowser {
             browser.await(VERDICT, "All is well. 1 node may fail.");
             browser.click("main", "Small load");
             Await.until("some writes",
-                    () -> browser.text("main").matches("(?s).*[0-9]{3} writes to demo/.*"));
+                    () -> browser.text("main").matches("(?s).*[0-9]{3} writes to console-load/.*"));
 
             var first = leader();
             browser.click(row(first), "Pause");
@@ -86,9 +89,9 @@ class ClusterPagesTest extends InBrowser {
             confirm("Move leadership");
             browser.await(row("n" + other) + " .tag", "leader");
 
-            Typed.run(Exit.OK, "backups", "schedule",
-                    Files.createDirectory(dir.resolve("backups")).toString(),
-                    "--node=" + cluster.http(leader));
+            browser.click("main", "Take a backup");
+            browser.fill("to", Files.createDirectory(dir.resolve("backups")).toString());
+            confirm("Begin backups");
             browser.await("main", "The last checked backup is");
             browser.click("main", "Take a backup");
             confirm("Take a backup");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.bellwether.tests.harness.Await;
@@ -65,6 +66,15 @@ class KeysPageTest extends InBrowser {
         browser.click(TREE, "user:");
         browser.click(TREE, "1");
         browser.await(CONTENTS, "plan\tfree");
+        redis.hexpire("app:user:1", 1_000, "name", "plan");
+        browser.click(CONTENTS, "Reload");
+        browser.await(CONTENTS, "revision " + new String(
+                cluster.call(1, "GET", "/v1/keys/contents?key=app:user:1", new byte[0]).body(),
+                UTF_8)
+                .replaceAll(".*\"revision\":([0-9]+).*", "$1"));
+        browser.click(CONTENTS, "Edit");
+        confirm("Save");
+        assertFalse(redis.httl("app:user:1", "name", "plan").contains(-1L));
         browser.click(TREE, "events");
         browser.await(CONTENTS, "kind = paid");
         browser.await(CONTENTS, "mailers\t0\t0\t1");
@@ -72,6 +82,12 @@ class KeysPageTest extends InBrowser {
         browser.click(TREE, "queue");
         browser.click(CONTENTS, "Next");
         browser.await(CONTENTS, "199\tjob 199");
+        browser.evaluate(
+                "[...document.querySelectorAll('button')].find(it => it.innerText === 'Next').focus()");
+        for (var last : List.of("job 299", "job 399")) {
+            browser.press("Enter");
+            browser.await(CONTENTS, last);
+        }
         browser.fill("position", "4990");
         browser.click(CONTENTS, "Go");
         browser.await(CONTENTS, "job 4999");
@@ -138,8 +154,10 @@ class KeysPageTest extends InBrowser {
         redis.set(MARKUP.replace("/", ""), MARKUP);
         redis.set("bell\u0007\u202e&#=%+ ?", "a\u001b[31m\r\n");
         redis.set(new byte[]{'x', -1, -61}, new byte[]{0, -2, 'A'});
+        redis.set("", "the empty key");
         redis.setrange("huge", (32 << 20) - 3, "end");
-        redis.rpush("wide".getBytes(UTF_8), new byte[32 << 20]);
+        for (int i = 0; i < 4; i++)
+            redis.rpush("wide".getBytes(UTF_8), new byte[32 << 20]);
         open("");
 
         browser.click(TREE, MARKUP.replace("/", ""));

@@ -42,6 +42,15 @@ class LoginPageTest extends InBrowser {
             var password = browser.text("dialog pre").lines().toList().getLast();
             confirm("Close");
             browser.await("main", "app/\nshared/");
+            browser.click("tr:last-child", "Change");
+            cluster.call(1, "PUT", "/v1/users/app",
+                    "{\"new_password\":true,\"keep_passwords\":true}".getBytes(UTF_8));
+            browser.click("dialog", "Save");
+            browser.await("dialog", "This user has changed");
+            confirm("Cancel");
+            browser.await("main", "app/\nshared/");
+            browser.click("tr:last-child", "Change");
+            confirm("Save");
             lookAt("users");
             assertEquals("", browser.evaluate("document.cookie"));
             browser.click("header", "Log out");

@@ -25,6 +25,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.NodeId;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.server.http.HttpServer;
+import org.bellwether.server.http.exchange.JsonObject;
 import org.bellwether.server.http.exchange.Routes;
 import org.bellwether.server.http.routes.KeyValueRoutes;
 import org.bellwether.server.http.routes.NodeSecurity;
@@ -53,6 +54,7 @@ final class HttpSurface implements AutoCloseable {
             done.accept("text/plain", new byte[0]);
             return true;
         }, false);
+        http.serveLoad(_ -> new JsonObject(), JsonObject::new);
         server = http.bind(new Address("127.0.0.1", 0), NioServerSocketChannel::new);
     }
 

@@ -111,7 +111,7 @@ public final class ClusterRoutes {
                         view.members().stream().map(peer -> member(view.leader(), peer)).toList())
                 .with("rules", rules(view.rules())).with("warnings", warnings(view))
                 .with("security", securityMode()).with("write_limit", writeLimit())
-                .withPresent("import", importSummary())
+                .withPresent("import", importSummary(exchange.store().access().isAdmin()))
                 .withPresent("backup", ScheduleRoutes.summary(store))
                 .withPresent("memory", memory()).reply());
     }
@@ -140,13 +140,14 @@ public final class ClusterRoutes {
         return warnings;
     }
 
-    private @Nullable JsonObject importSummary() {
+    private @Nullable JsonObject importSummary(boolean isAdmin) {
         if (!store.settings().isImporting()) return null;
         var state = ImportState.parse(store.settings().note(Settings.IMPORT));
+        var summary = new JsonObject().with("following", !state.positions().isEmpty());
+        if (!isAdmin) return summary;
         var statistics = store.statistics();
         var usage = statistics == null ? null : statistics.usage();
-        return new JsonObject().with("source", state.source())
-                .with("following", !state.positions().isEmpty())
+        return summary.with("source", state.source())
                 .with("keys",
                         usage == null
                                 ? null

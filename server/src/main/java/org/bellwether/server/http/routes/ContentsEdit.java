@@ -3,6 +3,7 @@ package org.bellwether.server.http.routes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,8 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
 import org.bellwether.api.StoreCall;
+import org.bellwether.api.Traits;
+import org.bellwether.api.Txn;
 import org.bellwether.api.Watch;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.redis.toolkit.Arguments;
@@ -69,13 +72,27 @@ public final class ContentsEdit {
             exchange.answer(ProblemResponse.of(new Outcome.Refused(forbidden)));
             return;
         }
-        var steps = new ArrayList<Step>();
         var expected = expectedRevision(Preconditions.ofWrite(exchange.headers()));
+        exchange.write(writeOf(database, key, expected, changes.apply(key)), Ack.QUORUM, timeout,
+                outcome -> exchange.answer(replyTo(outcome)));
+    }
+
+    private static Command writeOf(int database, Bytes key, @Nullable Revision expected,
+            List<Command.Plain> changes) {
+        // Only an update keeps the lease and the content type, which only strings of database 0 have.
+        if (database == 0 && expected != null && !expected.equals(Revision.NONE)
+                && changes.getFirst() instanceof Command.Put put) {
+            var update = new Txn.Update(
+                    new Txn.Put(key, put.value(), Expiry.KEEP, Traits.NONE, false),
+                    false, true);
+            return new Txn(List.of(Txn.Compare.modifiedAt(key, expected)), List.of(update),
+                    List.of());
+        }
+        var steps = new ArrayList<Step>();
         if (expected != null)
             steps.add(new Read.InDatabase(database, new Read.Unchanged(new Watch(key, expected))));
-        changes.apply(key).forEach(change -> steps.add(new Command.InDatabase(database, change)));
-        exchange.write(new Command.Transaction(List.of(), steps), Ack.QUORUM, timeout,
-                outcome -> exchange.answer(replyTo(outcome)));
+        changes.forEach(change -> steps.add(new Command.InDatabase(database, change)));
+        return new Command.Transaction(List.of(), steps);
     }
 
     /// Returns null for a write without a condition.
@@ -90,9 +107,14 @@ public final class ContentsEdit {
     }
 
     private static Reply replyTo(Outcome outcome) {
-        if (!(outcome instanceof Outcome.Applied(Result.Steps steps, var at)))
+        if (!(outcome instanceof Outcome.Applied(var result, var at)))
             return ProblemResponse.of(outcome);
-        return steps.outcomes().stream().filter(step -> step instanceof Outcome.Refused).findFirst()
+        if (result instanceof Result.Branch branch && !branch.succeeded()) {
+            return ProblemResponse.of(HttpResponseStatus.PRECONDITION_FAILED, "condition_failed",
+                    "the key does not have this revision");
+        }
+        var steps = result instanceof Result.Steps(var outcomes) ? outcomes : List.<Outcome>of();
+        return steps.stream().filter(step -> step instanceof Outcome.Refused).findFirst()
                 .map(ProblemResponse::of)
                 .orElseGet(() -> new JsonObject().with("revision", at.number()).reply());
     }
@@ -107,7 +129,8 @@ public final class ContentsEdit {
         return switch (type) {
             case Item.STRING -> new Command.Put(key, body.requiredBytes("value"), Expiry.KEEP);
             case "hash" ->
-                call("HSET", key, body.requiredBytes("field"), body.requiredBytes("value"));
+                call("HSETEX", key, "KEEPTTL", "FIELDS", 1, body.requiredBytes("field"),
+                        body.requiredBytes("value"));
             case "set" -> call("SADD", key, body.requiredBytes("member"));
             case "zset" -> call("ZADD", key, score(body), body.requiredBytes("member"));
             case "stream" ->

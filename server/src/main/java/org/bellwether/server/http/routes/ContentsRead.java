@@ -45,15 +45,17 @@ public final class ContentsRead {
     /// The elements after so many bytes have only their first few.
     private static final int PAGE_BYTES_MAX = 1024 * 1024;
     private static final int SHORT_PART_BYTES = 64;
+    /// Elements are read whole, so a page of large ones has fewer: about this many bytes.
+    private static final int READ_BYTES = 2 * 1024 * 1024;
     private static final int PARTS_OF_ENTRY_MAX = 200;
 
     private final Exchange exchange;
     private final int database;
     private final Bytes key;
     private final String cursor;
-    private final int limit;
     private final Options options;
     private final JsonObject json = new JsonObject();
+    private int limit;
     private long shownBytes;
 
     private ContentsRead(Exchange exchange) {
@@ -114,9 +116,9 @@ public final class ContentsRead {
                 case Result.Described(var history, var type, var _, long bytes) when type
                         .equals(Item.STRING) ->
                     readString(history, bytes);
-                case Result.Described(var history, var type, var _, var _) -> {
+                case Result.Described(var history, var type, var _, long bytes) -> {
                     addHistory(type, history);
-                    readCollection(type);
+                    readCollection(type, bytes);
                 }
                 default -> exchange.answer(KeyRead.absent(applied.at()));
             }
@@ -144,20 +146,21 @@ public final class ContentsRead {
         });
     }
 
-    private void readCollection(String type) {
+    private void readCollection(String type, long bytes) {
         switch (type) {
-            case "list" -> count("LLEN", length -> readByRank("LRANGE", length, "value"));
+            case "list" -> count("LLEN", bytes, length -> readByRank("LRANGE", length, "value"));
             case "zset" ->
-                count("ZCARD", length -> readByRank("ZRANGE", length, "member", "score"));
-            case "set" -> count("SCARD", _ -> readByScan("SSCAN", "member"));
-            case "hash" -> count("HLEN", _ -> readByScan("HSCAN", "field", "value"));
-            default -> count("XLEN", _ -> readStream());
+                count("ZCARD", bytes, length -> readByRank("ZRANGE", length, "member", "score"));
+            case "set" -> count("SCARD", bytes, _ -> readByScan("SSCAN", "member"));
+            case "hash" -> count("HLEN", bytes, _ -> readByScan("HSCAN", "field", "value"));
+            default -> count("XLEN", bytes, _ -> readStream());
         }
     }
 
-    private void count(String command, LongConsumer then) {
+    private void count(String command, long bytes, LongConsumer then) {
         query(command, List.of(), length -> {
             json.with("length", length);
+            limit = Math.clamp(READ_BYTES * (Long) length / Math.max(1, bytes), 1, limit);
             then.accept((Long) length);
         });
     }

@@ -12,6 +12,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
+import org.bellwether.server.http.exchange.BadRequest;
 import org.bellwether.server.http.exchange.Exchange;
 import org.bellwether.server.http.exchange.JsonObject;
 import org.bellwether.server.http.exchange.Options;
@@ -27,6 +28,7 @@ public final class KeyTreeRoute {
     private static final int DEFAULT_LIMIT = 200;
     /// A group costs a scan of its own. A page that has used them all ends early.
     private static final int SCANS_MAX = 256;
+    private static final int SEPARATORS_MAX = 8;
     private static final int KEYS_PER_SCAN = 32;
     /// Few keys of a group sort behind its name followed by so many bytes 255.
     private static final int GROUP_END_BYTES = 8;
@@ -48,6 +50,8 @@ public final class KeyTreeRoute {
         this.database = parameters.number("database", 0, 0, Limits.DATABASES - 1);
         this.prefix = Objects.requireNonNullElse(parameters.bytes("prefix"), Bytes.EMPTY);
         this.separators = Objects.requireNonNullElse(parameters.bytes("separators"), Bytes.EMPTY);
+        if (separators.length() > SEPARATORS_MAX)
+            throw BadRequest.of("separators has at most " + SEPARATORS_MAX + " bytes");
         this.limit = parameters.number("limit", DEFAULT_LIMIT, 1, Limits.SCAN_KEYS_MAX);
         this.after = parameters.cursor();
         this.options = parameters.remainingListOptions(exchange, exchange.store().limits());
@@ -73,6 +77,11 @@ public final class KeyTreeRoute {
     private void take(Result.TypedPage page, boolean isLast) {
         for (int i = 0; i < page.keys().size(); i++) {
             var key = page.keys().get(i);
+            // No route can name the empty key, nor can a cursor.
+            if (key.isEmpty()) {
+                after = key;
+                continue;
+            }
             var group = groupOf(key);
             var before = after;
             boolean isKnown = group != null && before != null && before.startsWith(group);
