@@ -12,9 +12,11 @@ import org.bellwether.api.Settings;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.OutcomeRows;
 import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.mutation.JournalReader;
+import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.PieceReader;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.machine.tree.Work;
@@ -119,7 +121,17 @@ public final class OpenEntry {
     public void removeDue(List<Bytes> rowKeys) {
         begin();
         isTick = true;
+        rowKeys.forEach(this::prolongOverdueOutcome);
         execution.removeDue(rowKeys);
+    }
+
+    /// Its client may still be repeating the write.
+    private void prolongOverdueOutcome(Bytes rowKey) {
+        var id = OutcomeRows.idIfOverdue(keyspace, rowKey);
+        var content = id == null ? null : OutcomeRows.find(keyspace, id);
+        if (id == null || content == null) return;
+        execution.keys().apply(new Mutation.Remember(id, content,
+                keyspace.now().deadlineIn(Limits.ONCE_KEPT.toMillis())));
     }
 
     /// Evicts keys from the front of the queue, as many as fit. It must be all that the entry does.

@@ -85,6 +85,14 @@ class SimulationTest {
         assertTrue(report.isClean(), report::describe);
     }
 
+    /// In this run, a node starts with a wall clock that is hours ahead, and leads at once. A client then
+    /// repeats a write.
+    @Test
+    void aSkipOfTheClockForgetsNoOutcome() {
+        var report = Simulation.run(2_612_281_002L);
+        assertTrue(report.isClean(), report::describe);
+    }
+
     @Test
     void seedReplaysTheSameRun() {
         var once = Simulation.run(7);

@@ -120,6 +120,11 @@ public final class RowKeys {
         return Bytes.wrap(begin(OUTCOME, id.length()).put(id.array()).array());
     }
 
+    /// Returns the ID of a remembered outcome; null for any other row.
+    static @Nullable Bytes idOfOutcome(Bytes rowKey) {
+        return isKind(rowKey, OUTCOME) ? from(rowKey, KIND_AT + 1) : null;
+    }
+
     /// Returns the key of the row that expires when the timer of a collection is due.
     static Bytes ofTimer(Bytes rowKey) {
         return Bytes.wrap(begin(TIMER, rowKey.length()).put(rowKey.array()).array());

@@ -2,6 +2,7 @@ package org.bellwether.server.rules;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -166,6 +167,23 @@ class CoordinationModelTest {
         var at = write(new Command.DefinedCall(RedisCommands.call(command.split(" ", -1))))
                 .orThrow().at();
         assertEquals(keepsLease ? 7 : 0, itemAt(key, at).traits().lease());
+    }
+
+    @Test
+    void anOutcomeOutlivesASkipOfTheClock_andThenEndsInTime() {
+        var once = new Once(Bytes.utf8("id"), new Command.Put(Bytes.utf8("k"), Bytes.EMPTY));
+        var first = write(once);
+
+        removeDueAfter(Duration.ofHours(8));
+        assertEquals(first, write(once));
+
+        removeDueAfter(Limits.ONCE_KEPT);
+        assertNotEquals(first, write(once));
+    }
+
+    private void removeDueAfter(Duration time) {
+        millis += time.toMillis();
+        append(entry -> entry.removeDue(tables.expiredKeys(millis, Limits.DUE_KEYS_MAX)));
     }
 
     @Test
