@@ -220,26 +220,32 @@ final class ScanFeed implements ShardFeed {
 
     private void copyFunctions(RespSocket source) throws IOException {
         if (!shard.version().isAtLeast7()) return;
+        // The names must be those in the dump, or a library that is deleted in between would stay.
+        source.add("MULTI");
         source.add("FUNCTION", "DUMP");
+        source.add("FUNCTION", "LIST");
+        source.add("EXEC");
         source.flush();
-        var reply = source.in().readReply();
-        var dump = reply instanceof byte[] bytes ? Bytes.wrap(bytes) : Bytes.EMPTY;
-        if (reply instanceof ServerError && !isLoaded)
+        for (int queued = 0; queued < 3; queued++)
+            source.in().readReply();
+        var replies = source.in().readReply() instanceof List<?> both ? both : List.of();
+        var dump = replies.size() == 2 && replies.getFirst() instanceof byte[] bytes
+                ? Bytes.wrap(bytes)
+                : Bytes.EMPTY;
+        if (dump.isEmpty() && !isLoaded)
             run.reporter.say(shard + " does not show its functions, so none are copied");
         if (dump.equals(functions) || dump.isEmpty()) return;
         run.loadFunctions(Words.of("FUNCTION", "RESTORE", dump, "REPLACE"));
         functions = dump;
-        var names = librariesOf(source);
+        var names = namesIn(replies.getLast());
         for (var name : libraries)
             if (!names.contains(name)) run.loadFunctions(Words.of("FUNCTION", "DELETE", name));
         libraries = names;
     }
 
-    private static List<Bytes> librariesOf(RespSocket source) throws IOException {
-        source.add("FUNCTION", "LIST");
-        source.flush();
+    private static List<Bytes> namesIn(@Nullable Object list) throws IOException {
         var names = new ArrayList<Bytes>();
-        for (var library : RespSocket.list(source.read(), 0))
+        for (var library : RespSocket.list(list, 0))
             names.add(Bytes.wrap(RespSocket.bytes(RespSocket.list(library, 2).get(1))));
         return names;
     }
