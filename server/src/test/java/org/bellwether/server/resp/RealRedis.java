@@ -34,10 +34,10 @@ public final class RealRedis implements AutoCloseable {
     }
 
     /// A condition for JUnit, which skips the tests if Redis is not installed.
-    /// Returns the program of Redis 8.8, which the variable `BELLWETHER_REDIS_8` names; null without it.
+    /// Returns the program of Redis 8.8, which the variable `TEST_REDIS_8` names; null without it.
     /// `micromamba create -p DIR -c conda-forge redis-server=8.8` installs it in `DIR/bin`.
     public static @Nullable String version8() {
-        return System.getenv("BELLWETHER_REDIS_8");
+        return System.getenv("TEST_REDIS_8");
     }
 
     public static boolean hasVersion8() {

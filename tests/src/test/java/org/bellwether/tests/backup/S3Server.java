@@ -20,7 +20,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 /// SeaweedFS on loopback with one bucket, and a relay before it that can fail.
 final class S3Server implements AutoCloseable {
     static final String BUCKET = "backups";
-    private static final String PROGRAM = "BELLWETHER_WEED";
+    private static final String PROGRAM = "TEST_WEED";
 
     private final int ports = Ports.row(9);
     private final Process process;

@@ -51,8 +51,8 @@ class KubernetesTest {
 
     @Test
     void objectsAreCreatedListedWatchedPatchedAndDeleted() throws Exception {
-        var program = System.getenv("BELLWETHER_KUBE_APISERVER");
-        assumeTrue(program != null, "BELLWETHER_KUBE_APISERVER does not name a kube-apiserver,"
+        var program = System.getenv("TEST_KUBE_APISERVER");
+        assumeTrue(program != null, "TEST_KUBE_APISERVER does not name a kube-apiserver,"
                 + " such as that of conda-forge's kubernetes-server");
         try (var cluster = TestCluster.largeWithEtcd(dir.resolve("cluster"));
                 var _ = startApiServer(program, cluster)) {

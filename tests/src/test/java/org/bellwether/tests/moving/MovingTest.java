@@ -32,7 +32,7 @@ class MovingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"BELLWETHER_REDIS_6", "BELLWETHER_REDIS_8", "BELLWETHER_VALKEY_9"})
+    @ValueSource(strings = {"TEST_REDIS_6", "TEST_REDIS_8", "TEST_VALKEY_9"})
     void soItDoesWithOtherServers(String variable, @TempDir Path dir) throws Exception {
         moveInAndOut(SourceServer.named(variable), dir);
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Timeout(600)
 @EnabledIf(value = "org.bellwether.server.resp.RealRedis#hasVersion8",
-        disabledReason = "BELLWETHER_REDIS_8 does not name a redis-server 8.8")
+        disabledReason = "TEST_REDIS_8 does not name a redis-server 8.8")
 class RecentRedisTest {
     static List<Named<CollectionDifferential>> families() {
         return List.of(Named.of("strings", new Strings()),
