@@ -3,11 +3,15 @@ package org.bellwether.etcd.keys;
 import com.google.protobuf.Message;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.HistoryPosition;
+import org.bellwether.api.Item;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
@@ -21,6 +25,7 @@ import org.bellwether.etcd.proto.WatchResponse;
 import org.bellwether.etcd.rpc.Rpc;
 import org.bellwether.etcd.rpc.RpcError;
 import org.bellwether.etcd.store.EtcdTerms;
+import org.jspecify.annotations.Nullable;
 
 /// One watch of a [WatchSession]. It reads the history from its position on, and sends whole revisions.
 ///
@@ -39,6 +44,8 @@ final class EtcdWatcher {
     private final KeyRange range;
     /// The events of the revision whose other changes are not read yet.
     private final List<KeyValueEvent> unsent = new ArrayList<>(0);
+    /// The first change of each key in revisions that are not sent yet; only with `prev_kv`.
+    private final Map<Bytes, WatchEvent> firstChanges = new HashMap<>();
     private long heldBytes;
     private HistoryPosition after;
     private long sentNanos = System.nanoTime();
@@ -151,6 +158,7 @@ final class EtcdWatcher {
         var before = change.before();
         var now = change.after();
         boolean existed = before != null && before.isString();
+        var previous = request.getPrevKv() ? beforeItsRevision(change) : null;
         var event = KeyValueEvent.newBuilder();
         if (now != null && now.isString()) {
             if (request.getFiltersList().contains(WatchCreateRequest.Filter.NOPUT)) return;
@@ -162,9 +170,17 @@ final class EtcdWatcher {
                     .setKv(KeyValue.newBuilder().setKey(EtcdTerms.stringOf(change.key()))
                             .setModRevision(EtcdTerms.numberOf(change.revision())));
         }
-        if (before != null && before.hasValue() && request.getPrevKv())
-            event.setPrevKv(EtcdTerms.keyValueOf(before, true));
+        if (previous != null && previous.hasValue())
+            event.setPrevKv(EtcdTerms.keyValueOf(previous, true));
         unsent.add(event.build());
+    }
+
+    /// One revision can change a key twice. Each event then has the key as it was before both.
+    private @Nullable Item beforeItsRevision(WatchEvent change) {
+        var first = firstChanges.get(change.key());
+        if (first != null && first.revision().equals(change.revision())) return first.before();
+        firstChanges.put(change.key(), change);
+        return change.before();
     }
 
     private void sendWholeRevisions() {
@@ -175,6 +191,7 @@ final class EtcdWatcher {
             count--;
         if (count > 0 || isProgressDue()) send(unsent.subList(0, count), whole);
         unsent.subList(0, count).clear();
+        firstChanges.values().removeIf(change -> EtcdTerms.numberOf(change.revision()) <= whole);
         rpc.release(heldBytes);
         heldBytes = 0;
         long bytes = unsent.stream().mapToLong(Message::getSerializedSize).sum();
