@@ -43,6 +43,7 @@ public final class Terminal implements AutoCloseable {
                 #!/usr/bin/env bash
                 case "$1 $*" in
                   dev* | check* | recover* | *--node*) ;;
+                  lock* | elect*) set -- "$1" --node %2$s "${@:2}" ;;
                   restore*) set -- "$@" --http %2$s --peer %3$s ;;
                   *) set -- "$@" --node %2$s ;;
                 esac

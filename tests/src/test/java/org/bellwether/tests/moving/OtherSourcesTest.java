@@ -20,6 +20,7 @@ import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.Terminal;
 import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,14 @@ class OtherSourcesTest {
     void start(@TempDir Path folder) throws StartException {
         dir = folder;
         cluster = new MovingCluster(dir);
+    }
+
+    /// `--flush` deletes only keys.
+    @AfterEach
+    void removeFunctions() {
+        try (var node = cluster.connect()) {
+            if (!node.functionList().isEmpty()) node.functionFlush();
+        }
     }
 
     @AfterAll
