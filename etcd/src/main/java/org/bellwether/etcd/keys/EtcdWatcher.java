@@ -170,7 +170,9 @@ final class EtcdWatcher {
                     .setKv(KeyValue.newBuilder().setKey(EtcdTerms.stringOf(change.key()))
                             .setModRevision(EtcdTerms.numberOf(change.revision())));
         }
-        if (previous != null && previous.hasValue())
+        // A key that is created has none, even if the same revision has deleted it.
+        boolean creates = event.getKv().getCreateRevision() == event.getKv().getModRevision();
+        if (previous != null && previous.hasValue() && !creates)
             event.setPrevKv(EtcdTerms.keyValueOf(previous, true));
         unsent.add(event.build());
     }
