@@ -34,7 +34,7 @@ function digits(bytes, before) {
 }
 
 /**
- * Returns the bytes as text. What is invalid or could not be seen is written as in `\x00`.
+ * Returns the bytes as text. Invalid bytes and invisible characters are escaped, as in `\x00`.
  * @param {string} bytes
  * @param {boolean=} keepsLines
  * @return {string}
