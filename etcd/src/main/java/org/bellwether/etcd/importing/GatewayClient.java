@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// to the next of its servers.
 public final class GatewayClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     private final List<Address> servers;
     private final String scheme;
