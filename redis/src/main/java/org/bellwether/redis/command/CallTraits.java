@@ -4,6 +4,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.Step;
 import org.bellwether.api.WaitForm;
@@ -25,5 +26,6 @@ final class CallTraits {
     Function<Arguments, Step> beforeCollections;
     WaitForm waitForm = WaitForm.NONE;
     ValueType awaitedType = ValueType.LIST;
+    UnaryOperator<Arguments> withoutWait = UnaryOperator.identity();
     boolean takesPayload;
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.bellwether.api.KeyUse;
 import org.bellwether.api.RedisSignature;
 import org.bellwether.api.Step;
@@ -84,6 +85,12 @@ public final class DefinitionBuilder extends SpecBuilder<DefinitionBuilder> {
     public DefinitionBuilder waits(WaitForm form, ValueType type) {
         traits.waitForm = form;
         traits.awaitedType = type;
+        return this;
+    }
+
+    /// Gives a waiting call other arguments where it cannot wait: in a transaction or a script.
+    public DefinitionBuilder withoutWait(UnaryOperator<Arguments> change) {
+        traits.withoutWait = change;
         return this;
     }
 

@@ -52,7 +52,8 @@ public final class HandledCommand implements CallDefinition, CommandPlan.Planner
 
     @Override
     public CommandPlan plan(PlanContext context, Arguments arguments) {
-        var call = new StoreCall(this, arguments.allBytes(), context.isResp3());
+        var call = new StoreCall(this, traits.withoutWait.apply(arguments).allBytes(),
+                context.isResp3());
         return new CommandPlan(writes
                 ? new Command.DefinedCall(call)
                 : new Read.DefinedQuery(call, context.clusterMillis(), context.randomSeed()), this);

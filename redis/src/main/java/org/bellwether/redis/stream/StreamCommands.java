@@ -71,8 +71,10 @@ public final class StreamCommands {
                         .cost(RANGE).waits(WaitForm.STREAM_READ, ValueType.STREAM)
                         .handledBy(RulesVersion.V4, call -> StreamReading.perform(call, false))
                         .since("5.0.0", "Returns the entries after an ID, and can wait for them."),
-                STREAM.command("xreadgroup", -7, WRITE, BLOCKING).streamKeys(4, RO, ACCESS)
+                STREAM.command("xreadgroup", -StreamWaits.GROUP_READ_WORDS_MIN, WRITE, BLOCKING)
+                        .streamKeys(4, RO, ACCESS)
                         .cost(RANGE).waits(WaitForm.GROUP_READ, ValueType.STREAM)
+                        .withoutWait(StreamWaits::withoutBlock)
                         .keyUse((_, flagged) -> KeyUse.updating(flagged.read()))
                         .handledBy(RulesVersion.V4, call -> StreamReading.perform(call, true))
                         .since("5.0.0", "Like XREAD, for a consumer of a group."));

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the state of a stream for clients that wait for entries.
 public final class StreamWaits {
+    static final int GROUP_READ_WORDS_MIN = 7;
+
     private StreamWaits() {}
 
     /// Returns the number of entries that are new to a group; -1 if there is no such group.
@@ -44,6 +46,18 @@ public final class StreamWaits {
     /// Whether an `XREADGROUP` also takes the entries that have been pending for long.
     public static boolean claims(Arguments read) {
         return StreamReading.optionAt(read, "claim") > 0;
+    }
+
+    /// Returns an `XREADGROUP` without `BLOCK`, which notes its consumer also if it finds nothing. A wrong
+    /// timeout or a command that is too short stays, for its error.
+    static Arguments withoutBlock(Arguments read) {
+        int at = StreamReading.optionAt(read, "block");
+        if (at == 0 || at + 1 == read.count() || read.count() - 2 < GROUP_READ_WORDS_MIN)
+            return read;
+        var timeout = Integers.parse(read.raw(at + 1));
+        if (timeout == null || timeout < 0) return read;
+        return Arguments.of(IntStream.range(0, read.count()).filter(i -> i != at && i != at + 1)
+                .mapToObj(read::raw).toArray(byte[][]::new));
     }
 
     /// Returns a blocking `XREADGROUP` with another timeout.

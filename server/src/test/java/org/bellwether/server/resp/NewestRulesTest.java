@@ -123,6 +123,15 @@ class NewestRulesTest {
     }
 
     @Test
+    void aBlockingReadInATransactionCreatesItsConsumer() throws IOException {
+        client.say("XGROUP CREATE empty g 0 MKSTREAM");
+        client.say("MULTI");
+        client.say("XREADGROUP GROUP g c BLOCK 0 STREAMS empty >");
+        assertEquals(List.of("null array"), client.say("EXEC"));
+        assertEquals(0L, client.say("XGROUP CREATECONSUMER empty g c"));
+    }
+
+    @Test
     void readingPendingEntriesEndsClaimForLaterStreams() throws IOException {
         client.say("XGROUP CREATE early g 0 MKSTREAM");
         client.say("XGROUP CREATE late g 0 MKSTREAM");
