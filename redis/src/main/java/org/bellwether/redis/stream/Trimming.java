@@ -71,7 +71,8 @@ final class Trimming {
     long apply(StoredStream stream) {
         if (!hasThreshold()) return 0;
         long count = idMin == null ? stream.length() - lengthMax : stream.countBefore(idMin);
-        if (isApproximate) count = inWholeNodes(stream, count);
+        if (isApproximate)
+            count = keepsReferences() ? inWholeNodes(stream, count) : withinLimit(stream, count);
         if (count > 0) count = remove(stream, count);
         if (count <= 0) return 0;
         call.keys().announce(call.key(1), "xtrim");
@@ -80,9 +81,7 @@ final class Trimming {
 
     /// Returns how many entries were removed.
     private long remove(StoredStream stream, long count) {
-        var groups = references == null || references == GroupReferences.KEEPREF
-                ? List.<ConsumerGroup>of()
-                : stream.groups();
+        var groups = keepsReferences() ? List.<ConsumerGroup>of() : stream.groups();
         if (references == null || groups.isEmpty()) {
             stream.removeAt(0, count);
             return count;
@@ -107,11 +106,25 @@ final class Trimming {
     }
 
     private long inWholeNodes(StoredStream stream, long excess) {
-        long count = limit == 0 ? excess : Math.min(excess, limit > 0 ? limit : DEFAULT_LIMIT);
+        long count = Math.min(excess, entriesMax());
         // In Redis the last node ends with a deleted entry if that was the newest.
         boolean takesLastNode = count == stream.length()
                 && (idMin == null || idMin.isAfter(stream.maxDeletedId()));
         return takesLastNode ? count : count - count % NODE_ENTRIES;
+    }
+
+    /// With `DELREF` and `ACKED`, Redis also removes a part of a node, if the whole node is within the limit.
+    private long withinLimit(StoredStream stream, long excess) {
+        long max = entriesMax();
+        return stream.length() <= max ? excess : Math.min(excess, max - max % NODE_ENTRIES);
+    }
+
+    private long entriesMax() {
+        return limit == 0 ? Long.MAX_VALUE : limit > 0 ? limit : DEFAULT_LIMIT;
+    }
+
+    private boolean keepsReferences() {
+        return references == null || references == GroupReferences.KEEPREF;
     }
 
     private boolean hasThreshold() {

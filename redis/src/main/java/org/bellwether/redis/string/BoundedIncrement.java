@@ -15,8 +15,8 @@ import org.bellwether.redis.key.ExpiryChoice;
 import org.bellwether.redis.toolkit.CommandError;
 import org.jspecify.annotations.Nullable;
 
-/// `INCREX`: adds to a number within bounds, and sets its expiry time. Decimals are read as by
-/// `INCRBYFLOAT`, and added exactly.
+/// `INCREX`: adds to a number within bounds, and sets its expiry time. Decimals have the
+/// precision of `INCRBYFLOAT`.
 final class BoundedIncrement {
     private static final List<String> WITH_VALUE = List.of("byint", "byfloat", "lbound", "ubound");
     private static final List<String> FLAGS = List.of("saturate", "enx");
@@ -69,7 +69,7 @@ final class BoundedIncrement {
         var before = stored == null ? BigDecimal.ZERO : number(stored.array(), "value");
         if (before.abs().compareTo(HUGE) == 0)
             throw new CommandError("ERR value cannot be Infinity");
-        var sum = before.add(step);
+        var sum = rounded(before.add(step));
         var after = sum.max(lowest).min(highest);
         if (after.compareTo(sum) != 0 && !options.containsKey("saturate")) {
             reply(before, BigDecimal.ZERO);
@@ -81,7 +81,7 @@ final class BoundedIncrement {
                 : applied.toBigInteger().bitLength() >= Long.SIZE)
             throw new CommandError("ERR applied increment would overflow");
         store(text(after));
-        reply(after, applied);
+        reply(after, rounded(applied));
     }
 
     private void store(String digits) {
@@ -114,6 +114,12 @@ final class BoundedIncrement {
         if (decimal == null) throw new CommandError("ERR " + what + " is not a valid float");
         if (decimal.isInfinite()) return text[0] == '-' ? HUGE.negate() : HUGE;
         return new BigDecimal(decimal.toString());
+    }
+
+    /// Returns the nearest [LongDouble] for a decimal, if there is one.
+    private BigDecimal rounded(BigDecimal exact) {
+        var nearest = isDecimal ? LongDouble.parse(Bytes.utf8(exact.toString()).array()) : null;
+        return nearest == null ? exact : new BigDecimal(nearest.toString());
     }
 
     private static String text(BigDecimal number) {

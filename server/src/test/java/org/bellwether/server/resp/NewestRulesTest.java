@@ -132,6 +132,22 @@ class NewestRulesTest {
     }
 
     @Test
+    void approximateTrimmingWithDelrefRemovesPartsOfNodesWithinTheLimit() throws IOException {
+        for (int id = 1; id <= 250; id++)
+            client.say("XADD trimmed " + id + " f v");
+        assertEquals(0L, client.say("XTRIM trimmed MAXLEN ~ 1 LIMIT 50 DELREF"));
+        assertEquals(100L, client.say("XTRIM trimmed MAXLEN ~ 1 LIMIT 150 DELREF"));
+        assertEquals(29L, client.say("XTRIM trimmed MINID ~ 130 ACKED"));
+        assertEquals(120L, client.say("XTRIM trimmed MAXLEN ~ 1 DELREF"));
+    }
+
+    @Test
+    void increxRoundsAsIncrbyfloatDoes() throws IOException {
+        client.say("SET large 9223372036854775808");
+        assertEquals(List.of("9223372036854775810", "2"), client.say("INCREX large BYFLOAT 1.5"));
+    }
+
+    @Test
     void readingPendingEntriesEndsClaimForLaterStreams() throws IOException {
         client.say("XGROUP CREATE early g 0 MKSTREAM");
         client.say("XGROUP CREATE late g 0 MKSTREAM");
