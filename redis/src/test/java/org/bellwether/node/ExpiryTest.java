@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
@@ -83,6 +84,21 @@ class ExpiryTest {
             assertTrue(!exists(cluster.replica()));
             await("expiry on every node",
                     () -> cluster.nodes().stream().allMatch(node -> node.metadata().keys() == 0));
+        }
+    }
+
+    @Test
+    void keyThatExpiresWhileTheNodeStandsStillIsNotRead() throws Exception {
+        try (var cluster = cluster(1)) {
+            var only = cluster.leader();
+            put(only, KEY, Duration.ofMillis(200));
+            only.loop.execute(() -> {
+                long end = System.nanoTime() + Duration.ofMillis(800).toNanos();
+                while (System.nanoTime() < end)
+                    LockSupport.parkNanos(end - System.nanoTime());
+            });
+            var read = only.store.read(new Read.Get(KEY), Consistency.LOCAL, TIMEOUT).join();
+            assertInstanceOf(Result.Absent.class, result(read));
         }
     }
 

@@ -39,9 +39,6 @@ final class ReadScheduler {
     private static final int PREFETCH_MAX = 32;
     /// A read of more keys runs in the background.
     private static final int LOOP_KEYS_MAX = Limits.RESP_ARGUMENTS_MAX;
-    private static final Duration EXPIRY_RETRY = Duration.ofMillis(2);
-    /// After this time the leader is gone or busy, and reads must not stall.
-    private static final int EXPIRY_WAIT_MILLIS_MAX = 250;
 
     private final RowStorage storage;
     private final Limits limits;
@@ -50,6 +47,7 @@ final class ReadScheduler {
     private final ReadAhead readAhead;
     private final MultiGet multiGet;
     private final HeldReads held;
+    private final ExpiryWait expiryWait = new ExpiryWait();
     private final NodeContext context;
     private final Deadlines deadlines;
     private final Slicing slicing;
@@ -114,13 +112,11 @@ final class ReadScheduler {
     }
 
     /// Whether the last lookup has found a key whose time has passed, although no applied entry says so
-    /// yet. The read waits for that entry: if it took the key for absent by its own clock, a later read
-    /// on another node could find the key again.
+    /// yet, and the read should wait for that entry.
     private boolean hasFoundExpiredKey() {
         long endMillis = machine.takeEarliestEnd();
-        if (endMillis == Long.MAX_VALUE) return false;
-        long lateMillis = context.now().elapsedMillis() - endMillis;
-        return lateMillis >= 0 && lateMillis < EXPIRY_WAIT_MILLIS_MAX;
+        return endMillis != Long.MAX_VALUE && expiryWait.continues(endMillis,
+                context.now().elapsedMillis(), storage.metadata().stamp().elapsedMillis());
     }
 
     private static boolean isTooLongForLoop(Read.Plain read, Outcome outcome) {
@@ -265,7 +261,7 @@ final class ReadScheduler {
         usedBytes += run.steps() * Limits.TURN_READ_BYTES / Limits.TURN_PROGRAM_STEPS;
         if (usedBytes >= Limits.TURN_READ_BYTES / 2) scheduleTurn();
         if (hasFoundExpiredKey())
-            held.delay(read, EXPIRY_RETRY);
+            held.delay(read, ExpiryWait.RETRY);
         else
             read.answer(run.outcome());
     }
@@ -285,7 +281,7 @@ final class ReadScheduler {
             if (found != null && isTooLongForLoop(plain, found)) {
                 readLong(plain, read, found);
             } else if (found != null && hasFoundExpiredKey()) {
-                held.delay(read, EXPIRY_RETRY);
+                held.delay(read, ExpiryWait.RETRY);
             } else if (found != null) {
                 read.answer(found);
             } else {

@@ -1,0 +1,35 @@
+package org.bellwether.node.reads;
+
+import java.time.Duration;
+
+/// Decides whether a read waits for the entry that expires a key whose time has passed. If it took the key for absent by its
+/// own clock, a later read on another node could find the key again.
+///
+/// All times are [org.bellwether.storage.Stamp#elapsedMillis].
+final class ExpiryWait {
+    static final Duration RETRY = Duration.ofMillis(2);
+
+    /// After this time the leader is gone or busy, and reads must not stall.
+    private static final int MILLIS_MAX = 250;
+    /// During a longer gap between two attempts this node has stood still, and could not apply the entry.
+    private static final int GAP_MILLIS_MAX = 25;
+
+    /// When a read found the log behind. All reads share one wait until the log has reached that time.
+    private long behindSince;
+    private long lastAttempt;
+    private long waitedMillis;
+
+    /// @param end     when the key expires
+    /// @param applied the time of the last applied entry
+    boolean continues(long end, long now, long applied) {
+        if (now < end) return false;
+        if (applied >= behindSince) {
+            behindSince = now;
+            waitedMillis = 0;
+        } else {
+            waitedMillis += Math.clamp(now - lastAttempt, 0, GAP_MILLIS_MAX);
+        }
+        lastAttempt = now;
+        return now - end < MILLIS_MAX || waitedMillis < MILLIS_MAX;
+    }
+}
