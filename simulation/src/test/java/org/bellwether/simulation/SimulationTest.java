@@ -93,6 +93,13 @@ class SimulationTest {
         assertTrue(report.isClean(), report::describe);
     }
 
+    /// In this run, the monotonic clock of the leader jumps ahead while a lease runs out.
+    @Test
+    void aJumpOfTheClockEndsNoLeaseEarly() {
+        var report = Simulation.run(197);
+        assertTrue(report.isClean(), report::describe);
+    }
+
     @Test
     void seedReplaysTheSameRun() {
         var once = Simulation.run(7);

@@ -24,8 +24,11 @@ import org.bellwether.node.loop.Loop;
 final class LeaseClock {
     private static final int LOADED_PER_TICK = 256;
     private static final int ENDING_MAX = 1_024;
-    /// Of a longer pause of this process, only so much counts: renewals wait in its sockets meanwhile.
+    /// Of a longer turn of the loop, only so much counts: renewals wait in its sockets meanwhile.
     private static final long STEP_NANOS_MAX = Duration.ofMillis(500).toNanos();
+    /// Of a longer time in which the loop computed nothing, only so much counts. A pause of this process looks
+    /// the same as a jump of its clock, in which no time has passed for the holders.
+    private static final long IDLE_NANOS_MAX = Duration.ofMillis(20).toNanos();
 
     private final Machine machine;
     private final Loop loop;
@@ -40,6 +43,7 @@ final class LeaseClock {
     private boolean isImporting;
     private long elapsedNanos;
     private long readNanos;
+    private long readProcessorNanos;
 
     private record Timer(long id, long serial, long ttlMillis, String owner, long deadlineMicros) {}
 
@@ -48,6 +52,7 @@ final class LeaseClock {
         this.loop = loop;
         this.safeguards = safeguards;
         this.readNanos = loop.nanoTime();
+        this.readProcessorNanos = loop.processorNanos();
         restart();
     }
 
@@ -60,8 +65,11 @@ final class LeaseClock {
 
     private long nowMicros() {
         long now = loop.nanoTime();
-        elapsedNanos += Math.min(now - readNanos, STEP_NANOS_MAX);
+        long processorNanos = loop.processorNanos();
+        long credible = processorNanos - readProcessorNanos + IDLE_NANOS_MAX;
+        elapsedNanos += Math.min(now - readNanos, Math.min(credible, STEP_NANOS_MAX));
         readNanos = now;
+        readProcessorNanos = processorNanos;
         return elapsedNanos / 1_000;
     }
 
