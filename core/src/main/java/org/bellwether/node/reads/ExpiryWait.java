@@ -13,6 +13,8 @@ final class ExpiryWait {
     private static final int MILLIS_MAX = 250;
     /// During a longer gap between two attempts this node has stood still, and could not apply the entry.
     private static final int GAP_MILLIS_MAX = 25;
+    /// On a replica that lags, each attempt can find a newer value that has expired too.
+    private static final int ATTEMPTS_MAX = 250;
 
     /// When a read found the log behind. All reads share one wait until the log has reached that time.
     private long behindSince;
@@ -21,8 +23,9 @@ final class ExpiryWait {
 
     /// @param end     when the key expires
     /// @param applied the time of the last applied entry
-    boolean continues(long end, long now, long applied) {
-        if (now < end) return false;
+    /// @param earlier the number of earlier attempts of this read
+    boolean continues(long end, long now, long applied, int earlier) {
+        if (now < end || earlier >= ATTEMPTS_MAX) return false;
         if (applied >= behindSince) {
             behindSince = now;
             waitedMillis = 0;

@@ -101,7 +101,7 @@ final class ReadScheduler {
         var outcome = caller == null ? null : refusal(read, caller);
         if (outcome == null) {
             outcome = lookUp(read, caller, false);
-            if (outcome == null || hasFoundExpiredKey()) return false;
+            if (outcome == null || hasFoundExpiredKey(0)) return false;
         }
         if (isTooLongForLoop(read, outcome)) {
             readLong(read, new PendingRead(read, deadlines.nanosAfter(timeout), reply), outcome);
@@ -113,10 +113,11 @@ final class ReadScheduler {
 
     /// Whether the last lookup has found a key whose time has passed, although no applied entry says so
     /// yet, and the read should wait for that entry.
-    private boolean hasFoundExpiredKey() {
+    private boolean hasFoundExpiredKey(int earlierAttempts) {
         long endMillis = machine.takeEarliestEnd();
         return endMillis != Long.MAX_VALUE && expiryWait.continues(endMillis,
-                context.now().elapsedMillis(), storage.metadata().stamp().elapsedMillis());
+                context.now().elapsedMillis(), storage.metadata().stamp().elapsedMillis(),
+                earlierAttempts);
     }
 
     private static boolean isTooLongForLoop(Read.Plain read, Outcome outcome) {
@@ -260,7 +261,7 @@ final class ReadScheduler {
         }
         usedBytes += run.steps() * Limits.TURN_READ_BYTES / Limits.TURN_PROGRAM_STEPS;
         if (usedBytes >= Limits.TURN_READ_BYTES / 2) scheduleTurn();
-        if (hasFoundExpiredKey())
+        if (hasFoundExpiredKey(read.attempts++))
             held.delay(read, ExpiryWait.RETRY);
         else
             read.answer(run.outcome());
@@ -280,7 +281,7 @@ final class ReadScheduler {
             var found = read.rowsLoaded || readAhead.isInMemory(plain) ? lookUp(read, plain) : null;
             if (found != null && isTooLongForLoop(plain, found)) {
                 readLong(plain, read, found);
-            } else if (found != null && hasFoundExpiredKey()) {
+            } else if (found != null && hasFoundExpiredKey(read.attempts++)) {
                 held.delay(read, ExpiryWait.RETRY);
             } else if (found != null) {
                 read.answer(found);

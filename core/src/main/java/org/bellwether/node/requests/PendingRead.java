@@ -9,6 +9,8 @@ public class PendingRead extends PendingCall {
     public final Read read;
     /// Whether the rows were just read into memory, so that the read is answered without another check.
     public boolean rowsLoaded;
+    /// How often the read was performed. It is repeated while it finds a key that has just expired.
+    public int attempts;
 
     public PendingRead(Read read, long deadlineNanos, Consumer<? super Outcome> reply) {
         super(deadlineNanos, reply);
