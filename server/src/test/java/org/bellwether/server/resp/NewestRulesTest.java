@@ -169,6 +169,14 @@ class NewestRulesTest {
                 client.say("EVAL_RO return(redis.call('hscan','fields',0,'novalues')) 0"));
     }
 
+    @Test
+    void aCursorMayFollowWhiteSpace() throws IOException {
+        client.say("HSET scanned f v");
+        assertEquals(List.of("0", List.of("f", "v")), client.call("HSCAN", "scanned", " \t0"));
+        assertEquals("-ERR invalid cursor", client.call("HSCAN", "scanned", " "));
+        assertEquals("-ERR invalid cursor", client.call("HSCAN", "scanned", "0 "));
+    }
+
     /// The polygon is an L, whose corner leaves out the second place.
     @Test
     void aPolygonContainsOnlyThePlacesInside() throws IOException {
