@@ -62,7 +62,7 @@ class JobQueuesGuideTest {
         var settings = cluster.block(PAGE, "ruby", "localhost").replaceFirst("(?m)^(?=Sidekiq)",
                 Matcher.quoteReplacement(reach(way, "ruby")));
         expectJobsDone("sidekiq", program,
-                cluster.save("settings.rb", settings));
+                cluster.save("settings.rb", settings + cluster.block(PAGE, "ruby", "prepend")));
     }
 
     @Test
