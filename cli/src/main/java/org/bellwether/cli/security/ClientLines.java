@@ -19,11 +19,13 @@ import org.bellwether.cli.terminal.Shell;
 ///
 /// Each line names several nodes, so that a program continues when one is lost. Libraries get them as Redis Sentinels,
 /// with timeouts: a machine that has lost its power closes no connection. The option `failoverDetector` of ioredis stays off:
-/// if its message arrives while the client reconnects, the client ends for good.
+/// if its message arrives while the client reconnects, the client ends for good. Lettuce rejects commands while it has no
+/// connection: otherwise it keeps them for the dead leader, and then throws an exception that is no `RedisException`.
 ///
 /// @param http the nodes' addresses for HTTP clients
 /// @param resp their addresses for Redis clients; empty if no node has one
-record ClientLines(List<String> http, List<Address> resp) {
+/// @param etcd their addresses for etcd clients; empty if no node has one
+record ClientLines(List<String> http, List<Address> resp, List<String> etcd) {
     private static final Pattern PLACEHOLDER = Pattern.compile("<([a-z ]+)>");
 
     private static final String OPEN_HTTP = """
@@ -31,6 +33,15 @@ record ClientLines(List<String> http, List<Address> resp) {
 
             # HTTP
             for node in <http nodes>; do curl -fsS -m 10 "http://$node/v1/cluster" && break; done
+
+            # console, for a browser; every node serves it
+            http://<first http node>/ui
+            """;
+
+    private static final String OPEN_ETCD = """
+
+            # etcdctl
+            etcdctl --endpoints <etcd nodes> member list
             """;
 
     private static final String OPEN_REDIS = """
@@ -55,6 +66,7 @@ record ClientLines(List<String> http, List<Address> resp) {
             var uri = RedisURI.builder().withSentinelMasterId("mymaster").withTimeout(Duration.ofSeconds(10));
             for (var node : List.of(<java nodes>)) uri.withSentinel(node.withTimeout(Duration.ofSeconds(2)).build());
             var client = RedisClient.create();
+            client.setOptions(ClientOptions.builder().disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS).build());
             var connection = MasterReplica.connect(client, StringCodec.UTF8, uri.build());
 
             # URL. It names one node: to survive its loss, replace the host by a load balancer or a DNS name of all nodes
@@ -67,6 +79,15 @@ record ClientLines(List<String> http, List<Address> resp) {
 
             # HTTP
             for node in <http nodes>; do curl -fsS -m 10 --cacert <ca> -u "<user>:$BELLWETHER_PASSWORD" "https://$node/v1/cluster" && break; done
+
+            # console, for a browser; every node serves it
+            https://<first http node>/ui
+            """;
+
+    private static final String SECURE_ETCD = """
+
+            # etcdctl
+            ETCDCTL_PASSWORD="$BELLWETHER_PASSWORD" etcdctl --endpoints <etcd nodes> --cacert <ca> --user <user> member list
             """;
 
     private static final String SECURE_REDIS = """
@@ -95,7 +116,7 @@ record ClientLines(List<String> http, List<Address> resp) {
             var uri = RedisURI.builder().withSentinelMasterId("mymaster").withSsl(true).withAuthentication("<user>", password).withTimeout(Duration.ofSeconds(10));
             for (var node : List.of(<java nodes>)) uri.withSentinel(node.withSsl(true).withAuthentication("<user>", password).withTimeout(Duration.ofSeconds(2)).build());
             var client = RedisClient.create();
-            client.setOptions(ClientOptions.builder().sslOptions(SslOptions.builder().trustManager(new File(<ca text>)).build()).build());
+            client.setOptions(ClientOptions.builder().disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS).sslOptions(SslOptions.builder().trustManager(new File(<ca text>)).build()).build());
             var connection = MasterReplica.connect(client, StringCodec.UTF8, uri.build());
 
             # URL, as for Sidekiq and Celery; percent-encode a password that has other characters than letters and digits.
@@ -106,22 +127,30 @@ record ClientLines(List<String> http, List<Address> resp) {
     ClientLines {
         http = List.copyOf(http);
         resp = List.copyOf(resp);
+        etcd = List.copyOf(etcd);
     }
 
     String forOpenCluster() {
-        return fill(OPEN_HTTP + (resp.isEmpty() ? "" : OPEN_REDIS), Map.of());
+        return fill(forPorts(OPEN_HTTP, OPEN_REDIS, OPEN_ETCD), "http://", Map.of());
     }
 
     /// @param user a valid name, which needs no quotes in any of the languages
     String forSecureCluster(String user, Path ca) {
-        return fill(SECURE_HTTP + (resp.isEmpty() ? "" : SECURE_REDIS),
+        return fill(forPorts(SECURE_HTTP, SECURE_REDIS, SECURE_ETCD), "https://",
                 Map.of("user", user, "url user", NodeClient.escape(user), "ca",
                         Shell.quote(ca.toString()), "ca text", NodeJson.quote(ca.toString())));
     }
 
-    private String fill(String template, Map<String, String> login) {
+    private String forPorts(String forHttp, String forRedis, String forEtcd) {
+        return forHttp + (resp.isEmpty() ? "" : forRedis) + (etcd.isEmpty() ? "" : forEtcd);
+    }
+
+    private String fill(String template, String scheme, Map<String, String> login) {
         var words = new HashMap<>(login);
         words.put("http nodes", http.stream().map(Shell::quote).collect(joining(" ")));
+        words.put("first http node", http.getFirst());
+        words.put("etcd nodes",
+                Shell.quote(etcd.stream().map(node -> scheme + node).collect(joining(","))));
         words.put("shell nodes", nodes(" ", node -> Shell.quote(node.host() + ":" + node.port())));
         words.put("python nodes", nodes(", ", node -> format("(%s, %s)", node)));
         words.put("js nodes", nodes(", ", node -> format("{host: %s, port: %s}", node)));

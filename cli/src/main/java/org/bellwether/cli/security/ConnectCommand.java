@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "connect",
-        description = "Prints how curl, redis-cli and client libraries connect to this cluster. The lines name several nodes, and contain no password.")
+        description = "Prints how curl, redis-cli, etcdctl and client libraries connect to this cluster. The lines name several nodes, and contain no password.")
 public final class ConnectCommand implements Runnable {
     @Parameters(paramLabel = "USER", arity = "0..1",
             description = "The user in the lines (default: the one of --user, or admin).")
@@ -37,7 +37,8 @@ public final class ConnectCommand implements Runnable {
         if (status.find(answer.header(NodeClient.NODE)) == null)
             throw new Failure(Exit.UNAVAILABLE, answer.node() + " has not joined its cluster yet");
         var lines = new ClientLines(addresses(status, Row::http).toList(),
-                addresses(status, Row::resp).map(Address::parse).toList());
+                addresses(status, Row::resp).map(Address::parse).toList(),
+                addresses(status, Row::etcd).toList());
         System.out.print(status.hasAuthority()
                 ? lines.forSecureCluster(user(), authorities())
                 : lines.forOpenCluster());

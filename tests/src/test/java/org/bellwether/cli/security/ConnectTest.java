@@ -83,13 +83,16 @@ class ConnectTest {
     @Test
     void linesNameEveryNode_andQuoteWhatNeedsIt() {
         var lines = new ClientLines(List.of("a:7401", "[::1]:7402"),
-                List.of(new Address("a", 6401), new Address("::1", 6402)));
+                List.of(new Address("a", 6401), new Address("::1", 6402)),
+                List.of("a:2379", "[::1]:2380"));
         printed = lines.forSecureCluster("me@shop", Path.of("/my <user>/$1.pem"));
         assertTrue(section("HTTP").contains("in a:7401 '[::1]:7402'; do"), printed);
         assertTrue(section("redis-cli").contains("--cacert '/my <user>/$1.pem'"), printed);
         assertTrue(section("Python").startsWith("nodes = [(\"a\", 6401), (\"::1\", 6402)]"),
                 printed);
         assertTrue(section("Go").contains("[]string{\"a:6401\", \"[::1]:6402\"}"), printed);
+        assertTrue(section("etcdctl").contains(" 'https://a:2379,https://[::1]:2380' "), printed);
+        assertEquals("https://a:7401/ui", section("console"));
         assertEquals("rediss://me%40shop:${BELLWETHER_PASSWORD}@a:6401", section("URL"));
     }
 
@@ -98,12 +101,12 @@ class ConnectTest {
     @Tag("long")
     @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void linesSurviveTheLossOfANode(boolean secure) throws Exception {
-        assumeTrue(Stream.of("curl", "redis-cli", "npm").allMatch(Terminal::has)
+        assumeTrue(Stream.of("curl", "redis-cli", "etcdctl", "npm").allMatch(Terminal::has)
                 && start(PYTHON, "-c", "import redis").waitFor() == 0,
-                "not run: it needs curl, redis-cli, npm and python3-redis");
+                "not run: it needs curl, redis-cli, etcdctl, npm and python3-redis");
         assertEquals(0, start("npm", "install", "--prefix", ".", "ioredis@5.8.2").waitFor());
         try (var cluster = secure
-                ? TestCluster.secureWithRedis(dir)
+                ? TestCluster.secureWithEtcd(dir, 3)
                 : TestCluster.steadyWithRedis(dir)) {
             cluster.nodes().forEach(cluster::awaitReady);
             if (secure)
@@ -129,6 +132,7 @@ class ConnectTest {
             expectAnswers(programs);
             cluster.kill(1);
             expectAnswers(programs);
+            if (secure) assertEquals(3, shell(section("etcdctl")).lines().count());
         }
     }
 
