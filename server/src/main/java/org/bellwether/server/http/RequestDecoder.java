@@ -48,9 +48,8 @@ final class RequestDecoder extends HttpRequestDecoder {
     private boolean isReceiving;
     /// The request whose headers are being decoded.
     private @Nullable HttpMessage incomplete;
-    /// Index of the first header line in the buffer that was not checked for folding.
-    private int uncheckedIndex;
-    private boolean isFolded;
+    /// Whether a later part of a head was refused. Nothing after it is decoded.
+    private boolean isRefused;
     private long requestStartNanos;
     private long lastBytesNanos;
 
@@ -81,11 +80,20 @@ final class RequestDecoder extends HttpRequestDecoder {
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out)
             throws Exception {
+        if (incomplete != null && hasFoldedLine(in)) {
+            incomplete.setDecoderResult(DecoderResult.failure(foldedLine()));
+            out.add(incomplete);
+            incomplete = null;
+            isRefused = true;
+        }
+        if (isRefused) {
+            in.skipBytes(in.readableBytes());
+            return;
+        }
         if (!isReceiving) skipEmptyLines(in);
         int before = in.readableBytes();
-        uncheckedIndex = in.readerIndex();
         super.decode(ctx, in, out);
-        refuseFoldedHeaders(in, out);
+        if (!out.isEmpty()) incomplete = null;
         if (!out.isEmpty() && out.getLast() instanceof LastHttpContent) {
             isReceiving = false;
         } else if (!isReceiving && in.readableBytes() < before) {
@@ -109,37 +117,32 @@ final class RequestDecoder extends HttpRequestDecoder {
         if (!version.startsWith("HTTP/"))
             throw BadRequest.of("its first line ends with a version like HTTP/1.1, not with '"
                     + Bytes.utf8(version) + "'");
+        if (hasFoldedLine(internalBuffer())) throw foldedLine();
         var request = super.createMessage(methodTargetVersion);
         incomplete = request;
-        uncheckedIndex = internalBuffer().readerIndex();
-        isFolded = false;
         return request;
     }
 
-    /// The decoder appends a line that begins with whitespace to the header before it (RFC 9112
-    /// §5.2). A proxy may take it for a header of its own.
-    private void refuseFoldedHeaders(ByteBuf in, List<Object> out) {
-        var request = incomplete;
-        if (request == null) return;
-        if (request.decoderResult().isSuccess()) isFolded |= hasIndentedLine(in, uncheckedIndex);
-        if (out.isEmpty()) return;
-        incomplete = null;
-        if (isFolded) {
-            request.setDecoderResult(DecoderResult.failure(BadRequest
-                    .of("a header line begins with a space or a tab; send each header on one line")));
-        }
-    }
-
-    /// Checks the bytes that were just decoded. In a head these are whole lines.
-    private static boolean hasIndentedLine(ByteBuf in, int from) {
-        int end = in.readerIndex();
-        for (int at = from; at < end;) {
+    /// Whether a header line that has arrived begins with whitespace. The decoder would append it to
+    /// the header before it (RFC 9112 §5.2), and copy that header each time. A proxy may take it for
+    /// a header of its own.
+    ///
+    /// @param in is at the start of a header line
+    private static boolean hasFoldedLine(ByteBuf in) {
+        int end = in.writerIndex();
+        for (int at = in.readerIndex(); at < end;) {
             byte first = in.getByte(at);
             if (first == ' ' || first == '\t') return true;
+            if (first == '\r' || first == '\n') return false;
             int lineFeed = in.indexOf(at, end, (byte) '\n');
             at = lineFeed < 0 ? end : lineFeed + 1;
         }
         return false;
+    }
+
+    private static BadRequest foldedLine() {
+        return BadRequest
+                .of("a header line begins with a space or a tab; send each header on one line");
     }
 
     /// Some clients send an empty line after a body (RFC 9112 §2.2). It does not begin a request.
