@@ -1,5 +1,6 @@
 package org.bellwether.redis.bits;
 
+import static java.util.stream.Collectors.groupingBy;
 import static org.bellwether.redis.command.CommandFlag.DENYOOM;
 import static org.bellwether.redis.command.CommandFlag.FAST;
 import static org.bellwether.redis.command.CommandFlag.READONLY;
@@ -14,6 +15,7 @@ import static org.bellwether.redis.command.KeyFlag.VARIABLE_FLAGS;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import org.bellwether.machine.call.Growth;
@@ -119,6 +121,7 @@ public final class BitmapCommands {
                     "ERR BITOP " + operator + " must be called with at least two source keys.");
         }
         var sources = new ArrayList<StringValue>();
+        var needed = neededSources(call, operator);
         int shortest = Integer.MAX_VALUE;
         int longest = 0;
         for (int i = 3; i < call.count(); i++) {
@@ -127,7 +130,7 @@ public final class BitmapCommands {
             shortest = Math.min(shortest, length);
             longest = Math.max(longest, length);
             call.work().addBytes(length);
-            if (source != null && (i > 3 || !operator.singlesOutFirst())) sources.add(source);
+            if (source != null && needed.get(i)) sources.add(source);
         }
         call.work().addBytes(longest);
         call.work().hold(1, longest);
@@ -148,6 +151,20 @@ public final class BitmapCommands {
         if (operator.singlesOutFirst())
             combineFirst(operator, StringValue.find(call, call.key(3)), result);
         store(call, result);
+    }
+
+    /// Returns the positions of the keys to combine. Repeats that cannot change the result are left
+    /// out, so that a short request cannot read one long string for minutes.
+    private static BitSet neededSources(Invocation call, Operator operator) {
+        var needed = new BitSet();
+        needed.set(operator.singlesOutFirst() ? 4 : 3, call.count());
+        if (!call.hasNewRules()) return needed;
+        int significant = operator == Operator.ONE ? 2 : 1;
+        for (var repeats : needed.stream().boxed().collect(groupingBy(call::key)).values()) {
+            repeats.stream().skip(operator == Operator.XOR ? repeats.size() % 2 : significant)
+                    .forEach(needed::clear);
+        }
+        return needed;
     }
 
     private static Operator operator(Invocation call) {

@@ -177,6 +177,21 @@ class NewestRulesTest {
         assertEquals("-ERR invalid cursor", client.call("HSCAN", "scanned", "0 "));
     }
 
+    @Test
+    void bitopCountsEachRepeatOfAKey() throws IOException {
+        client.say("MSET bits:3 3 bits:5 5 bits:p pp");
+        assertEquals("1", combined("AND bits:3 bits:5 bits:3"));
+        assertEquals("7", combined("OR bits:3 bits:3 bits:5 bits:3"));
+        assertEquals("5\0", combined("XOR bits:p bits:5 bits:5 bits:p bits:5"));
+        assertEquals("\4", combined("ONE bits:3 bits:3 bits:3 bits:5"));
+        assertEquals("\0", combined("DIFF bits:3 bits:3 bits:3"));
+    }
+
+    private String combined(String operation) throws IOException {
+        client.say("BITOP " + operation.replaceFirst(" ", " bits:result "));
+        return (String) client.say("GET bits:result");
+    }
+
     /// The polygon is an L, whose corner leaves out the second place.
     @Test
     void aPolygonContainsOnlyThePlacesInside() throws IOException {
