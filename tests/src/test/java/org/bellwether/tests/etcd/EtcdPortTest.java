@@ -95,6 +95,21 @@ class EtcdPortTest {
         assertTrue(last.getMore());
     }
 
+    /// etcd 3.4 crashes on this transaction. The keys are `~` and `~/`.
+    @ParameterizedTest
+    @ValueSource(strings = {"ignore_value", "ignore_lease"})
+    void aPutThatNeedsAKeyWhichItsTransactionHasDeletedIsRefusedWhole(String option) {
+        long revision = gateway.put("~/", "kept");
+        var answer = gateway.post("kv/txn", """
+                {"success": [{"request_delete_range": {"key": "fg==", "range_end": "AA=="}},
+                    {"request_put": {"key": "fi8=", "%s": true}}]}""".formatted(option));
+        assertEquals(400, answer.statusCode(), answer::body);
+        assertTrue(answer.body().contains("key not found"), answer::body);
+        assertEquals(revision,
+                gateway.range(RangeRequest.newBuilder().setKey(Gateway.bytes("~/")).build())
+                        .getKvs(0).getModRevision());
+    }
+
     @Test
     void theLargestValueOfEtcdFits_andALargerMessageIsRefused() throws Exception {
         var kv = jetcd.getKVClient();

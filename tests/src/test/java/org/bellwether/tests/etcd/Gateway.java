@@ -9,6 +9,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,8 +49,13 @@ final class Gateway implements AutoCloseable {
     }
 
     <T> HttpResponse<T> send(HttpRequest.Builder request, HttpResponse.BodyHandler<T> body) {
-        return http.sendAsync(request.build(), body)
-                .orTimeout(Await.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+        var sent = request.build();
+        try {
+            return http.sendAsync(sent, body)
+                    .orTimeout(Await.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+        } catch (CompletionException failed) {
+            throw new CompletionException("no answer to " + sent, failed.getCause());
+        }
     }
 
     HttpResponse<String> post(String path, String body) {

@@ -25,6 +25,8 @@ final class RandomRequests {
     private final Random random;
     private long revision = 1;
     private long compacted;
+    /// Whether the current request deletes all keys from one on. etcd 3.4 crashes if a later put needs one of them.
+    private boolean deletesToTheEnd;
 
     record Request(String path, Message message) {}
 
@@ -35,6 +37,7 @@ final class RandomRequests {
     /// @param newest revision of the store
     Request next(long newest) {
         revision = newest;
+        deletesToTheEnd = false;
         int choice = random.nextInt(100);
         if (choice < 25) return new Request("kv/put", put());
         if (choice < 50) return new Request("kv/range", range(false));
@@ -87,14 +90,17 @@ final class RandomRequests {
 
     private PutRequest put() {
         var put = PutRequest.newBuilder().setKey(keyOrNone()).setPrevKv(oneIn(3))
-                .setIgnoreValue(oneIn(20)).setIgnoreLease(oneIn(20));
+                .setIgnoreValue(oneIn(20) && !deletesToTheEnd)
+                .setIgnoreLease(oneIn(20) && !deletesToTheEnd);
         if (!put.getIgnoreValue() || oneIn(4)) put.setValue(value());
         return put.setLease(oneIn(6) ? lease() : 0).build();
     }
 
     private DeleteRangeRequest delete() {
-        return DeleteRangeRequest.newBuilder().setKey(keyOrNone())
+        var delete = DeleteRangeRequest.newBuilder().setKey(keyOrNone())
                 .setRangeEnd(oneIn(2) ? ByteString.EMPTY : key()).setPrevKv(oneIn(2)).build();
+        deletesToTheEnd |= delete.getRangeEnd().equals(EtcdTerms.NO_END);
+        return delete;
     }
 
     private RangeRequest range(boolean isInTxn) {
