@@ -278,10 +278,24 @@ class LargeRequestsTest {
                 data.restore(nodes.getFirst().resp(),
                         key -> requests.stream().anyMatch(words -> words.contains(key))
                                 && restored.add(key));
-                send(nodes.get(random.nextInt(nodes.size())), requests);
+                var node = nodes.get(random.nextInt(nodes.size()));
+                if (planned.command.name().equals("client|pause"))
+                    sendAndUnpause(node, requests);
+                else
+                    send(node, requests);
                 if (planned.writes()) deleteTargets();
             }
         }
+    }
+
+    /// A pause can last for years, so another client ends each one.
+    private void sendAndUnpause(SmallNode node, List<List<String>> requests) {
+        var sent = CompletableFuture.supplyAsync(() -> send(node, requests));
+        Await.until("the end of all pauses", () -> {
+            DiscardingClient.ask(node.resp(), "CLIENT", "UNPAUSE");
+            return sent.isDone();
+        });
+        sent.join();
     }
 
     /// Reads come first, while the keys are large.
