@@ -104,9 +104,16 @@ final class MemoryRows {
             return place < 0 ? null : records.value(place);
         }
 
-        /// Must be called, by the thread that changes the rows, when this copy is not read any more.
-        void release() {
-            if (index.release(slots)) MemoryRows.this.records.thaw();
+        /// Returns what the thread that changes the rows must run when this copy is not read any more.
+        /// It does not refer to the records.
+        Runnable releaser() {
+            return releaserOf(slots);
         }
+    }
+
+    private Runnable releaserOf(FrozenIndex slots) {
+        return () -> {
+            if (index.release(slots)) records.thaw();
+        };
     }
 }

@@ -185,7 +185,7 @@ public final class MemoryStorage implements Storage {
     /// Forgets closed views. Until then, rows that they contain are copied before a change.
     private void forgetClosedViews() {
         for (int i = views.size() - 1; i >= 0; i--)
-            if (views.get(i).isReleased()) views.remove(i).frozen.release();
+            if (views.get(i).isReleased()) views.remove(i).release.run();
         replaced.removeIf(each -> each.views().stream().allMatch(MemoryView::isReleased));
     }
 

@@ -13,18 +13,20 @@ final class MemoryView implements View {
     /// Scans with different prefixes can take turns.
     private static final int SORTED_MAX = 4;
 
-    final MemoryRows.Frozen frozen;
-    private final MemoryRecords rows;
+    /// See [MemoryRows.Frozen#releaser].
+    final Runnable release;
+    /// Null once the view is closed. The storage keeps a closed view until its next commit, and a long
+    /// write before that one needs the memory of the old rows.
+    private volatile MemoryRows.@Nullable Frozen frozen;
     private final CommitMetadata metadata;
     private final Bytes origin;
     /// The latest first.
     private volatile List<Sorted> sorted = List.of();
-    private volatile boolean closed;
     private volatile boolean isRead;
 
     MemoryView(MemoryRows.Frozen frozen, CommitMetadata metadata, Bytes origin) {
         this.frozen = frozen;
-        this.rows = frozen.records;
+        this.release = frozen.releaser();
         this.metadata = metadata;
         this.origin = origin;
     }
@@ -36,10 +38,10 @@ final class MemoryView implements View {
         return origin;
     }
 
-    /// Whether the rows are not used any more. A reader first sets `isRead` and then checks `closed`; this method
+    /// Whether the rows are not used any more. A reader first sets `isRead` and then checks `frozen`; this method
     /// reads the two fields in the opposite order.
     boolean isReleased() {
-        return closed && !isRead;
+        return frozen == null && !isRead;
     }
 
     @Override
@@ -67,7 +69,7 @@ final class MemoryView implements View {
     public void scanBack(KeyRange range, Visitor visitor) {
         isRead = true;
         try {
-            requireOpen();
+            var rows = requireOpen().records;
             var ordered = order(range.prefix());
             var to = range.to();
             for (int rank = (to == null ? ordered.size() : ordered.rankOf(to))
@@ -88,8 +90,7 @@ final class MemoryView implements View {
         boolean wasRead = isRead;
         isRead = true;
         try {
-            requireOpen();
-            return frozen.get(key);
+            return requireOpen().get(key);
         } finally {
             isRead = wasRead;
         }
@@ -98,6 +99,7 @@ final class MemoryView implements View {
     private RowOrder order(Bytes prefix) {
         for (var known : sorted)
             if (prefix.startsWith(known.prefix)) return known.order;
+        var rows = requireOpen().records;
         var order = new RowOrder(rows, rows.places(prefix));
         sorted = Stream.concat(Stream.of(new Sorted(prefix, order)), sorted.stream())
                 .limit(SORTED_MAX).toList();
@@ -107,7 +109,7 @@ final class MemoryView implements View {
     private @Nullable Bytes scanOrdered(RowOrder ordered, Bytes prefix, Bytes from,
             Visitor visitor) {
         for (int rank = ordered.rankOf(from); rank < ordered.size(); rank++) {
-            requireOpen();
+            var rows = requireOpen().records;
             var key = rows.key(ordered.place(rank));
             if (!key.startsWith(prefix)) return null;
             if (!visitor.visit(key, rows.value(ordered.place(rank)))) return View.after(key);
@@ -115,12 +117,15 @@ final class MemoryView implements View {
         return null;
     }
 
-    private void requireOpen() {
-        if (closed) throw new IllegalStateException("the view is closed");
+    private MemoryRows.Frozen requireOpen() {
+        var open = frozen;
+        if (open == null) throw new IllegalStateException("the view is closed");
+        return open;
     }
 
     @Override
     public void close() {
-        closed = true;
+        frozen = null;
+        sorted = List.of();
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -53,6 +54,24 @@ class HeapShareTest {
                 delete(storage, i);
             assertTrue(storage.hasRoom());
         }
+    }
+
+    @Test
+    void aClosedViewFreesItsRowsBeforeTheNextCommit() {
+        var storage = new MemoryStorage(null, HeapShare.of(HEAP), MemoryRecords.CHUNKS_MAX);
+        put(storage, 0, VALUE_BYTES);
+        var value = new WeakReference<>(
+                Objects.requireNonNull(storage.get(Bytes.utf8("key0"))).value());
+        var view = storage.view();
+        delete(storage, 0);
+        System.gc();
+        assertFalse(value.refersTo(null), "the open view has the value");
+
+        view.close();
+        System.gc();
+
+        assertTrue(value.refersTo(null));
+        assertEquals(1, storage.viewsKept());
     }
 
     private void delete(Storage storage, int key) {

@@ -95,12 +95,12 @@ class MemoryRowsTest {
                 case 1 -> {
                     for (var copy : frozen)
                         copy.assertIsTheModel(when);
-                    frozen.forEach(each -> each.copy.release());
+                    frozen.forEach(each -> each.copy.releaser().run());
                     frozen.clear();
                 }
                 case 2 -> {
                     if (!frozen.isEmpty())
-                        frozen.remove(random.nextInt(frozen.size())).copy.release();
+                        frozen.remove(random.nextInt(frozen.size())).copy.releaser().run();
                 }
                 default -> {
                 }
@@ -199,7 +199,7 @@ class MemoryRowsTest {
         }
         changes.join();
         assertTrue(rows.frozenBytes() > 0);
-        copy.release();
+        copy.releaser().run();
         assertEquals(0, rows.frozenBytes());
     }
 
