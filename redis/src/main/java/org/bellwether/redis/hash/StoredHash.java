@@ -36,6 +36,8 @@ public final class StoredHash {
     private static final int DATE_COUNT = 1;
 
     private static final int FIELD_STEPS = 3;
+    /// Of each field, on average.
+    private static final int MANY_DRAWS = 100;
     /// A command that has used more steps leaves all expired fields to the timer.
     private static final int REMOVING_COMMAND_STEPS_MAX = 200_000;
 
@@ -145,17 +147,21 @@ public final class StoredHash {
         }
     }
 
-    /// Visits the fields of a random choice.
+    /// Visits the fields of a random choice. They may lack their values if the choice has none.
     void forEach(Invocation call, RandomChoice choice, Consumer<HashField> action) {
         if (collection == null) return;
         long size = size();
         long stored = storedCount(collection);
+        boolean repeatsNames = call.hasNewRules() && !choice.withValues()
+                && -choice.count() / MANY_DRAWS > size;
         if (choice.takesAll(size)) {
             forEach(action);
-        } else if (size < stored && Math.abs(choice.count()) > size) {
-            // To skip the expired fields at each draw would cost more than to read all fields once.
+        } else if (repeatsNames || size < stored && Math.abs(choice.count()) > size) {
+            // To copy a value or to skip the expired fields at each draw would cost more than to read all
+            // fields once.
             var fields = new ArrayList<HashField>();
-            forEach(field -> {
+            forEach(whole -> {
+                var field = repeatsNames ? HashField.of(whole.name(), Element.NONE) : whole;
                 scope.work().hold(3, (long) field.name().length + field.value().length);
                 fields.add(field);
             });

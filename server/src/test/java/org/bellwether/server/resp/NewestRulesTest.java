@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -185,6 +186,16 @@ class NewestRulesTest {
         assertEquals("5\0", combined("XOR bits:p bits:5 bits:5 bits:p bits:5"));
         assertEquals("\4", combined("ONE bits:3 bits:3 bits:3 bits:5"));
         assertEquals("\0", combined("DIFF bits:3 bits:3 bits:3"));
+    }
+
+    @Test
+    void manyDrawsFromFewFieldsFindEachOfThem() throws IOException {
+        client.say("HSET drawn a 1 b 2");
+        var names = (List<?>) client.say("HRANDFIELD drawn -1000");
+        assertEquals(1000, names.size());
+        assertEquals(Set.of("a", "b"), Set.copyOf(names));
+        assertEquals(Set.of("a", "1", "b", "2"),
+                Set.copyOf((List<?>) client.say("HRANDFIELD drawn -1000 WITHVALUES")));
     }
 
     private String combined(String operation) throws IOException {
