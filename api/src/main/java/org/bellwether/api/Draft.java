@@ -46,6 +46,11 @@ public interface Draft {
         return 0;
     }
 
+    /// Estimates the heap that the stored data takes; 0 if it is on disk.
+    default long storedHeapBytes() {
+        return 0;
+    }
+
     /// Lowers the memory that each further step may use while it runs, to what the program can spare.
     /// A step that needs more is refused as [Refusal.OverLimit].
     default void limitStepMemory(long bytes) {}

@@ -245,7 +245,8 @@ public final class Machine implements ChangeFeed {
     public Supplier<OpenEntry> open(Layers layers, Stamp stamp, WriteLimits write, WriteHost host) {
         var start = startOn(layers, host.rows());
         long heldBytes = heldBytesLeft();
-        return () -> new OpenEntry(start, stamp, write, host, heldBytes);
+        long storedBytes = storage.heapBytes();
+        return () -> new OpenEntry(start, stamp, write, host, heldBytes, storedBytes);
     }
 
     /// Returns the layer of a [marker][Payload#isMarker].

@@ -46,6 +46,8 @@ public final class OpenEntry {
     private final WriteHost host;
     private final Journal journal;
     private final long commandBytesMax;
+    /// See [org.bellwether.api.Draft#storedHeapBytes].
+    final long storedHeapBytes;
     private final ChangedKeyspace keyspace;
     private final EntryExecution execution;
     private final Work work;
@@ -69,7 +71,8 @@ public final class OpenEntry {
 
     /// @param heldBytesMax the memory that one command may hold
     OpenEntry(RunningEntry.Start start, Stamp stamp, WriteLimits limits, WriteHost host,
-            long heldBytesMax) {
+            long heldBytesMax, long storedHeapBytes) {
+        this.storedHeapBytes = storedHeapBytes;
         this.start = start;
         this.before = start.rows().metadata();
         this.now = CommandEntry.clocksAt(start.rows(), stamp, before.version());

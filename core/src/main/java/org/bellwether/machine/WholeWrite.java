@@ -311,6 +311,11 @@ final class WholeWrite implements Draft {
     }
 
     @Override
+    public long storedHeapBytes() {
+        return entry.storedHeapBytes;
+    }
+
+    @Override
     public void limitStepMemory(long bytes) {
         entry.limitCommandMemory(bytes);
     }

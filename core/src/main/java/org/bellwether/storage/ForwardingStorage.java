@@ -95,6 +95,11 @@ public class ForwardingStorage implements Storage {
     }
 
     @Override
+    public long heapBytes() {
+        return real.heapBytes();
+    }
+
+    @Override
     public void requireEnoughMemory() {
         real.requireEnoughMemory();
     }

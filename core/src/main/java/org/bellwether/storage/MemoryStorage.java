@@ -227,6 +227,12 @@ public final class MemoryStorage implements Storage {
         return share.congestedBytes() - bytes();
     }
 
+    @Override
+    public long heapBytes() {
+        forgetClosedViews();
+        return bytesHeld() + restoredBytes;
+    }
+
     /// Waiting helps only against the memory of views and restores. Tables that are too large by themselves need deletes,
     /// so they are congested only while they refuse a commit.
     @Override

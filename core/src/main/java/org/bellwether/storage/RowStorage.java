@@ -75,6 +75,11 @@ public interface RowStorage extends RowReader {
         return Long.MAX_VALUE;
     }
 
+    /// Estimates the heap that the rows take, with those of open views; 0 if they are on disk.
+    default long heapBytes() {
+        return 0;
+    }
+
     /// Called while the storage is congested at the start of a node.
     ///
     /// @throws StorageException if waiting is in vain, because the process has too little memory

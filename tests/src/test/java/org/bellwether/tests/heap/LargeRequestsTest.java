@@ -152,6 +152,23 @@ class LargeRequestsTest {
 
     @Test
     @Tag("long")
+    void aScriptGetsOnlyTheMemoryThatTablesInMemoryLeave() {
+        start(StorageKind.MEMORY);
+        var fill = "for i = 1, 100 do redis.call('set', ARGV[1] .. i, ('x'):rep(1e5)) end";
+        for (int part = 0; part < 14; part++)
+            expect(nodes, List.of(List.of("EVAL", fill, "0", part + ":")), "$-1");
+
+        expect(nodes, List.of(List.of("EVAL",
+                "local t = {} for i = 1, 550 do t[i] = ('y'):rep(1e5) .. i end"
+                        + " for i = 1, 380 do redis.call('set', 'more:' .. i, t[i]) end",
+                "0")),
+                "bytes of memory");
+
+        assertEquals(":1400", DiscardingClient.ask(nodes.getFirst().resp(), "DBSIZE"));
+    }
+
+    @Test
+    @Tag("long")
     void nodesSurviveSeveralClientsThatSendAndReceiveTheLargestWritesAtOnce() {
         start(StorageKind.ROCKSDB, StorageKind.ROCKSDB);
         var value = "v".repeat(RequestGenerator.LIMITS.valueBytesMax());

@@ -31,7 +31,8 @@ final class ProgramMemory {
         this.draft = draft;
         this.heapBytes = heapBytes;
         // The rest is for the node itself, for some clients, and for the gaps between large arrays.
-        this.bytesMax = heapBytes / 3 * 2 - Math.max(0, clientBytes - codeBytes - heapBytes / 16);
+        long share = Math.max(heapBytes / 3 * 2 - draft.storedHeapBytes(), heapBytes / 6);
+        this.bytesMax = share - Math.max(0, clientBytes - codeBytes - heapBytes / 16);
         this.requestBytes = (long) REQUEST_COPIES * codeBytes;
     }
 
