@@ -48,8 +48,8 @@ final class RequestDecoder extends HttpRequestDecoder {
     private boolean isReceiving;
     /// The request whose headers are being decoded.
     private @Nullable HttpMessage incomplete;
-    /// Whether a later part of a head was refused. Nothing after it is decoded.
-    private boolean isRefused;
+    /// Nothing is decoded after a folded header.
+    private boolean isFolded;
     private long requestStartNanos;
     private long lastBytesNanos;
 
@@ -80,19 +80,15 @@ final class RequestDecoder extends HttpRequestDecoder {
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out)
             throws Exception {
-        if (incomplete != null && hasFoldedLine(in)) {
-            incomplete.setDecoderResult(DecoderResult.failure(foldedLine()));
-            out.add(incomplete);
-            incomplete = null;
-            isRefused = true;
-        }
-        if (isRefused) {
-            in.skipBytes(in.readableBytes());
-            return;
-        }
+        if (incomplete != null || isFolded) dropIfFolded(in);
         if (!isReceiving) skipEmptyLines(in);
         int before = in.readableBytes();
         super.decode(ctx, in, out);
+        if (isFolded && incomplete != null) {
+            incomplete.setDecoderResult(DecoderResult.failure(BadRequest
+                    .of("a header line begins with a space or a tab; send each header on one line")));
+            out.add(incomplete);
+        }
         if (!out.isEmpty()) incomplete = null;
         if (!out.isEmpty() && out.getLast() instanceof LastHttpContent) {
             isReceiving = false;
@@ -117,10 +113,15 @@ final class RequestDecoder extends HttpRequestDecoder {
         if (!version.startsWith("HTTP/"))
             throw BadRequest.of("its first line ends with a version like HTTP/1.1, not with '"
                     + Bytes.utf8(version) + "'");
-        if (hasFoldedLine(internalBuffer())) throw foldedLine();
         var request = super.createMessage(methodTargetVersion);
         incomplete = request;
+        dropIfFolded(internalBuffer());
         return request;
+    }
+
+    private void dropIfFolded(ByteBuf in) {
+        isFolded = isFolded || hasFoldedLine(in);
+        if (isFolded) in.skipBytes(in.readableBytes());
     }
 
     /// Whether a header line that has arrived begins with whitespace. The decoder would append it to
@@ -138,11 +139,6 @@ final class RequestDecoder extends HttpRequestDecoder {
             at = lineFeed < 0 ? end : lineFeed + 1;
         }
         return false;
-    }
-
-    private static BadRequest foldedLine() {
-        return BadRequest
-                .of("a header line begins with a space or a tab; send each header on one line");
     }
 
     /// Some clients send an empty line after a body (RFC 9112 §2.2). It does not begin a request.
