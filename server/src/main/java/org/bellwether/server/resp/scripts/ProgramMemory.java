@@ -26,13 +26,14 @@ final class ProgramMemory {
     private long scriptBytes;
     private long outputBytes;
 
+    /// @param heapBytes   what the stored data leaves of the heap
     /// @param clientBytes the memory of all clients' requests and replies, which may include this one
     ProgramMemory(Draft draft, int codeBytes, long heapBytes, long clientBytes) {
         this.draft = draft;
         this.heapBytes = heapBytes;
         // The rest is for the node itself, for some clients, and for the gaps between large arrays.
-        long share = Math.max(heapBytes / 3 * 2 - draft.storedHeapBytes(), heapBytes / 6);
-        this.bytesMax = share - Math.max(0, clientBytes - codeBytes - heapBytes / 16);
+        this.bytesMax = Math.max(0,
+                heapBytes / 3 * 2 - Math.max(0, clientBytes - codeBytes - heapBytes / 16));
         this.requestBytes = (long) REQUEST_COPIES * codeBytes;
     }
 

@@ -74,7 +74,7 @@ final class ProgramRun implements ScriptContext {
         this.host = host;
         this.options = program.options();
         this.draft = draft;
-        this.memory = new ProgramMemory(draft, codeBytes, HEAP_BYTES,
+        this.memory = new ProgramMemory(draft, codeBytes, HEAP_BYTES - draft.storedHeapBytes(),
                 draft.withLoop(host::clientBytes));
         this.access = draft.withLoop(() -> host.security().accessOf(program.user()).ofRedis());
         this.user = Objects.requireNonNullElse(program.user(), "");
