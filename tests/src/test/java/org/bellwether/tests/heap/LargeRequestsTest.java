@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -289,12 +288,10 @@ class LargeRequestsTest {
     /// @param commandsMax of each family in each way
     private void sendFamilies(StoredData data, int commandsMax, RequestGenerator generator) {
         for (var commands : families().values()) {
-            var restored = new HashSet<String>();
             for (var planned : plan(commands, commandsMax)) {
                 var requests = generator.conversation(planned.command, planned.way);
                 data.restore(nodes.getFirst().resp(),
-                        key -> requests.stream().anyMatch(words -> words.contains(key))
-                                && restored.add(key));
+                        key -> requests.stream().anyMatch(words -> words.contains(key)));
                 var node = nodes.get(random.nextInt(nodes.size()));
                 if (planned.command.name().equals("client|pause"))
                     sendAndUnpause(node, requests);
@@ -302,6 +299,7 @@ class LargeRequestsTest {
                     send(node, requests);
                 if (planned.writes()) deleteTargets();
             }
+            data.endUse();
         }
     }
 

@@ -3,7 +3,9 @@ package org.bellwether.tests.heap;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
@@ -25,6 +27,8 @@ final class StoredData {
     private static final int PARTS = 20;
 
     private final List<Key> keys = new ArrayList<>();
+    /// The other keys stay until the node has no room for one of these.
+    private final Set<String> inUse = new HashSet<>();
 
     /// @param sizeCommand returns `size` while the key is whole
     private record Key(String name, String sizeCommand, int size, List<Fill> fills) {}
@@ -85,10 +89,15 @@ final class StoredData {
                 List.of(new Fill(1, _ -> List.of("SET", key, value)))));
     }
 
-    /// Writes those of the named keys that are missing, or have lost half of their size.
+    void endUse() {
+        inUse.clear();
+    }
+
+    /// Takes the named keys into use. Writes those that were not in use, if they are missing or have lost
+    /// half of their size.
     void restore(Address node, Predicate<String> isNamed) {
         for (var key : keys) {
-            if (!isNamed.test(key.name) || isLarge(node, key)) continue;
+            if (!isNamed.test(key.name) || !inUse.add(key.name) || isLarge(node, key)) continue;
             perform(node, List.of(List.of("DEL", key.name)));
             for (var fill : key.fills) {
                 IntStream.range(0, fill.count).mapToObj(fill.request)
@@ -99,20 +108,30 @@ final class StoredData {
         }
     }
 
-    private static boolean isLarge(Address node, Key key) {
+    private boolean isLarge(Address node, Key key) {
         var size = perform(node, List.of(List.of(key.sizeCommand, key.name))).getFirst();
         return size.startsWith(":") && Long.parseLong(size.substring(1)) > key.size / 2;
     }
 
     /// Repeats the requests while the node is busy, or has not freed the space of deleted keys.
-    private static List<String> perform(Address node, List<List<String>> requests) {
+    private List<String> perform(Address node, List<List<String>> requests) {
         var replies = new ArrayList<String>();
         Await.until(() -> "replies other than " + replies, () -> {
             replies.clear();
             replies.addAll(DiscardingClient.exchange(node, requests));
+            if (replies.stream().anyMatch(line -> line.startsWith("-OOM ")))
+                deleteOneUnusedKey(node);
             return !replies.isEmpty() && replies.stream()
                     .noneMatch(line -> line.matches("-(TRYAGAIN|OOM|CLUSTERDOWN|UNKNOWN) .*"));
         });
         return replies;
+    }
+
+    private void deleteOneUnusedKey(Address node) {
+        for (var key : keys) {
+            if (!inUse.contains(key.name)
+                    && DiscardingClient.ask(node, "DEL", key.name).equals(":1"))
+                return;
+        }
     }
 }
