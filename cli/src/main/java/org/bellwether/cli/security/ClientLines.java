@@ -148,7 +148,7 @@ record ClientLines(List<String> http, List<Address> resp, List<String> etcd) {
     private String fill(String template, String scheme, Map<String, String> login) {
         var words = new HashMap<>(login);
         words.put("http nodes", http.stream().map(Shell::quote).collect(joining(" ")));
-        words.put("first http node", http.getFirst());
+        words.put("first http node", http.stream().findFirst().orElse("HOST:PORT"));
         words.put("etcd nodes",
                 Shell.quote(etcd.stream().map(node -> scheme + node).collect(joining(","))));
         words.put("shell nodes", nodes(" ", node -> Shell.quote(node.host() + ":" + node.port())));

@@ -101,9 +101,9 @@ class ConnectTest {
     @Tag("long")
     @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void linesSurviveTheLossOfANode(boolean secure) throws Exception {
-        assumeTrue(Stream.of("curl", "redis-cli", "etcdctl", "npm").allMatch(Terminal::has)
+        assumeTrue(Stream.of("curl", "redis-cli", "npm").allMatch(Terminal::has)
                 && start(PYTHON, "-c", "import redis").waitFor() == 0,
-                "not run: it needs curl, redis-cli, etcdctl, npm and python3-redis");
+                "not run: it needs curl, redis-cli, npm and python3-redis");
         assertEquals(0, start("npm", "install", "--prefix", ".", "ioredis@5.8.2").waitFor());
         try (var cluster = secure
                 ? TestCluster.secureWithEtcd(dir, 3)
@@ -132,7 +132,9 @@ class ConnectTest {
             expectAnswers(programs);
             cluster.kill(1);
             expectAnswers(programs);
-            if (secure) assertEquals(3, shell(section("etcdctl")).lines().count());
+            if (!secure) return;
+            assumeTrue(Terminal.has("etcdctl"), "the last line is not run: it needs etcdctl");
+            assertEquals(3, shell(section("etcdctl")).lines().count());
         }
     }
 
