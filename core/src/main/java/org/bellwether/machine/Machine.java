@@ -244,9 +244,8 @@ public final class Machine implements ChangeFeed {
     /// @param host reads these layers
     public Supplier<OpenEntry> open(Layers layers, Stamp stamp, WriteLimits write, WriteHost host) {
         var start = startOn(layers, host.rows());
-        long heldBytes = heldBytesLeft();
-        long storedBytes = storage.heapBytes();
-        return () -> new OpenEntry(start, stamp, write, host, heldBytes, storedBytes);
+        var heap = new OpenEntry.Heap(heldBytesLeft(), storage.heapBytes(), storage.roomBytes());
+        return () -> new OpenEntry(start, stamp, write, host, heap);
     }
 
     /// Returns the layer of a [marker][Payload#isMarker].

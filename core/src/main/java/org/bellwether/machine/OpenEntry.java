@@ -69,10 +69,26 @@ public final class OpenEntry {
     public record Executed(Stamp stamp, List<byte[]> mutations, long bytes,
             @Nullable FinishedEntry layer) {}
 
+    /// The leader's heap at the start of an entry.
+    ///
     /// @param heldBytesMax the memory that one command may hold
+    /// @param storedBytes  see [org.bellwether.storage.RowStorage#heapBytes]
+    /// @param roomBytes    see [org.bellwether.storage.RowStorage#roomBytes]
+    record Heap(long heldBytesMax, long storedBytes, long roomBytes) {
+        /// While it is added, an element exists as an argument, in a block and in the mutations, and
+        /// twice so in a sorted set.
+        private static final int ELEMENT_COPIES = 5;
+        /// This much fits beside full tables.
+        private static final int ELEMENT_BYTES_MIN = 4 << 20;
+
+        long elementBytesMax() {
+            return Math.max(roomBytes / ELEMENT_COPIES, ELEMENT_BYTES_MIN);
+        }
+    }
+
     OpenEntry(RunningEntry.Start start, Stamp stamp, WriteLimits limits, WriteHost host,
-            long heldBytesMax, long storedHeapBytes) {
-        this.storedHeapBytes = storedHeapBytes;
+            Heap heap) {
+        this.storedHeapBytes = heap.storedBytes();
         this.start = start;
         this.before = start.rows().metadata();
         this.now = CommandEntry.clocksAt(start.rows(), stamp, before.version());
@@ -80,10 +96,11 @@ public final class OpenEntry {
         this.host = host;
         this.work = new Work(Long.MAX_VALUE, Long.MAX_VALUE, host.budget());
         this.journal = new Journal(limits.pieceBytes());
+        journal.limitElements(heap.elementBytesMax());
         this.keyspace = newKeyspace(new MeteredRows(start.rows(), work));
         var calls = CallRunner.forLeader(start.calls(), start.limits(), limits, journal,
                 host.budget());
-        this.commandBytesMax = Math.max(heldBytesMax, limits.rowBytesMax());
+        this.commandBytesMax = Math.max(heap.heldBytesMax(), limits.rowBytesMax());
         this.execution = new EntryExecution(keyspace, calls, journal, limits.bytesMax());
     }
 

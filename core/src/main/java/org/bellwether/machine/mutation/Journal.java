@@ -17,6 +17,7 @@ public final class Journal {
     private @Nullable Location selected;
     private long writeStart;
     private long writeBytesMax = Long.MAX_VALUE;
+    private long elementBytesMax = Long.MAX_VALUE;
     private int events;
     private int eventsMax = Integer.MAX_VALUE;
 
@@ -39,6 +40,11 @@ public final class Journal {
         eventsMax = newEventsMax;
     }
 
+    /// Sets the limit for each element that is added to a collection.
+    public void limitElements(long bytesMax) {
+        elementBytesMax = bytesMax;
+    }
+
     /// Drops the mutations that were added since the journal had this length.
     public void truncate(long length) {
         if (length == length()) return;
@@ -53,6 +59,7 @@ public final class Journal {
 
     /// @throws WorkLimitException if the write has too many; the caller must [#truncate] them
     public void add(Mutation mutation) {
+        requireShortElement(mutation);
         if (mutation instanceof Mutation.OfKey keyed && !keyed.key().equals(selected)) {
             selected = keyed.key();
             write(keyed.key(), out.u8(MutationCodes.SELECT));
@@ -66,6 +73,18 @@ public final class Journal {
                 || mutation instanceof Mutation.Direct && !(mutation instanceof Mutation.Advance);
         if (isEvent && ++events > eventsMax)
             throw new WorkLimitException("write", events, eventsMax, "changes and messages");
+    }
+
+    private void requireShortElement(Mutation mutation) {
+        long bytes = switch (mutation) {
+            case Mutation.PutElement put ->
+                (long) put.element().key().length + put.element().value().length;
+            case Mutation.InsertAt insert -> insert.value().length();
+            case Mutation.SetAt set -> set.value().length();
+            default -> 0;
+        };
+        if (bytes > elementBytesMax)
+            throw new WorkLimitException("element", bytes, elementBytesMax, "bytes");
     }
 
     private void requireRoom() {

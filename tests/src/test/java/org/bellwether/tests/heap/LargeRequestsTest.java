@@ -151,7 +151,7 @@ class LargeRequestsTest {
 
     @Test
     @Tag("long")
-    void aScriptGetsOnlyTheMemoryThatTablesInMemoryLeave() {
+    void aWriteGetsOnlyTheMemoryThatTablesInMemoryLeave() {
         start(StorageKind.MEMORY);
         var fill = "for i = 1, 100 do redis.call('set', ARGV[1] .. i, ('x'):rep(1e5)) end";
         for (int part = 0; part < 14; part++)
@@ -162,6 +162,9 @@ class LargeRequestsTest {
                         + " for i = 1, 380 do redis.call('set', 'more:' .. i, t[i]) end",
                 "0")),
                 "bytes of memory");
+        var member = "m".repeat(RequestGenerator.LIMITS.valueBytesMax());
+        expect(nodes, List.of(List.of("ZADD", "sorted", "1", member)), "element of 167");
+        expect(nodes, List.of(List.of("RPUSH", "list", member)), "element of 167");
 
         assertEquals(":1400", DiscardingClient.ask(nodes.getFirst().resp(), "DBSIZE"));
     }
