@@ -25,9 +25,11 @@ final class StoredData {
     private static final int SHORT_PER_REQUEST = 2_000;
     /// A key is filled with about this many pipelines.
     private static final int PARTS = 20;
+    private static final String BUSY = "TRYAGAIN|CLUSTERDOWN|UNKNOWN";
+    /// A node needs time to free the space of deleted keys.
+    private static final String BUSY_OR_FULL = BUSY + "|OOM";
 
     private final List<Key> keys = new ArrayList<>();
-    /// The other keys stay until the node has no room for one of these.
     private final Set<String> inUse = new HashSet<>();
 
     /// @param sizeCommand returns `size` while the key is whole
@@ -94,44 +96,47 @@ final class StoredData {
     }
 
     /// Takes the named keys into use. Writes those that were not in use, if they are missing or have lost
-    /// half of their size.
+    /// half of their size. If earlier requests have filled the node, it is emptied first.
     void restore(Address node, Predicate<String> isNamed) {
+        if (tryRestore(node, isNamed, BUSY)) return;
+        perform(node, List.of(List.of("FLUSHALL")), BUSY_OR_FULL);
+        endUse();
+        assertTrue(tryRestore(node, isNamed, BUSY_OR_FULL));
+    }
+
+    /// @return false if the node is full
+    private boolean tryRestore(Address node, Predicate<String> isNamed, String passingErrors) {
         for (var key : keys) {
             if (!isNamed.test(key.name) || !inUse.add(key.name) || isLarge(node, key)) continue;
-            perform(node, List.of(List.of("DEL", key.name)));
+            perform(node, List.of(List.of("DEL", key.name)), BUSY_OR_FULL);
             for (var fill : key.fills) {
-                IntStream.range(0, fill.count).mapToObj(fill.request)
+                boolean isFull = IntStream.range(0, fill.count).mapToObj(fill.request)
                         .gather(Gatherers.windowFixed(Math.max(1, fill.count / PARTS)))
-                        .forEach(part -> perform(node, part));
+                        .flatMap(part -> perform(node, part, passingErrors).stream())
+                        .anyMatch(line -> line.startsWith("-OOM "));
+                if (isFull) return false;
             }
             assertTrue(isLarge(node, key), key.name + " is stored");
         }
+        return true;
     }
 
-    private boolean isLarge(Address node, Key key) {
-        var size = perform(node, List.of(List.of(key.sizeCommand, key.name))).getFirst();
+    private static boolean isLarge(Address node, Key key) {
+        var size = perform(node, List.of(List.of(key.sizeCommand, key.name)), BUSY_OR_FULL)
+                .getFirst();
         return size.startsWith(":") && Long.parseLong(size.substring(1)) > key.size / 2;
     }
 
-    /// Repeats the requests while the node is busy, or has not freed the space of deleted keys.
-    private List<String> perform(Address node, List<List<String>> requests) {
+    /// Repeats the requests while they get one of these errors.
+    private static List<String> perform(Address node, List<List<String>> requests,
+            String passingErrors) {
         var replies = new ArrayList<String>();
         Await.until(() -> "replies other than " + replies, () -> {
             replies.clear();
             replies.addAll(DiscardingClient.exchange(node, requests));
-            if (replies.stream().anyMatch(line -> line.startsWith("-OOM ")))
-                deleteOneUnusedKey(node);
             return !replies.isEmpty() && replies.stream()
-                    .noneMatch(line -> line.matches("-(TRYAGAIN|OOM|CLUSTERDOWN|UNKNOWN) .*"));
+                    .noneMatch(line -> line.matches("-(" + passingErrors + ") .*"));
         });
         return replies;
-    }
-
-    private void deleteOneUnusedKey(Address node) {
-        for (var key : keys) {
-            if (!inUse.contains(key.name)
-                    && DiscardingClient.ask(node, "DEL", key.name).equals(":1"))
-                return;
-        }
     }
 }
