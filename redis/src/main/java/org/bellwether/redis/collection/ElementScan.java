@@ -59,15 +59,13 @@ public final class ElementScan {
         return scan;
     }
 
-    /// Accepts what C's `strtoul` does: also a sign, and no text at all. Version 4 of the rules refuses
-    /// white space before the number.
+    /// Accepts what C's `strtoul` does: also a sign, and no text at all.
     private static long parseCursor(Invocation call) {
         call.work().add(call.raw(2).length / MATCH_STEP_BYTES);
         var text = call.text(2);
         int end = text.indexOf(0);
         if (end >= 0) text = text.substring(0, end);
         if (text.isEmpty()) return 0;
-        if (call.hasNewRules()) text = text.replaceFirst("^\\s+", "");
         boolean isNegative = text.startsWith("-") && !text.startsWith("-+");
         try {
             long number = Long.parseUnsignedLong(isNegative ? text.substring(1) : text);

@@ -171,14 +171,6 @@ class NewestRulesTest {
     }
 
     @Test
-    void aCursorMayFollowWhiteSpace() throws IOException {
-        client.say("HSET scanned f v");
-        assertEquals(List.of("0", List.of("f", "v")), client.call("HSCAN", "scanned", " \t0"));
-        assertEquals("-ERR invalid cursor", client.call("HSCAN", "scanned", " "));
-        assertEquals("-ERR invalid cursor", client.call("HSCAN", "scanned", "0 "));
-    }
-
-    @Test
     void bitopCountsEachRepeatOfAKey() throws IOException {
         client.say("MSET bits:3 3 bits:5 5 bits:p pp");
         assertEquals("1", combined("AND bits:3 bits:5 bits:3"));
