@@ -96,10 +96,10 @@ final class StoredData {
     }
 
     /// Takes the named keys into use. Writes those that were not in use, if they are missing or have lost
-    /// half of their size. If earlier requests have filled the node, it is emptied first.
+    /// half of their size. If earlier requests have filled the node, all these keys go first.
     void restore(Address node, Predicate<String> isNamed) {
         if (tryRestore(node, isNamed, BUSY)) return;
-        perform(node, List.of(List.of("FLUSHALL")), BUSY_OR_FULL);
+        perform(node, keys.stream().map(key -> List.of("DEL", key.name)).toList(), BUSY_OR_FULL);
         endUse();
         assertTrue(tryRestore(node, isNamed, BUSY_OR_FULL));
     }
