@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.bellwether.api.Backup;
+import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterEvent.Kind;
@@ -267,7 +268,9 @@ class NodeDiskTest {
             } while (outcome instanceof Outcome.Applied);
             assertTrue(changes > 10, "no space was reserved for them");
             assertTrue(refusedForSpace(outcome), outcome::toString);
-            LocalCluster.await("the end of the reserved space", () -> !deleted(node));
+            // The key is absent, so only with ALL does each delete use some of the rest.
+            LocalCluster.await("the end of the reserved space", () -> refusedForSpace(
+                    node.store.write(new Command.Delete(KEY), Ack.ALL, TIMEOUT).join()));
             assertTrue(node.view().leads());
             assertFalse(node.halted.isDone());
 
