@@ -18,6 +18,8 @@ final class ExpiryWait {
 
     /// When a read found the log behind. All reads share one wait until the log has reached that time.
     private long behindSince;
+    /// When the key of that read expired.
+    private long awaitedEnd;
     private long lastAttempt;
     private long waitedMillis;
 
@@ -26,8 +28,10 @@ final class ExpiryWait {
     /// @param earlier the number of earlier attempts of this read
     boolean continues(long end, long now, long applied, int earlier) {
         if (now < end || earlier >= ATTEMPTS_MAX) return false;
-        if (applied >= behindSince) {
+        // An idle log stays at the entry that the earlier reads have waited for.
+        if (applied >= behindSince || applied >= awaitedEnd && end > behindSince) {
             behindSince = now;
+            awaitedEnd = end;
             waitedMillis = 0;
         } else {
             waitedMillis += Math.clamp(now - lastAttempt, 0, GAP_MILLIS_MAX);

@@ -36,6 +36,14 @@ class ExpiryWaitTest {
     }
 
     @Test
+    void aKeyThatExpiresLaterGetsOneNewWaitAfterTheAwaitedEntry() {
+        assertEquals(250, millisWaited(1_000, 5_000, 900));
+        assertEquals(0, millisWaited(6_000, 7_000, 900));
+        assertEquals(250, millisWaited(6_000, 9_000, 1_001));
+        assertEquals(0, millisWaited(10_000, 11_000, 1_001));
+    }
+
+    @Test
     void aReadThatKeepsFindingNewerExpiredValuesEnds() {
         int attempts = 0;
         for (long now = 5_000; wait.continues(now - 500, now, now - 600, attempts); now += 100)
