@@ -244,7 +244,7 @@ public final class Machine implements ChangeFeed {
     /// @param host reads these layers
     public Supplier<OpenEntry> open(Layers layers, Stamp stamp, WriteLimits write, WriteHost host) {
         var start = startOn(layers, host.rows());
-        var heap = new OpenEntry.Heap(heldBytesLeft(), storage.heapBytes(), storage.roomBytes());
+        var heap = new OpenEntry.Heap(heldBytesLeft(), storage.heapBytes(), storage.spareBytes());
         return () -> new OpenEntry(start, stamp, write, host, heap);
     }
 
@@ -386,7 +386,7 @@ public final class Machine implements ChangeFeed {
     /// Tables in memory share the heap with commands and with the replies that clients have not read, so a command gets less
     /// as the tables grow.
     private long heldBytesLeft() {
-        return Math.clamp(storage.roomBytes() / 3 * 2, heldBytesMax / 4, heldBytesMax);
+        return Math.clamp(storage.spareBytes() / 3 * 2, heldBytesMax / 4, heldBytesMax);
     }
 
     /// Returns the size of the values in a response if it was refused only because one of them is a long string; otherwise 0. A

@@ -46,8 +46,7 @@ public final class OpenEntry {
     private final WriteHost host;
     private final Journal journal;
     private final long commandBytesMax;
-    /// See [org.bellwether.api.Draft#storedHeapBytes].
-    final long storedHeapBytes;
+    private final Heap heap;
     private final ChangedKeyspace keyspace;
     private final EntryExecution execution;
     private final Work work;
@@ -73,22 +72,28 @@ public final class OpenEntry {
     ///
     /// @param heldBytesMax the memory that one command may hold
     /// @param storedBytes  see [org.bellwether.storage.RowStorage#heapBytes]
-    /// @param roomBytes    see [org.bellwether.storage.RowStorage#roomBytes]
-    record Heap(long heldBytesMax, long storedBytes, long roomBytes) {
+    /// @param spareBytes   see [org.bellwether.storage.RowStorage#spareBytes]
+    record Heap(long heldBytesMax, long storedBytes, long spareBytes) {
         /// While it is added, an element exists as an argument, in a block and in the mutations, and
         /// twice so in a sorted set.
         private static final int ELEMENT_COPIES = 5;
+        private static final int ADDED_COPIES = 3;
         /// This much fits beside full tables.
         private static final int ELEMENT_BYTES_MIN = 4 << 20;
 
         long elementBytesMax() {
-            return Math.max(roomBytes / ELEMENT_COPIES, ELEMENT_BYTES_MIN);
+            return Math.max(spareBytes / ELEMENT_COPIES, ELEMENT_BYTES_MIN);
+        }
+
+        /// Returns the limit for all elements of a write. A member of a sorted set counts twice.
+        long addedBytesMax() {
+            return Math.max(spareBytes / ADDED_COPIES, 2L * ELEMENT_BYTES_MIN);
         }
     }
 
     OpenEntry(RunningEntry.Start start, Stamp stamp, WriteLimits limits, WriteHost host,
             Heap heap) {
-        this.storedHeapBytes = heap.storedBytes();
+        this.heap = heap;
         this.start = start;
         this.before = start.rows().metadata();
         this.now = CommandEntry.clocksAt(start.rows(), stamp, before.version());
@@ -96,7 +101,6 @@ public final class OpenEntry {
         this.host = host;
         this.work = new Work(Long.MAX_VALUE, Long.MAX_VALUE, host.budget());
         this.journal = new Journal(limits.pieceBytes());
-        journal.limitElements(heap.elementBytesMax());
         this.keyspace = newKeyspace(new MeteredRows(start.rows(), work));
         var calls = CallRunner.forLeader(start.calls(), start.limits(), limits, journal,
                 host.budget());
@@ -115,6 +119,7 @@ public final class OpenEntry {
     public Outcome perform(Command command, ProgramRunner runner) {
         begin();
         journal.beginWrite(limits.bytesMax(), limits.rowsMax());
+        journal.limitElements(heap.elementBytesMax(), heap.addedBytesMax());
         var write = new WholeWrite(this, execution, keyspace, limits, host, work);
         try {
             var outcome = write.perform(command, runner);
@@ -192,6 +197,11 @@ public final class OpenEntry {
         hasOnlyRemoved = true;
         host.budget().renew();
         execution.setHeldBytesMax(commandBytesMax);
+    }
+
+    /// See [org.bellwether.api.Draft#storedHeapBytes].
+    long storedHeapBytes() {
+        return heap.storedBytes();
     }
 
     /// Lowers the memory that one command may hold, until the write ends.

@@ -312,7 +312,7 @@ final class WholeWrite implements Draft {
 
     @Override
     public long storedHeapBytes() {
-        return entry.storedHeapBytes;
+        return entry.storedHeapBytes();
     }
 
     @Override

@@ -95,6 +95,11 @@ public class ForwardingStorage implements Storage {
     }
 
     @Override
+    public long spareBytes() {
+        return real.spareBytes();
+    }
+
+    @Override
     public long heapBytes() {
         return real.heapBytes();
     }

@@ -228,6 +228,11 @@ public final class MemoryStorage implements Storage {
     }
 
     @Override
+    public long spareBytes() {
+        return share.congestedBytes() - heapBytes();
+    }
+
+    @Override
     public long heapBytes() {
         forgetClosedViews();
         return bytesHeld() + restoredBytes;

@@ -75,6 +75,11 @@ public interface RowStorage extends RowReader {
         return Long.MAX_VALUE;
     }
 
+    /// Returns [#roomBytes] less what open views and restores hold. Commands get their memory from it.
+    default long spareBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /// Estimates the heap that the rows take, with those of open views; 0 if they are on disk.
     default long heapBytes() {
         return 0;

@@ -57,6 +57,20 @@ class HeapShareTest {
     }
 
     @Test
+    void theOldRowsOfAnOpenViewAreNotSpare() {
+        var storage = new MemoryStorage(null, HeapShare.of(HEAP), MemoryRecords.CHUNKS_MAX);
+        int keys = fill(storage, VALUE_BYTES);
+        var view = storage.view();
+        for (int i = 0; i < keys; i++)
+            delete(storage, i);
+        assertTrue(storage.spareBytes() <= storage.roomBytes() - (long) keys * VALUE_BYTES);
+
+        view.close();
+
+        assertEquals(storage.roomBytes(), storage.spareBytes());
+    }
+
+    @Test
     void aClosedViewFreesItsRowsBeforeTheNextCommit() {
         var storage = new MemoryStorage(null, HeapShare.of(HEAP), MemoryRecords.CHUNKS_MAX);
         put(storage, 0, VALUE_BYTES);

@@ -73,15 +73,15 @@ class HeldMemoryTest {
 
     @Test
     void aCommandGetsLessMemoryAsTablesInMemoryGrow() {
-        long[] roomBytes = {3_000_000};
+        long[] spareBytes = {3_000_000};
         var machine = new Machine(new ForwardingStorage(large.storage) {
             @Override
-            public long roomBytes() {
-                return roomBytes[0];
+            public long spareBytes() {
+                return spareBytes[0];
             }
         }, RedisCommands.ALL, RulesVersion.NEWEST, Limits.DEFAULT, 4 * HELD_BYTES_MAX);
         assertInstanceOf(Outcome.Applied.class, readLong(machine, "SORT_RO list ALPHA LIMIT 0 1"));
-        roomBytes[0] = 0;
+        spareBytes[0] = 0;
         assertOverLimit(readLong(machine, "SORT_RO list ALPHA LIMIT 0 1"));
     }
 

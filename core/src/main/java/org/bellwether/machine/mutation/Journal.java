@@ -18,6 +18,8 @@ public final class Journal {
     private long writeStart;
     private long writeBytesMax = Long.MAX_VALUE;
     private long elementBytesMax = Long.MAX_VALUE;
+    private long addedBytesMax = Long.MAX_VALUE;
+    private long addedBytes;
     private int events;
     private int eventsMax = Integer.MAX_VALUE;
 
@@ -36,13 +38,15 @@ public final class Journal {
     public void beginWrite(long bytesMax, int newEventsMax) {
         writeStart = length();
         writeBytesMax = bytesMax;
+        addedBytes = 0;
         events = 0;
         eventsMax = newEventsMax;
     }
 
-    /// Sets the limit for each element that is added to a collection.
-    public void limitElements(long bytesMax) {
-        elementBytesMax = bytesMax;
+    /// Sets the limits for the elements that a write adds to collections: for each, and for all together.
+    public void limitElements(long eachBytesMax, long allBytesMax) {
+        elementBytesMax = eachBytesMax;
+        addedBytesMax = allBytesMax;
     }
 
     /// Drops the mutations that were added since the journal had this length.
@@ -59,7 +63,7 @@ public final class Journal {
 
     /// @throws WorkLimitException if the write has too many; the caller must [#truncate] them
     public void add(Mutation mutation) {
-        requireShortElement(mutation);
+        countElements(mutation);
         if (mutation instanceof Mutation.OfKey keyed && !keyed.key().equals(selected)) {
             selected = keyed.key();
             write(keyed.key(), out.u8(MutationCodes.SELECT));
@@ -75,16 +79,29 @@ public final class Journal {
             throw new WorkLimitException("write", events, eventsMax, "changes and messages");
     }
 
-    private void requireShortElement(Mutation mutation) {
-        long bytes = switch (mutation) {
-            case Mutation.PutElement put ->
-                (long) put.element().key().length + put.element().value().length;
-            case Mutation.InsertAt insert -> insert.value().length();
-            case Mutation.SetAt set -> set.value().length();
-            default -> 0;
-        };
+    /// Refuses before the elements are copied.
+    private void countElements(Mutation mutation) {
+        switch (mutation) {
+            case Mutation.PutElement put -> count(put.element());
+            case Mutation.InsertAt insert -> count(insert.value().length());
+            case Mutation.SetAt set -> count(set.value().length());
+            case Mutation.Load load -> load.elements().forEach(this::count);
+            default -> {
+                return;
+            }
+        }
+        if (addedBytes > addedBytesMax)
+            throw new WorkLimitException("write", addedBytes, addedBytesMax, "bytes of elements");
+    }
+
+    private void count(Element element) {
+        count((long) element.key().length + element.value().length);
+    }
+
+    private void count(long bytes) {
         if (bytes > elementBytesMax)
             throw new WorkLimitException("element", bytes, elementBytesMax, "bytes");
+        addedBytes += bytes;
     }
 
     private void requireRoom() {

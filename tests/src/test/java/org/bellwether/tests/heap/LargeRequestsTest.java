@@ -171,6 +171,24 @@ class LargeRequestsTest {
 
     @Test
     @Tag("long")
+    void aCollectionThatIsStoredWholeGetsOnlyTheMemoryThatTablesInMemoryLeave() {
+        start(StorageKind.MEMORY);
+        var member = "m".repeat(RequestGenerator.LIMITS.valueBytesMax());
+        expect(nodes, List.of(List.of("ZADD", "one", "1", member)), ":1");
+        for (int i = 0; i < 5; i++)
+            expect(nodes, List.of(List.of("ZADD", "five", "1", i + "m".repeat(3 << 20))), ":1");
+        var fill = "for i = 1, 40 do redis.call('set', ARGV[1] .. i, ('x'):rep(1e5)) end";
+        for (int part = 0; part < 21; part++)
+            expect(nodes, List.of(List.of("EVAL", fill, "0", part + ":")), "$-1");
+
+        expect(nodes, List.of(List.of("ZUNIONSTORE", "copy", "1", "one")), "element of 167");
+        expect(nodes, List.of(List.of("ZUNIONSTORE", "copy", "1", "five")), "bytes of elements");
+
+        assertEquals(":842", DiscardingClient.ask(nodes.getFirst().resp(), "DBSIZE"));
+    }
+
+    @Test
+    @Tag("long")
     void nodesSurviveSeveralClientsThatSendAndReceiveTheLargestWritesAtOnce() {
         start(StorageKind.ROCKSDB, StorageKind.ROCKSDB);
         var value = "v".repeat(RequestGenerator.LIMITS.valueBytesMax());
