@@ -1,6 +1,7 @@
 package org.bellwether.storage;
 
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,8 @@ final class LargeValues {
     private int count;
     private long heapBytes;
     private long removedBytes;
+    /// The numbers of the values that are younger than the last copy.
+    private final BitSet uncopied = new BitSet();
 
     /// Heap per value in addition to its bytes: two objects, a reference and the entry in the list of free numbers.
     private static final int VALUE_BYTES = 48;
@@ -45,6 +48,7 @@ final class LargeValues {
         if (freeCount == 0 && count == values.length) values = Arrays.copyOf(values, 2 * count);
         int number = freeCount > 0 ? free[--freeCount] : count++;
         values[number] = value;
+        uncopied.set(number);
         heapBytes += heapBytesOf(value);
         return number;
     }
@@ -52,7 +56,7 @@ final class LargeValues {
     void remove(int number) {
         var value = get(number);
         heapBytes -= heapBytesOf(value);
-        removedBytes += heapBytesOf(value);
+        if (!uncopied.get(number)) removedBytes += heapBytesOf(value);
         values[number] = null;
         if (freeCount == free.length) free = Arrays.copyOf(free, 2 * freeCount);
         free[freeCount++] = number;
@@ -63,7 +67,7 @@ final class LargeValues {
         return heapBytes;
     }
 
-    /// Returns the size of the values that were removed since [#forgetRemoved]. Copies may still refer to them.
+    /// Returns the size of the copied values that were removed since [#forgetRemoved]. Copies may still refer to them.
     long removedBytes() {
         return removedBytes;
     }
@@ -73,6 +77,7 @@ final class LargeValues {
     }
 
     LargeValues copy() {
+        uncopied.clear();
         return new LargeValues(Arrays.copyOf(values, count), count);
     }
 }

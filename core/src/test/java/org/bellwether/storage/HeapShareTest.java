@@ -71,6 +71,19 @@ class HeapShareTest {
     }
 
     @Test
+    void valuesThatAreYoungerThanAViewAreFreedAtOnce() {
+        var storage = new MemoryStorage(null, HeapShare.of(HEAP), MemoryRecords.CHUNKS_MAX);
+        put(storage, 0, VALUE_BYTES);
+        try (var _ = storage.view()) {
+            for (int i = 0; i < 300; i++)
+                put(storage, 0, VALUE_BYTES);
+
+            long held = storage.roomBytes() - storage.spareBytes();
+            assertTrue(held >= VALUE_BYTES && held < 10 * VALUE_BYTES, held + " bytes");
+        }
+    }
+
+    @Test
     void aClosedViewFreesItsRowsBeforeTheNextCommit() {
         var storage = new MemoryStorage(null, HeapShare.of(HEAP), MemoryRecords.CHUNKS_MAX);
         put(storage, 0, VALUE_BYTES);
