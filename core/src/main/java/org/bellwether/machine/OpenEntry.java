@@ -77,7 +77,7 @@ public final class OpenEntry {
         /// While it is added, an element exists as an argument, in a block and in the mutations, and
         /// twice so in a sorted set.
         private static final int ELEMENT_COPIES = 5;
-        private static final int ADDED_COPIES = 3;
+        private static final int ADDED_COPIES = 4;
         /// This much fits beside full tables.
         private static final int ELEMENT_BYTES_MIN = 4 << 20;
 

@@ -114,6 +114,25 @@ class LargeResultsTest {
                                 "1", "GET", "u1", "4000000000")));
     }
 
+    @Test
+    void anOpenViewLowersTheLimitForTheElementsOfAWrite() throws Exception {
+        restart(80 << 20);
+        var element = "e".repeat(1_000_000);
+        var push = call("RPUSH", Stream.concat(Stream.of("list"), Stream.generate(() -> element)
+                .limit(10)).toArray(String[]::new));
+        var delete = new Command.Delete(Bytes.utf8("old"));
+        write(List.of(new Command.Put(delete.key(), Bytes.wrap(new byte[15 << 20])))).getFirst()
+                .orThrow();
+        try (var _ = CompletableFuture.supplyAsync(node.storage::view, node.loop).join()) {
+            write(List.of(delete)).getFirst().orThrow();
+
+            var refused = assertInstanceOf(Outcome.Refused.class, write(List.of(push)).getFirst());
+            assertTrue(refused.why().toString().contains("bytes of elements"), refused::toString);
+        }
+        LocalCluster.await("the push",
+                () -> write(List.of(push)).getFirst() instanceof Outcome.Applied);
+    }
+
     @ParameterizedTest
     @MethodSource("pipelines")
     void resultsThatDoNotFitAreRefused_andDeletesMakeRoom(List<Command> applied,

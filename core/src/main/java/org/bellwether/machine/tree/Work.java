@@ -57,8 +57,16 @@ public final class Work {
     /// @throws WorkLimitException if the command holds too much
     public void hold(int objects, long bytes) {
         heldBytes += (long) OBJECT_BYTES * objects + bytes;
-        if (heldBytes > heldBytesMax)
-            throw new WorkLimitException("command", heldBytes, heldBytesMax, "bytes of memory");
+        requireFree(0);
+    }
+
+    /// Checks that the command may use this much more memory for a moment.
+    ///
+    /// @throws WorkLimitException if it may not
+    public void requireFree(long bytes) {
+        long all = heldBytes + bytes;
+        if (all > heldBytesMax)
+            throw new WorkLimitException("command", all, heldBytesMax, "bytes of memory");
     }
 
     /// Counts an array as [held][#hold], and returns it.

@@ -146,6 +146,10 @@ class LargeRequestsTest {
                 "l".repeat(Limits.STRING_BYTES_MAX)));
         expect(nodes, List.of(List.of("EVAL", store + "return redis.call('get', 'longest')", "0",
                 argument.replace('x', 'z'))), "bytes of memory");
+        expect(nodes, List.of(List.of("EVAL",
+                "local t = {} for i = 1, 33 do t[i] = ('y'):rep(2^20 - 99) .. i end"
+                        + " return redis.call('zadd', 'sorted', 1, ARGV[1])",
+                "0", argument)), "bytes of memory");
         assertEquals(":0", DiscardingClient.ask(node.resp(), "LLEN", "list"));
     }
 
