@@ -13,6 +13,8 @@ enum DumpType {
     LIST_OF_LISTPACKS(18), STREAM_2(19),
     // Since Redis 7.2.
     SET_LISTPACK(20), STREAM_3(21),
+    // Only in the release candidates of Redis 7.4.
+    EARLY_HASH_WITH_DATES(22), EARLY_HASH_LISTPACK_WITH_DATES(23),
     // Since Redis 7.4.
     HASH_WITH_DATES(24), HASH_LISTPACK_WITH_DATES(25),
     // Since Redis 8.6 and 8.8.
@@ -27,6 +29,10 @@ enum DumpType {
 
     DumpType(int code) {
         this.code = code;
+    }
+
+    boolean isOfReleaseCandidate() {
+        return this == EARLY_HASH_WITH_DATES || this == EARLY_HASH_LISTPACK_WITH_DATES;
     }
 
     /// @param version of the file or payload

@@ -38,10 +38,10 @@ final class ModuleValues {
     }
 
     /// The ID begins with the name of the type.
-    static String describe(long module) {
+    static String nameOf(long module) {
         var name = new StringBuilder();
         for (int i = 1; i <= NAME_LENGTH; i++)
             name.append(NAME_CHARS.charAt((int) (module >>> (Long.SIZE - CHAR_BITS * i)) & 0x3f));
-        return "it has the type " + name + " of a module";
+        return name.toString();
     }
 }

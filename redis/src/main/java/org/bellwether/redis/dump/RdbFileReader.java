@@ -23,6 +23,7 @@ public final class RdbFileReader {
     static final int END = 255;
     private static final int SLOT_IMPORT = 243;
     private static final int SLOT_SIZES = 244;
+    private static final int EARLY_FUNCTION = 246;
     private static final int MODULE_DATA = 247;
     private static final int IDLE_TIME = 248;
     private static final int FREQUENCY = 249;
@@ -59,6 +60,14 @@ public final class RdbFileReader {
         void onFunctions(byte[] code);
 
         default void onAttribute(String name, String value) {}
+
+        /// Called for skipped data of a module that belongs to no key.
+        default void onModuleData(String module) {}
+
+        /// Called if a Valkey was receiving slots, so that it may have only some of their keys.
+        default void onSlotImport() {
+            throw new RdbFormatException("the server was moving slots of its cluster");
+        }
     }
 
     /// @param bytesMax the size of the file if it is known, otherwise [Long#MAX_VALUE]
@@ -140,22 +149,43 @@ public final class RdbFileReader {
             case DATE_SECONDS -> expiresMillis = 1_000L
                     * ByteBuffer.wrap(in.readBytes(Integer.BYTES)).order(ByteOrder.LITTLE_ENDIAN)
                             .getInt();
-            case ATTRIBUTE -> visitor.onAttribute(new String(in.readString(), ISO_8859_1),
-                    new String(in.readString(), ISO_8859_1));
+            case ATTRIBUTE -> visitor.onAttribute(readText(), readText());
             case FUNCTION -> visitor.onFunctions(in.readString());
+            case EARLY_FUNCTION -> visitor.onFunctions(readEarlyLibrary());
             case IDLE_TIME -> skipNumbers(1);
             case SIZES -> skipNumbers(2);
             case SLOT_SIZES -> skipNumbers(3);
             case FREQUENCY -> in.readByte();
-            case MODULE_DATA -> ModuleValues.skip(in);
+            case MODULE_DATA -> visitor.onModuleData(ModuleValues.nameOf(ModuleValues.skip(in)));
             default -> {
                 if (code == SLOT_IMPORT && version >= RdbReader.VALKEY_VERSION)
-                    throw new RdbFormatException("the server was moving slots of its cluster");
-                if (code >= FIRST_OPCODE)
+                    readSlotImport();
+                else if (code >= FIRST_OPCODE)
                     throw new RdbFormatException("a record has the unknown code " + code);
-                readKey(code);
+                else
+                    readKey(code);
             }
         }
+    }
+
+    /// The release candidates of Redis 7.0 store the name, the engine and a description outside the code.
+    private byte[] readEarlyLibrary() {
+        var name = readText();
+        var engine = readText();
+        if (in.readNumber() != 0) readText();
+        return ("#!" + engine + " name=" + name + "\n" + readText()).getBytes(ISO_8859_1);
+    }
+
+    /// The name of the job, and its ranges of slots.
+    private void readSlotImport() {
+        visitor.onSlotImport();
+        readText();
+        for (int left = in.readCount(); left > 0; left--)
+            skipNumbers(2);
+    }
+
+    private String readText() {
+        return new String(in.readString(), ISO_8859_1);
     }
 
     private void skipNumbers(int count) {
@@ -169,17 +199,24 @@ public final class RdbFileReader {
 
     private void readValue(RdbKey found, int type) {
         key = found;
-        var parts = visitor.onKey(found);
-        String whyUnfit = null;
-        if (type == ModuleValues.TYPE)
-            whyUnfit = ModuleValues.describe(ModuleValues.skip(in));
-        else
-            ValueReader.read(in, DumpType.of(type, version), parts);
-        if (skippedBytes > 0 && whyUnfit == null)
-            whyUnfit = String.valueOf(Limits.checkString(skippedBytes));
+        var whyUnfit = readParts(type, visitor.onKey(found));
         visitor.onKeyEnd(found, whyUnfit);
         key = null;
         skippedBytes = 0;
         expiresMillis = RdbKey.NEVER;
+    }
+
+    /// Returns why the parts are incomplete; null if they are whole.
+    private @Nullable String readParts(int type, Consumer<ValuePart> parts) {
+        if (type == ModuleValues.TYPE)
+            return "it has the type " + ModuleValues.nameOf(ModuleValues.skip(in)) + " of a module";
+        if (type == ArrayValues.TYPE && version < RdbReader.VALKEY_VERSION) {
+            ArrayValues.skip(in);
+            return "it is an array, which does not exist in Bellwether";
+        }
+        var value = new FileValueInput(in);
+        new ValueReader(value, parts).read(DumpType.of(type, version));
+        if (skippedBytes > 0) return String.valueOf(Limits.checkString(skippedBytes));
+        return value.isConsistent() ? null : "its value is corrupt";
     }
 }

@@ -5,6 +5,7 @@ import static org.bellwether.redis.rdb.RdbFormatException.require;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.ListIterator;
 import java.util.function.Consumer;
@@ -35,15 +36,22 @@ final class StreamValueReader {
     }
 
     void read() {
-        for (int left = in.fields.readCount(); left > 0; left--)
-            readPack(idIn(in.fields.readString()), in.readPacked(Packing.LISTPACK).listIterator());
-        require(in.fields.readNumber() == entries);
+        for (int left = in.fields.readCount(); left > 0; left--) {
+            var base = idIn(in.fields.readString());
+            in.readPacked(Packing.LISTPACK, items -> readPack(base, items.listIterator()));
+        }
+        require(in.fields.readNumber() == entries || in.correctsCounters());
         var lastId = readId();
         boolean hasCounters = isAtLeast(DumpType.STREAM_2);
         // Skips the ID of the first entry.
         if (hasCounters) readId();
-        parts.accept(new ValuePart.StreamEnd(lastId, hasCounters ? readId() : StreamId.MIN,
-                hasCounters ? in.fields.readNumber() : entries));
+        var maxDeletedId = hasCounters ? readId() : StreamId.MIN;
+        long added = hasCounters ? in.fields.readNumber() : entries;
+        if (in.correctsCounters()) {
+            lastId = Collections.max(List.of(lastId, previousId));
+            added = Math.max(added, entries);
+        }
+        parts.accept(new ValuePart.StreamEnd(lastId, maxDeletedId, added));
         for (int left = in.fields.readCount(); left > 0; left--)
             readGroup(lastId);
         if (isAtLeast(DumpType.STREAM_4)) readMessages();
@@ -119,7 +127,7 @@ final class StreamValueReader {
             readRawId();
             pending--;
         }
-        require(pending == 0);
+        in.check(pending == 0);
     }
 
     /// Returns the number of entries up to an ID. As in Redis, it is known only at the ends.

@@ -2,15 +2,16 @@ package org.bellwether.redis.dump;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.bellwether.machine.number.Integers;
 import org.bellwether.machine.tree.Work;
 import org.bellwether.redis.rdb.Packing;
 import org.bellwether.redis.rdb.RdbFormatException;
 import org.bellwether.redis.rdb.RdbReader;
 
-/// The fields of a value in Redis's format, for a [ValueReader]. This class reads them without limits
-/// of its own; [PayloadInput] counts the work of `RESTORE`.
-class ValueInput {
+/// The fields of a value in Redis's format, for a [ValueReader]. [FileValueInput] reads them
+/// without limits of its own; [PayloadInput] counts the work of `RESTORE`.
+abstract class ValueInput {
     final RdbReader fields;
     final Work work;
 
@@ -24,11 +25,28 @@ class ValueInput {
         return fields.readString();
     }
 
-    /// Reads a string, and returns the elements that are packed into it.
-    List<byte[]> readPacked(Packing packing) {
+    /// Checks a condition on which the place of the next field does not depend.
+    void check(boolean isValid) {
+        RdbFormatException.require(isValid);
+    }
+
+    /// Whether a stream's entries count for more than its stored counters, as when Redis loads a file.
+    boolean correctsCounters() {
+        return false;
+    }
+
+    /// Reads a string, and passes on the elements that are packed into it.
+    ///
+    /// @param reader reads no fields, and may throw an [RdbFormatException]
+    void readPacked(Packing packing, Consumer<List<byte[]>> reader) {
+        var packed = fields.readString();
         var elements = new ArrayList<byte[]>();
-        packing.read(fields.readString(), element -> elements.add(unpacked(element)));
-        return elements;
+        try {
+            packing.read(packed, element -> elements.add(unpacked(element)));
+            reader.accept(elements);
+        } catch (RdbFormatException inconsistent) {
+            check(false);
+        }
     }
 
     byte[] unpacked(byte[] element) {

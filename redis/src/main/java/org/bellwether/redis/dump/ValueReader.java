@@ -2,18 +2,17 @@ package org.bellwether.redis.dump;
 
 import static org.bellwether.redis.rdb.RdbFormatException.require;
 
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.bellwether.machine.tree.Work;
 import org.bellwether.redis.collection.Doubles;
 import org.bellwether.redis.hash.HashField;
 import org.bellwether.redis.rdb.Packing;
-import org.bellwether.redis.rdb.RdbReader;
 import org.bellwether.redis.zset.ScoredMember;
 
 /// Reads one value in any of Redis's encodings, and passes on its parts. It holds one packed string at
 /// most, so the value may have any size.
-public final class ValueReader {
+final class ValueReader {
     // How a part of a list is stored.
     private static final int PLAIN = 1;
     private static final int PACKED = 2;
@@ -32,18 +31,6 @@ public final class ValueReader {
         this.parts = parts;
     }
 
-    /// Reads a value that begins with its type, as the payload of `DUMP` does.
-    ///
-    /// @param version of the format, which tells Redis from Valkey
-    /// @throws RdbFormatException if the value is damaged, or of a type that does not exist here
-    public static void read(RdbReader fields, int version, Consumer<ValuePart> parts) {
-        read(fields, DumpType.of(fields.readByte(), version), parts);
-    }
-
-    static void read(RdbReader fields, DumpType type, Consumer<ValuePart> parts) {
-        new ValueReader(new ValueInput(fields, new Work(Long.MAX_VALUE)), parts).read(type);
-    }
-
     /// @throws RdbFormatException if the value is damaged
     void read(DumpType type) {
         switch (type) {
@@ -59,13 +46,18 @@ public final class ValueReader {
             case ZSET_WITH_TEXT_SCORES -> readMembers(true);
             case ZSET_ZIPLIST -> readPackedMembers(Packing.ZIPLIST);
             case ZSET_LISTPACK -> readPackedMembers(Packing.LISTPACK);
-            case HASH -> readFields(false);
-            case HASH_WITH_DATES -> readFields(true);
+            case HASH -> readFields(false, 0);
+            case EARLY_HASH_WITH_DATES -> readFields(true, 1);
+            case HASH_WITH_DATES -> readFields(true, in.fields.readFixed());
             case VALKEY_HASH_WITH_DATES -> readFieldsOfValkey();
             case HASH_ZIPMAP -> readPackedFields(Packing.ZIPMAP, false);
             case HASH_ZIPLIST -> readPackedFields(Packing.ZIPLIST, false);
             case HASH_LISTPACK -> readPackedFields(Packing.LISTPACK, false);
-            case HASH_LISTPACK_WITH_DATES -> readPackedFields(Packing.LISTPACK, true);
+            case EARLY_HASH_LISTPACK_WITH_DATES -> readPackedFields(Packing.LISTPACK, true);
+            case HASH_LISTPACK_WITH_DATES -> {
+                in.fields.readFixed();
+                readPackedFields(Packing.LISTPACK, true);
+            }
             case STREAM_1, STREAM_2, STREAM_3, STREAM_4, STREAM_5 ->
                 new StreamValueReader(in, type, parts).read();
         }
@@ -79,8 +71,7 @@ public final class ValueReader {
     }
 
     private void readPacked(Packing packing, Function<byte[], ValuePart> part) {
-        for (var element : in.readPacked(packing))
-            parts.accept(part.apply(element));
+        in.readPacked(packing, items -> items.forEach(item -> parts.accept(part.apply(item))));
     }
 
     private void readListParts(Packing packing) {
@@ -115,22 +106,23 @@ public final class ValueReader {
     }
 
     private void readPackedMembers(Packing packing) {
-        var items = in.readPacked(packing);
-        require(items.size() % 2 == 0);
-        for (int i = 0; i < items.size(); i += 2)
-            addMember(items.get(i), Doubles.parse(items.get(i + 1), in.work));
+        in.readPacked(packing, items -> {
+            require(items.size() % 2 == 0);
+            for (int i = 0; i < items.size(); i += 2)
+                addMember(items.get(i), Doubles.parse(items.get(i + 1), in.work));
+        });
     }
 
     private void addMember(byte[] member, double score) {
-        require(!Double.isNaN(score));
-        parts.accept(new ValuePart.SortedItem(new ScoredMember(member, score)));
+        in.check(!Double.isNaN(score));
+        if (!Double.isNaN(score))
+            parts.accept(new ValuePart.SortedItem(new ScoredMember(member, score)));
     }
 
     // Hashes. With dates, Redis writes the earliest one first.
 
     /// A date is 0 for none, and else one more than its distance from the earliest.
-    private void readFields(boolean hasDates) {
-        long earliest = hasDates ? in.fields.readFixed() : 0;
+    private void readFields(boolean hasDates, long earliest) {
         for (int left = in.fields.readCount(); left > 0; left--) {
             long distance = hasDates ? in.fields.readNumber() : 0;
             long date = distance == 0 ? HashField.NEVER : checkedDate(earliest + distance - 1);
@@ -144,14 +136,16 @@ public final class ValueReader {
             var name = in.readElement();
             var value = in.readElement();
             long date = in.fields.readFixed();
-            require(date >= -1);
+            in.check(date >= -1);
             addField(name, value, date == -1 ? HashField.NEVER : Math.min(date, DATE_MILLIS_MAX));
         }
     }
 
     private void readPackedFields(Packing packing, boolean hasDates) {
-        if (hasDates) in.fields.readFixed();
-        var items = in.readPacked(packing);
+        in.readPacked(packing, items -> addFields(items, hasDates));
+    }
+
+    private void addFields(List<byte[]> items, boolean hasDates) {
         int itemsEach = hasDates ? 3 : 2;
         require(items.size() % itemsEach == 0);
         for (int i = 0; i < items.size(); i += itemsEach) {
@@ -165,8 +159,8 @@ public final class ValueReader {
         parts.accept(new ValuePart.HashItem(new HashField(name, value, date)));
     }
 
-    private static long checkedDate(long millis) {
-        require(millis >= 0 && millis <= DATE_MILLIS_MAX);
+    private long checkedDate(long millis) {
+        in.check(millis >= 0 && millis <= DATE_MILLIS_MAX);
         return millis;
     }
 }

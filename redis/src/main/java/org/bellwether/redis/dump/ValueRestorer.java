@@ -51,7 +51,8 @@ final class ValueRestorer {
     /// @throws RdbFormatException if the payload is damaged
     void restore(PayloadInput in, int version) {
         var type = DumpType.of(in.fields.readByte(), version);
-        require(call.hasNewRules() || type.code < DumpType.STREAM_4.code);
+        require(call.hasNewRules()
+                || type.code < DumpType.STREAM_4.code && !type.isOfReleaseCandidate());
         new ValueReader(in, this::add).read(type);
         if (streamEnd != null) {
             storeStream(streamEnd);
