@@ -17,6 +17,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.archive.resp.RespOutput;
 import org.bellwether.redis.dump.RdbFileWriter;
 import org.bellwether.redis.dump.RdbFormat;
+import org.bellwether.redis.dump.RdbOmission;
 import org.bellwether.redis.toolkit.Words;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,11 +43,12 @@ public final class Export implements AutoCloseable {
     private long pinged;
     private long sentNanos = System.nanoTime();
 
-    /// @param isPartial whether the client has sent `PSYNC`, and so expects an ID and an offset
+    /// @param stream    the ID for a client that has sent `PSYNC`; null after `SYNC`
     /// @param knowsMark whether it takes a snapshot of unknown length, which ends with a mark
     /// @param follows   whether it wants the changes
     /// @param only      the one key that it wants; null for all
-    public record Request(String client, RdbFormat format, boolean isPartial, boolean knowsMark,
+    public record Request(String client, RdbFormat format, @Nullable String stream,
+            boolean knowsMark,
             boolean follows, @Nullable OneKey only) {}
 
     public record OneKey(int database, Bytes key) {}
@@ -158,7 +160,7 @@ public final class Export implements AutoCloseable {
     /// @return whether the format has left out dates of fields
     private boolean sendSnapshot(Moment moment) throws IOException {
         var mark = randomId();
-        if (request.isPartial) write("+FULLRESYNC " + randomId() + " 0\r\n");
+        if (request.stream != null) write("+FULLRESYNC " + request.stream + " 0\r\n");
         write((request.knowsMark ? "$EOF:" + mark : "$" + lengthOf(moment)) + "\r\n");
         long withoutDates = writeFile(moment, this::write);
         if (request.knowsMark) write(mark);
@@ -185,12 +187,13 @@ public final class Export implements AutoCloseable {
         if (only == null) {
             moment.functions().forEach(file::writeFunctions);
             moment.forEach(file::writeKey);
+            file.omit(RdbOmission.LEASES, moment.catalog().side().leases());
         } else {
             var value = moment.valueIn(moment.catalog().rowKey(only.database, only.key));
             if (value != null) file.writeKey(only.database, only.key, value);
         }
         file.finish();
-        return file.hashesWithoutDates();
+        return file.omitted(RdbOmission.FIELD_DATES);
     }
 
     private void write(String text) {

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -41,7 +42,7 @@ final class ClusterConnection implements AutoCloseable {
     /// @throws UncheckedIOException with a [ServerError] that another attempt would get too
     <T extends @Nullable Object> T ask(Exchange<T> exchange) {
         long since = System.nanoTime();
-        for (int attempt = 1;; attempt++) {
+        for (int silentNodes = 0;;) {
             try {
                 if (socket == null) socket = open();
                 return exchange.with(socket);
@@ -52,7 +53,9 @@ final class ClusterConnection implements AutoCloseable {
                     throw new UncheckedIOException(error);
                 var why = "cannot use the cluster at " + endpoint();
                 boolean isLate = System.nanoTime() - since > PATIENCE.toNanos();
-                boolean isDown = attempt >= nodes.size() && !(failed instanceof ServerError);
+                silentNodes = failed instanceof ServerError ? 0 : silentNodes + 1;
+                // The first failure may be that of an old connection.
+                boolean isDown = silentNodes > nodes.size();
                 if (waiting == null && (isLate || isDown))
                     throw ImportException.unavailable(why, failed);
                 if (waiting != null && isLate) {
@@ -93,6 +96,15 @@ final class ClusterConnection implements AutoCloseable {
         return require("an import", it -> RespSocket.text(it.call("IMPORT", "STATE")));
     }
 
+    /// Returns the number of keys in each database that has any.
+    Map<Integer, Long> keyCounts() {
+        return require("INFO", node -> {
+            // Lets the node catch up, whatever consistency its reads have.
+            node.call("IMPORT", "STATE");
+            return RedisSource.keyCounts(node);
+        });
+    }
+
     /// Changes the note from one text to another, and performs the commands, exactly once.
     ///
     /// @return the reason if the cluster has refused the commands, and changed nothing; otherwise null
@@ -118,19 +130,16 @@ final class ClusterConnection implements AutoCloseable {
     }
 
     static void requireNote(String expected, String found) {
-        if (found.equals(expected)) return;
-        throw new ImportException(ImportException.Kind.REPLACED, found.isEmpty()
-                ? "another process has ended the import"
-                : "another process has taken the import over");
+        if (!found.equals(expected)) throw ImportException.replaced(found);
     }
 
     /// Changes a note that another process may change at any time.
     ///
     /// @return false if that process was first
-    boolean replaceAnyNote(String expected, String next) {
+    boolean replaceAnyNote(String expected, String next, List<ImportedCommand> commands) {
         String refusal;
         try {
-            refusal = apply(expected, next, List.of());
+            refusal = apply(expected, next, commands);
         } catch (ImportException failed) {
             if (failed.kind() == ImportException.Kind.REPLACED) return false;
             throw failed;

@@ -1,72 +1,115 @@
 package org.bellwether.archive.importing;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.function.BiConsumer;
-import org.bellwether.api.Bytes;
-import org.bellwether.archive.resp.KeyCounter;
+import java.util.Map;
+import org.bellwether.api.Limits;
+import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.bellwether.redis.dump.RdbFileReader;
-import org.bellwether.redis.rdb.RdbFormatException;
-import org.bellwether.redis.toolkit.Words;
 
-/// Loads an RDB file into the cluster.
+/// Loads RDB files and AOFs into the cluster. They are read twice, so that corruption or a key that does
+/// not fit changes nothing.
 public final class FileImport {
-    private static final long REPORT_NANOS = Duration.ofMillis(200).toNanos();
+    private final SavedData data;
+    private final ImportRun run;
+    private final ImportClaim claim;
 
-    private FileImport() {}
+    private FileImport(SavedData data, ImportRun run, ImportClaim claim) {
+        this.data = data;
+        this.run = run;
+        this.claim = claim;
+    }
 
-    /// The file is read twice, so that damage or a key that does not fit changes nothing.
+    /// Loads all that a file or the directory of an AOF has.
     ///
     /// @throws ImportException if it fails
-    public static void load(Path file, ImportOptions options, ImportReporter reporter) {
-        var counter = new KeyCounter();
-        read(file, new KeyRules(options.excluded()).checking(counter),
-                (progress, share) -> reporter
-                        .progress(progress.describe("checking", counter.keys, share)));
-        var name = "file " + Words.shown(Bytes.utf8(String.valueOf(file.getFileName())).array());
-        try (var run = new ImportRun(name, List.of(), options, reporter)) {
-            var clock = new CopyProgress();
-            run.writer.add(ImportedCommand.of(0, "FLUSHALL"));
-            var copy = run.newCopy(false);
-            read(file, run.rules.checking(copy), (progress, share) -> reporter
-                    .progress(progress.describe("loading", run.copiedKeys.sum(), share)
-                            + run.rules.longKey));
-            copy.flush();
-            run.writer.end();
-            run.reportExcluded();
-            reporter.say(
-                    "imported %,d keys in %.1f s".formatted(run.copiedKeys.sum(), clock.seconds()));
+    public static void load(Path path, ImportOptions options, ImportReporter reporter)
+            throws IOException {
+        try (var data = SavedData.open(path, options.spool())) {
+            load(data, false, options, reporter);
         }
     }
 
-    /// @param report is called now and then, with the share of the file that was read
-    static void read(Path file, RdbFileReader.Visitor visitor,
-            BiConsumer<CopyProgress, Double> report) {
-        var progress = new CopyProgress();
-        try (var in = Files.newInputStream(file)) {
-            long size = Files.size(file);
-            long[] done = {0};
-            long[] reportedNanos = {System.nanoTime()};
-            new RdbFileReader((into, at, countMax) -> {
-                if (System.nanoTime() - reportedNanos[0] > REPORT_NANOS) {
-                    reportedNanos[0] = System.nanoTime();
-                    report.accept(progress, (double) done[0] / size);
-                }
-                try {
-                    int count = in.read(into, at, countMax);
-                    done[0] += count;
-                    return count;
-                } catch (IOException broken) {
-                    throw ImportException.unavailable("cannot read " + file, broken);
-                }
-            }, size, visitor).read();
-        } catch (IOException broken) {
-            throw ImportException.unavailable("cannot read " + file, broken);
-        } catch (RdbFormatException damaged) {
-            throw ImportException.refused(file + ", " + damaged.getMessage());
+    /// @param acceptsPart whether to load what precedes a flaw
+    /// @throws ImportException if it fails
+    public static void load(SavedData data, boolean acceptsPart, ImportOptions options,
+            ImportReporter reporter) {
+        try (var claim = new ImportClaim(options)) {
+            try (var run = new ImportRun(options, reporter)) {
+                new FileImport(data, run, claim).load(acceptsPart);
+            } catch (ImportException failed) {
+                throw claim.giveUp(failed);
+            }
+        }
+    }
+
+    private void load(boolean acceptsPart) {
+        if (claim.read() == null && !run.options.flushes()) claim.requireNoKeys();
+        var checked = new ImportCheck(run.options.excluded(), run.reporter).require(data,
+                acceptsPart);
+        var clock = new CopyProgress();
+        begin(new SourceHistory(SourceHistory.NO_ID,
+                HexFormat.of().toHexDigits(checked.checksum()), 0));
+        var loader = new Loader(clock);
+        var loaded = new SavedDataReader(data, loader, checked.records()).read();
+        if (checked.flaws().isEmpty()
+                ? !loaded.equals(checked)
+                : loaded.records() != checked.records())
+            throw ImportException.refused("the " + data.name + " has changed while it was read");
+        loader.copy.flush();
+        run.writer.drain();
+        long keys = run.keyCounts().values().stream().mapToLong(Long::longValue).sum();
+        run.writer.end();
+        run.reporter.say("imported %,d keys in %.1f s".formatted(keys, clock.seconds()));
+    }
+
+    /// Without `--flush`, only the same data may replace what an interrupted import has loaded.
+    private void begin(SourceHistory contents) {
+        var loading = ImportState.loading(data.name, run.options.excluded(), Map.of(
+                ImportState.ONLY_SHARD, new StreamPosition("file", 0, 0, 0, contents)));
+        if (run.options.flushes()) {
+            claim.takeAndFlush(loading, run.writer);
+            return;
+        }
+        claim.takeAndKeep(data.name, found -> {
+            if (found.positions().isEmpty()
+                    ? !found.source().equals(data.name)
+                    : !found.positions().equals(loading.positions()))
+                throw ImportException.otherImport();
+        }, run.writer);
+        run.writer.change(loading, List.of(ImportedCommand.FLUSHALL));
+    }
+
+    private final class Loader implements SavedDataReader.Receiver {
+        final KeyCommandMaker copy = new KeyCommandMaker(run::write, run.copiedKeys, false);
+        private final CopyProgress progress;
+
+        Loader(CopyProgress progress) {
+            this.progress = progress;
+        }
+
+        @Override
+        public RdbFileReader.Visitor keys() {
+            return run.rules.checking(copy);
+        }
+
+        @Override
+        public void onCommand(int database, ReplicatedCommand command, boolean isOfRedis7) {
+            copy.flush();
+            if (command.isOfFunctions()) {
+                run.write(command.asRepeatable());
+            } else if (database < Limits.DATABASES || !command.name().equals("flushdb")) {
+                // In a higher database, the check has allowed only commands without a key.
+                for (var words : command.translate(run.rules, isOfRedis7))
+                    run.writer.add(new ImportedCommand(database % Limits.DATABASES, words));
+            }
+        }
+
+        @Override
+        public void onProgress(long keys, double share) {
+            run.reporter.progress(progress.describe("loading", keys, share) + run.rules.longKey);
         }
     }
 }

@@ -1,38 +1,112 @@
 package org.bellwether.archive.importing;
 
 import java.io.IOException;
-import java.nio.file.Path;
+import java.net.ProtocolException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
 import org.bellwether.archive.resp.KeyCounter;
 import org.bellwether.archive.resp.ServerError;
 import org.bellwether.archive.resp.SnapshotRequest;
 import org.bellwether.redis.dump.RdbFileReader;
+import org.bellwether.redis.dump.RdbFileReader.RdbKey;
 import org.bellwether.redis.rdb.RdbFormatException;
+import org.jspecify.annotations.Nullable;
 
-/// `bell import --check`: reads a whole source, and names each key that would not fit. It needs no cluster.
+/// Reads a whole source, and names each key that would not fit. It needs no cluster.
 public final class ImportCheck {
+    /// An AOF can have many commands on one key. So many keys are named only once.
+    private static final int REMEMBERED_MAX = 10_000;
+
     private final KeyRules rules;
     private final ImportReporter reporter;
     private final KeyCounter counter = new KeyCounter();
     private final RdbFileReader.Visitor visitor;
+    private final Set<String> named = new HashSet<>();
     private long unfitKeys;
+    private long excludedCommands;
 
     public ImportCheck(List<Bytes> excluded, ImportReporter reporter) {
         this.rules = new KeyRules(excluded);
         this.reporter = reporter;
-        this.visitor = rules.checking(counter, why -> {
-            unfitKeys++;
-            reporter.say(why);
-        });
+        this.visitor = rules.checking(counter, this::onUnfit);
     }
 
-    /// @throws ImportException unless all keys fit
-    public void of(Path file) {
-        FileImport.read(file, visitor,
-                (progress, share) -> reporter
-                        .progress(progress.describe("checking", counter.keys, share)));
-        end();
+    private void onUnfit(String why) {
+        if (named.contains(why)) return;
+        if (named.size() < REMEMBERED_MAX) named.add(why);
+        unfitKeys++;
+        reporter.say(why);
+    }
+
+    /// @param acceptsPart whether what precedes a flaw is enough
+    /// @throws ImportException unless all of the data fits
+    public void of(SavedData data, boolean acceptsPart) {
+        long commands = require(data, acceptsPart).commands() - excludedCommands;
+        reporter.say("%,d keys%s fit; nothing was changed".formatted(counter.keys,
+                commands <= 0 ? "" : " and %,d commands".formatted(commands)));
+    }
+
+    /// Like [#of(SavedData, boolean)], and reports only what is left out.
+    SavedDataReader.Summary require(SavedData data, boolean acceptsPart) {
+        var found = new SavedDataReader(data, new FileCheck(), Long.MAX_VALUE).read();
+        if (!found.flaws().isEmpty()) {
+            var flaws = String.join("; ", found.flaws());
+            if (found.records() == 0) throw ImportException.refused(flaws);
+            if (!acceptsPart) {
+                throw ImportException.refused(flaws + ". Nothing was changed. With --partial, the"
+                        + " import loads the " + found.describe() + " that can be read");
+            }
+            reporter.say("the data is incomplete: " + flaws);
+        }
+        if (excludedCommands > 0)
+            reporter.say("--exclude has left out %,d commands".formatted(excludedCommands));
+        requireAllFit();
+        return found;
+    }
+
+    private final class FileCheck implements SavedDataReader.Receiver {
+        private final CopyProgress progress = new CopyProgress();
+
+        @Override
+        public RdbFileReader.Visitor keys() {
+            return visitor;
+        }
+
+        @Override
+        public void onCommand(int database, ReplicatedCommand command, boolean isOfRedis7)
+                throws ProtocolException {
+            if (command.isScript()) {
+                throw new ProtocolException("the AOF has a script in place of its writes; let a"
+                        + " Redis load it, and import that server");
+            }
+            if (command.isOfFunctions()) return;
+            if (rules.excludesAny() && command.keys().stream().anyMatch(rules::excludes))
+                excludedCommands++;
+            var tooLong = Limits.checkString(command.stringBytes());
+            for (var words : command.translate(rules, isOfRedis7)) {
+                var write = new ReplicatedCommand(words);
+                check(database, write, tooLong == null ? write.whyUnfit() : tooLong.toString());
+            }
+        }
+
+        private void check(int database, ReplicatedCommand write, @Nullable String whyUnfit)
+                throws ProtocolException {
+            var names = write.keys();
+            if (names.isEmpty() && whyUnfit != null) throw new ProtocolException(whyUnfit);
+            for (var name : names) {
+                var key = new RdbKey(database, name, RdbKey.NEVER);
+                var why = whyUnfit == null ? KeyRules.whyUnfit(key) : whyUnfit;
+                if (why != null) onUnfit(KeyRules.doesNotFit(key, why));
+            }
+        }
+
+        @Override
+        public void onProgress(long keys, double share) {
+            reporter.progress(progress.describe("checking", keys, share));
+        }
     }
 
     /// @param scans whether the source is scanned, although it may send a snapshot
@@ -49,7 +123,8 @@ public final class ImportCheck {
                                 + "; with --scan, the check goes on behind such a key");
             }
         }
-        end();
+        requireAllFit();
+        reporter.say("%,d keys fit; nothing was changed".formatted(counter.keys));
     }
 
     private boolean readsSnapshot(RedisSource.Shard shard) throws IOException {
@@ -73,15 +148,11 @@ public final class ImportCheck {
         }
     }
 
-    private void end() {
-        long excluded = rules.excludedKeys.sum();
-        var fitting = "%,d keys fit".formatted(counter.keys)
-                + (excluded == 0 ? "" : ", and --exclude leaves out %,d".formatted(excluded));
-        if (unfitKeys > 0) {
-            throw ImportException
-                    .refused("%s; %,d do not. Delete them, or leave them out with --exclude PATTERN"
-                            .formatted(fitting, unfitKeys));
-        }
-        reporter.say(fitting + "; nothing was changed");
+    private void requireAllFit() {
+        rules.reportOmissions(reporter);
+        if (unfitKeys == 0) return;
+        throw ImportException.refused(
+                "%,d keys fit; %,d do not. Delete them, or leave them out with --exclude PATTERN"
+                        .formatted(counter.keys, unfitKeys));
     }
 }

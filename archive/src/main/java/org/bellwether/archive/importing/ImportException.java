@@ -3,7 +3,10 @@ package org.bellwether.archive.importing;
 import java.io.IOException;
 import java.io.Serial;
 import java.net.UnknownHostException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Ends an import. The message tells the operator why, and what to do.
 public final class ImportException extends RuntimeException {
@@ -19,8 +22,12 @@ public final class ImportException extends RuntimeException {
     public enum Kind {
         /// The data or the state of either side does not allow it.
         REFUSED,
-        /// A server or a file cannot be used.
+        /// A server or a file cannot be used, and nothing has changed.
         UNAVAILABLE,
+        /// Likewise for the spool, so another attempt would only burden the source.
+        NO_SPOOL,
+        /// One of those two, after the cluster has changed or may have.
+        INTERRUPTED,
         /// Another process has taken the import over, or has ended it.
         REPLACED
     }
@@ -34,14 +41,54 @@ public final class ImportException extends RuntimeException {
         return new ImportException(Kind.REFUSED, message);
     }
 
+    /// @param url of the source, without a password
+    public static ImportException otherHistory(String what, String url) {
+        return refused(what + " does not continue the data that the import began with: it was"
+                + " restarted or replaced, or a failover has lost writes. No key was deleted."
+                + " `bell backup FILE` saves the cluster's keys, and `bell import " + url
+                + " --flush` replaces them with the source's");
+    }
+
+    static ImportException otherImport() {
+        return refused("the cluster has another unfinished import; see `bell import status`."
+                + " --flush deletes all keys, and begins this one");
+    }
+
+    /// @param note that the other process has left
+    public static ImportException replaced(String note) {
+        return new ImportException(Kind.REPLACED, note.isEmpty()
+                ? "another process has ended the import"
+                : "another process has taken the import over");
+    }
+
+    /// Returns this failure for a command that has written to the cluster.
+    public ImportException afterChange() {
+        return kind == Kind.UNAVAILABLE || kind == Kind.NO_SPOOL
+                ? new ImportException(Kind.INTERRUPTED, String.valueOf(getMessage()))
+                : this;
+    }
+
+    /// Adds what the cluster has, and the command that accepts it.
+    ///
+    /// @param state null if it is unknown
+    public ImportException leaving(@Nullable ImportState state) {
+        return new ImportException(kind, getMessage() + (state == null
+                ? ". `bell import status` shows what the cluster has"
+                : ". The cluster has " + state.contents()
+                        + "; `bell import cancel` accepts that, and lets clients write"));
+    }
+
     static ImportException unavailable(String what, IOException why) {
         return new ImportException(Kind.UNAVAILABLE, what + ": " + reasonOf(why));
     }
 
     public static String reasonOf(IOException why) {
-        return why instanceof UnknownHostException
-                ? "the host is unknown"
-                : Objects.requireNonNullElse(why.getMessage(), why.getClass().getSimpleName());
+        return switch (why) {
+            case UnknownHostException _ -> "the host is unknown";
+            case NoSuchFileException _ -> "no such file or directory";
+            case AccessDeniedException _ -> "permission denied";
+            default -> Objects.requireNonNullElse(why.getMessage(), why.getClass().getSimpleName());
+        };
     }
 
     public Kind kind() {

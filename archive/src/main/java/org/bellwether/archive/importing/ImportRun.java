@@ -2,14 +2,13 @@ package org.bellwether.archive.importing;
 
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
+import org.bellwether.archive.importing.ImportState.StreamPosition;
+import org.bellwether.archive.importing.RedisSource.Shard;
 import org.bellwether.archive.resp.ServerError;
-import org.bellwether.redis.toolkit.Words;
 import org.jspecify.annotations.Nullable;
 
-/// What the parts of one running import share. It owns the cluster's note until another process takes it.
+/// What the parts of an import share, from one connection to the source until that cannot be continued.
 final class ImportRun implements AutoCloseable {
     final ImportOptions options;
     final ImportReporter reporter;
@@ -17,47 +16,18 @@ final class ImportRun implements AutoCloseable {
     final KeyRules rules;
     final ImportWriter writer;
     final LongAdder copiedKeys = new LongAdder();
+    final LongAdder spooledBytes = new LongAdder();
+    /// Held while a thread replaces keys, because all of them use [KeyCommandMaker#TEMPORARY_KEY].
+    final Object replacing = new Object();
     /// Collects the keys that the source changes; null until a comparison needs them.
     private volatile @Nullable ChangedKeys changed;
 
-    /// Begins an import, or takes over the unfinished one of the same source.
-    ///
-    /// @param shards the names of the source's shards
-    /// @throws ImportException if the cluster has other data
-    ImportRun(String source, List<String> shards, ImportOptions options, ImportReporter reporter) {
+    /// An [ImportClaim] starts the writer.
+    ImportRun(ImportOptions options, ImportReporter reporter) {
         this.options = options;
         this.reporter = reporter;
         this.rules = new KeyRules(options.excluded());
-        ImportState state;
-        try (var cluster = new ClusterConnection(options.cluster(), null)) {
-            String note;
-            do {
-                note = cluster.note();
-                state = new ImportState(source, options.excluded(), UUID.randomUUID().toString(),
-                        positionsToKeep(source, note, cluster));
-                state.positions().keySet().retainAll(shards);
-            } while (!cluster.replaceAnyNote(note, state.toNote()));
-        }
-        this.writer = new ImportWriter(connect(), tasks, state);
-        writer.start();
-    }
-
-    private Map<String, ImportState.StreamPosition> positionsToKeep(String source, String note,
-            ClusterConnection cluster) {
-        if (options.flushes()) return new TreeMap<>();
-        if (note.isEmpty()) {
-            if (cluster.require("INFO", it -> it.info("keyspace")).isEmpty())
-                return new TreeMap<>();
-            throw ImportException.refused("the cluster has keys; --flush deletes them all first");
-        }
-        var earlier = ImportState.parse(note);
-        if (!earlier.source().equals(source)) {
-            throw ImportException.refused("the cluster has another unfinished import; see"
-                    + " `bell import status`. --flush deletes all keys, and begins this one");
-        }
-        return earlier.excluded().equals(options.excluded())
-                ? earlier.positions()
-                : new TreeMap<>();
+        this.writer = new ImportWriter(connect(), tasks);
     }
 
     /// Returns a connection that waits for the cluster for as long as the import runs.
@@ -68,16 +38,35 @@ final class ImportRun implements AutoCloseable {
         });
     }
 
-    /// Returns the receiver of keys that are copied into the cluster.
-    ///
-    /// @param replaces whether the cluster may have these keys
-    KeyCommandMaker newCopy(boolean replaces) {
-        return new KeyCommandMaker(writer::add, code -> loadFunctions(
-                Words.of("FUNCTION", "LOAD", "REPLACE", code)), copiedKeys, replaces);
+    /// Returns a spool that is closed with this run at the latest.
+    Spool newSpool() {
+        var spool = new Spool(options.spool(), spooledBytes);
+        tasks.onClose(spool::close);
+        return spool;
     }
 
-    /// Sends a `FUNCTION` command that can be repeated. Libraries are no keys, so it needs no batch.
-    void loadFunctions(List<byte[]> command) {
+    /// Returns the committed position.
+    StreamPosition positionOf(Shard shard) {
+        return shard.positionIn(writer.state());
+    }
+
+    /// See [ClusterConnection#keyCounts].
+    Map<Integer, Long> keyCounts() {
+        try (var cluster = connect()) {
+            return cluster.keyCounts();
+        }
+    }
+
+    void write(ImportedCommand command) {
+        if (command.isOfFunctions())
+            loadFunctions(command.words());
+        else
+            writer.add(command);
+    }
+
+    /// Libraries are no keys, and their commands can be repeated, so they need no batch.
+    private void loadFunctions(List<byte[]> command) {
+        tasks.check();
         try (var cluster = connect()) {
             cluster.require("a library of functions", it -> {
                 try {
@@ -101,12 +90,6 @@ final class ImportRun implements AutoCloseable {
     @Nullable
     ChangedKeys changed() {
         return changed;
-    }
-
-    /// Reports the keys that patterns have excluded.
-    void reportExcluded() {
-        if (rules.excludedKeys.sum() > 0)
-            reporter.say("--exclude has left out %,d keys".formatted(rules.excludedKeys.sum()));
     }
 
     @Override

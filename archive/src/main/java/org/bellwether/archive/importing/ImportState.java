@@ -6,50 +6,90 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
 import org.bellwether.archive.resp.Endpoint;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster's note of an unfinished import; `docs/formats.md` has its text. Each batch changes it, so
 /// it always tells what the cluster has.
 ///
-/// @param source    a URL without its password, or the name of a file; empty if no import has left the note
-/// @param batch     makes each text differ from all others, also from those of another process
-/// @param positions of the shards whose first copy is complete
-public record ImportState(String source, List<Bytes> excluded, String batch,
-        Map<String, StreamPosition> positions) {
+/// @param source     a URL without its password, or the name of a file; empty if no import has left the note
+/// @param batch      makes each text differ from all others, also from those of another process
+/// @param isComplete whether the cluster has all keys as of the positions, or is still loading them
+/// @param positions  of the source's shards; empty until the first key is loaded
+/// @param staged     the databases that hold a [StagedCopy]
+public record ImportState(String source, List<Bytes> excluded, String batch, boolean isComplete,
+        Map<String, StreamPosition> positions, List<Integer> staged) {
+    /// The name of the shard of a source that has only one.
+    public static final String ONLY_SHARD = "all";
+
     /// The place in a shard's stream of commands up to which the cluster has it.
     ///
-    /// @param id       of the stream; [#SCANNED] for a shard that is scanned
+    /// @param id       of the stream
     /// @param database that the stream has selected
     /// @param done     how many commands from this offset on are applied
-    public record StreamPosition(String id, long offset, int database, long done) {
-        static final StreamPosition SCANNED = new StreamPosition("scan", 0, 0, 0);
+    public record StreamPosition(String id, long offset, int database, long done,
+            SourceHistory history) {
+        private static final String SCANNED = "scan";
+        private static final int WORDS = 9;
+
+        static StreamPosition scanned(SourceHistory history) {
+            return new StreamPosition(SCANNED, 0, 0, 0, history);
+        }
+
+        boolean isScanned() {
+            return id.equals(SCANNED);
+        }
 
         StreamPosition withDone(long count) {
-            return new StreamPosition(id, offset, database, count);
+            return new StreamPosition(id, offset, database, count, history);
         }
+
+        /// Release 0.2.0 notes no history, but the ID of a Redis's stream tells it.
+        private static StreamPosition parse(String[] words) {
+            var id = words[2];
+            long offset = Long.parseLong(words[3]);
+            return new StreamPosition(id, offset, Integer.parseInt(words[4]),
+                    Long.parseLong(words[5]), words.length >= WORDS
+                            ? new SourceHistory(words[6], words[7], Long.parseLong(words[8]))
+                            : new SourceHistory(SourceHistory.NO_ID,
+                                    id.matches("[0-9a-f]{40}") ? id : SourceHistory.NO_ID, offset));
+        }
+
+        private String toWords() {
+            return id + " " + offset + " " + database + " " + done + " " + history.server() + " "
+                    + history.stream() + " " + history.written();
+        }
+    }
+
+    /// Returns the state of an import whose first copy is not complete.
+    static ImportState loading(String source, List<Bytes> excluded,
+            Map<String, StreamPosition> positions) {
+        return new ImportState(source, excluded, "", false, positions, List.of());
     }
 
     public static ImportState parse(String note) {
         var source = "";
         var batch = "";
+        boolean isComplete = false;
         var excluded = new ArrayList<Bytes>();
         var positions = new TreeMap<String, StreamPosition>();
+        var staged = new ArrayList<Integer>();
         for (var line : note.split("\n", -1)) {
             var words = line.split(" ", -1);
             var rest = line.substring(Math.min(line.length(), words[0].length() + 1));
+            isComplete |= words[0].equals("shard");
             switch (words[0]) {
                 case "source" -> source = rest;
                 case "batch" -> batch = rest;
                 case "exclude" -> excluded.add(Bytes.wrap(HexFormat.of().parseHex(rest)));
-                case "shard" -> positions.put(words[1],
-                        new StreamPosition(words[2], Long.parseLong(words[3]),
-                                Integer.parseInt(words[4]), Long.parseLong(words[5])));
+                case "shard", "loading" -> positions.put(words[1], StreamPosition.parse(words));
+                case "staged" -> staged.add(Integer.valueOf(rest));
                 default -> {
                 }
             }
         }
-        return new ImportState(source, excluded, batch, positions);
+        return new ImportState(source, excluded, batch, isComplete, positions, staged);
     }
 
     /// Returns the state of a cluster; null if it imports nothing.
@@ -62,25 +102,61 @@ public record ImportState(String source, List<Bytes> excluded, String batch,
 
     /// Ends the import of a cluster, whose keys stay as they are.
     ///
-    /// @return whether there was one
-    public static boolean cancel(List<Endpoint> cluster) {
+    /// @return its last state; null if there was none
+    public static @Nullable ImportState cancel(List<Endpoint> cluster) {
+        ImportState last = null;
         try (var connection = new ClusterConnection(cluster, null)) {
-            boolean wasImporting = false;
             for (var note = connection.note(); !note.isEmpty(); note = connection.note()) {
-                wasImporting = true;
-                connection.replaceAnyNote(note, "");
+                last = parse(note);
+                connection.replaceAnyNote(note, "", last.cleanup());
             }
-            return wasImporting;
+            return last;
+        } catch (ImportException failed) {
+            throw last == null ? failed : failed.afterChange().leaving(null);
         }
+    }
+
+    /// Returns the commands that delete unfinished replacements.
+    List<ImportedCommand> cleanup() {
+        var commands = new ArrayList<ImportedCommand>();
+        for (int database = 0; database < Limits.DATABASES && !positions.isEmpty(); database++) {
+            commands.add(staged.contains(database)
+                    ? ImportedCommand.of(database, "FLUSHDB")
+                    : ImportedCommand.of(database, "DEL", KeyCommandMaker.TEMPORARY_KEY));
+        }
+        return commands;
+    }
+
+    /// Says what the cluster has.
+    public String contents() {
+        return isComplete
+                ? "a complete copy, without the source's later writes"
+                : "an incomplete copy, which lacks keys";
+    }
+
+    ImportState completed() {
+        return new ImportState(source, excluded, batch, true, positions, staged);
+    }
+
+    ImportState withBatch(String next) {
+        return new ImportState(source, excluded, next, isComplete, positions, staged);
+    }
+
+    ImportState withPositions(Map<String, StreamPosition> next) {
+        return new ImportState(source, excluded, batch, isComplete, next, staged);
+    }
+
+    ImportState withStaged(List<Integer> databases) {
+        return new ImportState(source, excluded, batch, isComplete, positions, databases);
     }
 
     public String toNote() {
         var note = new StringBuilder("source " + source + "\nbatch " + batch);
         for (var pattern : excluded)
             note.append("\nexclude ").append(HexFormat.of().formatHex(pattern.array()));
-        positions.forEach((shard, at) -> note.append(
-                "\nshard " + shard + " " + at.id + " " + at.offset + " " + at.database + " "
-                        + at.done));
+        positions.forEach((shard, at) -> note
+                .append((isComplete ? "\nshard " : "\nloading ") + shard + " " + at.toWords()));
+        staged.forEach(database -> note.append("\nstaged ").append(database));
         return note.toString();
     }
 }

@@ -33,6 +33,16 @@ final class ImportTasks implements AutoCloseable {
             sleep(POLL);
     }
 
+    /// Returns whether the condition has become true in time.
+    boolean await(Duration timeout, BooleanSupplier condition) {
+        long sinceNanos = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - sinceNanos > timeout.toNanos()) return false;
+            sleep(POLL);
+        }
+        return true;
+    }
+
     void sleep(Duration time) {
         check();
         LockSupport.parkNanos(time.toNanos());
@@ -42,6 +52,7 @@ final class ImportTasks implements AutoCloseable {
     /// Adds what ends a thread that waits for a socket or a spool.
     void onClose(Runnable closer) {
         closers.add(closer);
+        if (failure.get() != null) closer.run();
     }
 
     @Override

@@ -4,9 +4,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +22,10 @@ final class ImportWriter {
 
     private final ClusterConnection cluster;
     private final ImportTasks tasks;
-    private final ImportState first;
-    private final Map<String, StreamPosition> committed = new ConcurrentHashMap<>();
+    /// What the cluster has committed.
+    private volatile ImportState state = ImportState.parse("");
     /// These three belong to the thread that sends.
-    private String note;
+    private String claim = "";
     private long attempts;
     private boolean hasEnded;
     private final Deque<Unit> queue = new ArrayDeque<>();
@@ -39,11 +38,13 @@ final class ImportWriter {
     ///
     /// @param shard whose position they change; null for none
     /// @param start its position before them
-    /// @param end   its position after them; null if it has none then
+    /// @param end   its position after them
+    /// @param state replaces the whole state; null to keep it
     private record Unit(List<ImportedCommand> commands, @Nullable String shard,
-            @Nullable StreamPosition start, @Nullable StreamPosition end) {
+            @Nullable StreamPosition start, @Nullable StreamPosition end,
+            @Nullable ImportState state) {
         /// Ends the import.
-        static final Unit LAST = new Unit(List.of(), "", null, null);
+        static final Unit LAST = new Unit(List.of(), "", null, null, null);
 
         long bytes() {
             long bytes = UNIT_BYTES;
@@ -60,16 +61,15 @@ final class ImportWriter {
         }
     }
 
-    /// @param state that the cluster has
-    ImportWriter(ClusterConnection cluster, ImportTasks tasks, ImportState state) {
+    ImportWriter(ClusterConnection cluster, ImportTasks tasks) {
         this.cluster = cluster;
         this.tasks = tasks;
-        this.first = state;
-        this.note = state.toNote();
-        committed.putAll(state.positions());
     }
 
-    void start() {
+    /// @param first the state that the cluster has
+    void start(ImportState first) {
+        state = first;
+        claim = first.batch();
         tasks.start("import-writer", () -> {
             try (cluster) {
                 while (!hasEnded)
@@ -81,18 +81,21 @@ final class ImportWriter {
     // For the threads that read the source. They wait while the queue is full.
 
     void add(ImportedCommand command) {
-        add(new Unit(List.of(command), null, null, null));
+        add(new Unit(List.of(command), null, null, null, null));
     }
 
     /// Adds commands of a shard's stream.
     void add(List<ImportedCommand> commands, String shard, StreamPosition start,
             StreamPosition end) {
-        add(new Unit(commands, shard, start, end));
+        add(new Unit(commands, shard, start, end, null));
     }
 
-    /// @param position null while the shard is copied
-    void setPosition(String shard, @Nullable StreamPosition position) {
-        add(new Unit(List.of(), shard, position, position));
+    /// Replaces the state and performs the commands as one write, after all that was added. Returns when
+    /// that is committed. No other thread may add commands meanwhile.
+    void change(ImportState next, List<ImportedCommand> commands) {
+        drain();
+        add(new Unit(commands, null, null, null, next));
+        drain();
     }
 
     private synchronized void add(Unit unit) {
@@ -134,9 +137,9 @@ final class ImportWriter {
         drain();
     }
 
-    @Nullable
-    StreamPosition committed(String shard) {
-        return committed.get(shard);
+    /// Returns the committed state.
+    ImportState state() {
+        return state;
     }
 
     // The thread that sends.
@@ -145,7 +148,7 @@ final class ImportWriter {
         var batch = take();
         tasks.check();
         if (batch.isEmpty()) {
-            ClusterConnection.requireNote(note, cluster.note());
+            ClusterConnection.requireNote(state.toNote(), cluster.note());
             return;
         }
         write(batch);
@@ -188,28 +191,26 @@ final class ImportWriter {
         }
         int half = commands.size() / 2;
         var middle = unit.start.withDone(unit.start.done() + half);
-        return List.of(new Unit(commands.subList(0, half), unit.shard, unit.start, middle),
-                new Unit(commands.subList(half, commands.size()), unit.shard, middle, unit.end));
+        return List.of(new Unit(commands.subList(0, half), unit.shard, unit.start, middle, null),
+                new Unit(commands.subList(half, commands.size()), unit.shard, middle, unit.end,
+                        null));
     }
 
     private @Nullable String tryToWrite(List<Unit> batch) {
-        var positions = new TreeMap<>(committed);
+        var base = Objects.requireNonNullElse(batch.getFirst().state, state);
+        var positions = new TreeMap<>(base.positions());
         var commands = new ArrayList<ImportedCommand>();
         for (var unit : batch) {
             commands.addAll(unit.commands);
-            if (unit.shard != null) positions.compute(unit.shard, (_, _) -> unit.end);
+            if (unit.shard != null && unit.end != null) positions.put(unit.shard, unit.end);
         }
-        var next = batch.getLast().equals(Unit.LAST)
-                ? ""
-                : new ImportState(first.source(), first.excluded(),
-                        first.batch() + "/" + ++attempts,
-                        positions).toNote();
-        var refusal = cluster.apply(note, next, commands);
+        var next = base.withPositions(positions).withBatch(claim + "/" + ++attempts);
+        boolean ends = batch.getLast().equals(Unit.LAST);
+        if (ends) commands.addAll(next.cleanup());
+        var refusal = cluster.apply(state.toNote(), ends ? "" : next.toNote(), commands);
         if (refusal != null) return refusal;
-        note = next;
-        hasEnded = next.isEmpty();
-        committed.keySet().retainAll(positions.keySet());
-        committed.putAll(positions);
+        state = next;
+        hasEnded = ends;
         return null;
     }
 }

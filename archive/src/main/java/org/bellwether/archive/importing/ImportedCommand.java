@@ -8,6 +8,8 @@ import org.bellwether.redis.toolkit.Words;
 /// A write for the cluster.
 record ImportedCommand(int database, List<byte[]> words) {
     static final int PART_BYTES = 8 << 20;
+    static final ImportedCommand FLUSHALL = of(0, "FLUSHALL");
+    private static final byte[] FUNCTION = Words.of("FUNCTION").getFirst();
 
     /// @param words see [Words#of]
     static ImportedCommand of(int database, Object... words) {
@@ -26,6 +28,17 @@ record ImportedCommand(int database, List<byte[]> words) {
                     Arrays.copyOfRange(value, at, Math.min(value.length, at + PART_BYTES))));
         }
         return parts;
+    }
+
+    /// Returns a `FUNCTION` command. It must succeed a second time too.
+    static ImportedCommand ofFunctions(Object... arguments) {
+        var words = Words.of(arguments);
+        words.addFirst(FUNCTION);
+        return new ImportedCommand(0, words);
+    }
+
+    boolean isOfFunctions() {
+        return Arrays.equals(words.getFirst(), FUNCTION);
     }
 
     /// Estimates its memory.

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Turns the keys of an RDB file, or of replies to `DUMP`, into commands of a moderate size.
 final class KeyCommandMaker implements RdbFileReader.Visitor {
+    /// A value that takes several commands is built under this name, and then replaces its key at once.
+    static final Bytes TEMPORARY_KEY = Bytes.utf8("bellwether:import:unfinished-value");
     private static final String PLACEHOLDER = "placeholder";
 
     private final Consumer<ImportedCommand> receiver;
-    private final Consumer<byte[]> functions;
     private final LongAdder keys;
     private final boolean replaces;
     private int database;
-    private int streamDatabase;
     private RdbKey key = new RdbKey(0, Bytes.EMPTY, RdbKey.NEVER);
     /// Strings without a deadline, of several keys.
     private final GrowingCommand strings = new GrowingCommand(this::send, "MSET");
@@ -33,10 +33,8 @@ final class KeyCommandMaker implements RdbFileReader.Visitor {
     private byte[] group = new byte[0];
 
     /// @param replaces whether the cluster may have these keys
-    KeyCommandMaker(Consumer<ImportedCommand> receiver, Consumer<byte[]> functions, LongAdder keys,
-            boolean replaces) {
+    KeyCommandMaker(Consumer<ImportedCommand> receiver, LongAdder keys, boolean replaces) {
         this.receiver = receiver;
-        this.functions = functions;
         this.keys = keys;
         this.replaces = replaces;
     }
@@ -52,19 +50,20 @@ final class KeyCommandMaker implements RdbFileReader.Visitor {
     }
 
     private void add(ValuePart part) {
-        var name = key.name();
-        if (part instanceof ValuePart.WholeString(var bytes)) {
-            if (key.expiresMillis() != RdbKey.NEVER)
-                set(Words.of("SET", name, bytes, "PXAT", Math.max(1, key.expiresMillis())));
-            else if (bytes.length > ImportedCommand.PART_BYTES)
-                set(Words.of("SET", name, bytes));
+        if (part instanceof ValuePart.WholeString(var bytes)
+                && bytes.length <= ImportedCommand.PART_BYTES) {
+            if (key.expiresMillis() == RdbKey.NEVER)
+                strings.add(key.name().array(), bytes);
             else
-                strings.add(name.array(), bytes);
+                send(Words.of("SET", key.name(), bytes, "PXAT", Math.max(1, key.expiresMillis())));
             return;
         }
+        var name = nameWhileBuilt();
         if (replaces && !isStarted) send(Words.of("DEL", name));
         isStarted = true;
         switch (part) {
+            case ValuePart.WholeString(var bytes) ->
+                ImportedCommand.inParts(Words.of("SET", name, bytes)).forEach(this::send);
             case ValuePart.ListItem(var item) -> growing("RPUSH", name).add(item);
             case ValuePart.SetItem(var item) -> growing("SADD", name).add(item);
             case ValuePart.SortedItem(var item) ->
@@ -76,6 +75,10 @@ final class KeyCommandMaker implements RdbFileReader.Visitor {
                 growing("HSET", name).add(field.name(), field.value());
             default -> addToStream(name, part);
         }
+    }
+
+    private Bytes nameWhileBuilt() {
+        return replaces ? TEMPORARY_KEY : key.name();
     }
 
     private void addToStream(Bytes name, ValuePart part) {
@@ -132,33 +135,19 @@ final class KeyCommandMaker implements RdbFileReader.Visitor {
     public void onKeyEnd(RdbKey ended, @Nullable String whyUnfit) {
         endGrowing();
         if (isStarted && ended.expiresMillis() != RdbKey.NEVER)
-            send(Words.of("PEXPIREAT", ended.name(), ended.expiresMillis()));
+            send(Words.of("PEXPIREAT", nameWhileBuilt(), Math.max(1, ended.expiresMillis())));
+        if (isStarted && replaces) send(Words.of("RENAME", TEMPORARY_KEY, ended.name()));
         keys.increment();
     }
 
     @Override
     public void onFunctions(byte[] code) {
-        functions.accept(code);
-    }
-
-    @Override
-    public void onAttribute(String name, String value) {
-        if (name.equals("repl-stream-db") && value.matches("[0-9]{1,9}"))
-            streamDatabase = Integer.parseInt(value);
-    }
-
-    /// Returns the database that is selected in the commands after a snapshot.
-    int streamDatabase() {
-        return streamDatabase;
+        receiver.accept(ImportedCommand.ofFunctions("LOAD", "REPLACE", code));
     }
 
     /// Passes on the commands that are left.
     void flush() {
         strings.flush();
-    }
-
-    private void set(List<byte[]> words) {
-        ImportedCommand.inParts(words).forEach(this::send);
     }
 
     private void send(List<byte[]> words) {

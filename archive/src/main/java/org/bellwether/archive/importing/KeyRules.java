@@ -2,6 +2,8 @@ package org.bellwether.archive.importing;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyRules {
     private static final int LONG_PARTS = 10_000;
     final LongAdder excludedKeys = new LongAdder();
+    private final Set<String> modules = new ConcurrentSkipListSet<>();
     /// Names a large collection while it is read, for the line of progress.
     volatile String longKey = "";
     private final List<Glob> excluded = new ArrayList<>();
@@ -40,6 +43,21 @@ final class KeyRules {
             }
         }
         return false;
+    }
+
+    /// Reports what the visitors have left out so far.
+    void reportOmissions(ImportReporter reporter) {
+        if (excludedKeys.sum() > 0)
+            reporter.say("--exclude has left out %,d keys".formatted(excludedKeys.sum()));
+        if (!modules.isEmpty()) {
+            reporter.say("left out what modules keep outside of keys, such as search indexes: "
+                    + String.join(", ", modules));
+        }
+    }
+
+    static String doesNotFit(RdbKey key, String reason) {
+        return "the key " + Words.shown(key.name().array()) + " of database " + key.database()
+                + " does not fit: " + reason;
     }
 
     /// Like [#checking(Visitor, Consumer)], and ends the import at the first key that does not fit.
@@ -84,8 +102,7 @@ final class KeyRules {
                 } else if (reason == null) {
                     next.onKeyEnd(key, null);
                 } else {
-                    unfit.accept("the key " + Words.shown(key.name().array()) + " of database "
-                            + key.database() + " does not fit: " + reason);
+                    unfit.accept(doesNotFit(key, reason));
                 }
             }
 
@@ -95,13 +112,18 @@ final class KeyRules {
             }
 
             @Override
+            public void onModuleData(String module) {
+                modules.add(module);
+            }
+
+            @Override
             public void onAttribute(String name, String value) {
                 next.onAttribute(name, value);
             }
         };
     }
 
-    private static @Nullable String whyUnfit(RdbKey key) {
+    static @Nullable String whyUnfit(RdbKey key) {
         if (key.database() < 0 || key.database() >= Limits.DATABASES)
             return "the last database is " + (Limits.DATABASES - 1);
         int bytesMax = Limits.DEFAULT.keyBytesMax();

@@ -2,103 +2,169 @@ package org.bellwether.archive.importing;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import org.bellwether.archive.importing.ImportState.StreamPosition;
+import java.util.concurrent.locks.LockSupport;
 import org.bellwether.archive.importing.RedisSource.Shard;
-import org.bellwether.archive.resp.ServerError;
+import org.jspecify.annotations.Nullable;
 
 /// Copies a running Redis into the cluster, and follows it.
+///
+/// An import is a sequence of runs. Each compares the cluster's note with the source, and then resumes
+/// the copy, replaces it, or stops because the source has another [history][SourceHistory].
 public final class LiveImport implements AutoCloseable {
     private static final Duration REPORT = Duration.ofMillis(200);
+    private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration SLOT_CHECK = Duration.ofSeconds(1);
+    /// For so long, a first copy that has lost its source is tried again.
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final RedisSource source;
-    private final ImportRun run;
-    private final List<ShardFeed> feeds = new ArrayList<>();
-    private final long keysAtStart;
+    private final ImportOptions options;
+    private final ImportReporter reporter;
+    private final ImportClaim claim;
+    /// The operator's `--flush` is about the source as it was at the start, and counts once.
+    private boolean flushes;
+    private ImportRun run;
+    private List<ShardFeed> feeds = List.of();
 
-    /// Begins the import, or takes it over from another process and resumes it.
+    /// Begins the import, or takes it over from another process. Returns when the copy is complete.
     ///
     /// @throws ImportException as all methods do
     public LiveImport(RedisSource source, ImportOptions options, ImportReporter reporter) {
         this.source = source;
-        this.keysAtStart = source.keyCount();
-        this.run = new ImportRun(source.name(), source.shards().stream().map(Shard::name).toList(),
-                options, reporter);
-        reporter.say("importing %,d keys from %s at %s%s".formatted(keysAtStart,
+        this.options = options;
+        this.reporter = reporter;
+        this.claim = new ImportClaim(options);
+        this.flushes = options.flushes();
+        this.run = new ImportRun(options, reporter);
+        reporter.say("importing %,d keys from %s at %s%s".formatted(source.keyCount(),
                 source.version().text(), source.name(),
                 source.shards().size() > 1 ? ", in " + source.shards().size() + " shards" : ""));
+        explained(() -> {
+            try {
+                beginRun();
+            } catch (SourceLostException lost) {
+                beginAgain(lost, PATIENCE);
+            }
+        });
+    }
+
+    /// Ends the import if a task fails, and adds to its message what the cluster has.
+    private void explained(Runnable task) {
         try {
-            if (options.flushes()) run.writer.add(ImportedCommand.of(0, "FLUSHALL"));
-            run.writer.drain();
-            for (var shard : source.shards())
-                feeds.add(startFeed(shard));
+            task.run();
         } catch (ImportException failed) {
             run.close();
-            throw failed;
+            try (claim) {
+                throw claim.giveUp(failed);
+            }
         }
-        if (source.shards().getFirst().isOfCluster())
-            run.tasks.start("import-slots", this::watchSlots);
     }
 
-    private ShardFeed startFeed(Shard shard) {
+    private void beginRun() {
         try {
-            if (!run.options.scans()
-                    && !StreamPosition.SCANNED.equals(run.writer.committed(shard.name()))) {
-                try {
-                    return ReplicaFeed.start(run, shard);
-                } catch (ServerError refused) {
-                    if (!refused.hasCode("ERR", "NOPERM")) throw refused;
-                    run.reporter.say(shard + " allows no replica (" + refused.getMessage()
-                            + "), so its keys are scanned");
-                }
-            }
-            return ScanFeed.start(run, shard);
+            var found = claim.read();
+            FeedbackCheck.require(source, options.cluster());
+            var resumed = flushes || found == null ? null : resume(found);
+            feeds = resumed == null ? copy() : resumed;
         } catch (IOException failed) {
-            throw ImportException.unavailable("cannot follow " + shard, failed);
+            throw ImportException.unavailable("cannot follow " + source.name(), failed);
         }
+        for (int i = 0; i < feeds.size(); i++)
+            feeds.get(i).follow(run.positionOf(source.shards().get(i)));
+        var tasks = run.tasks;
+        if (source.shards().getFirst().isOfCluster())
+            tasks.start("import-slots", () -> watchSlots(tasks));
     }
 
-    private void watchSlots() {
+    /// @param patience for a source or a cluster that is unavailable; null for no limit
+    private void beginAgain(SourceLostException lost, @Nullable Duration patience) {
+        long sinceNanos = System.nanoTime();
+        var said = String.valueOf(lost.getMessage());
+        reporter.say(said);
         while (true) {
-            run.tasks.sleep(SLOT_CHECK);
+            replaceRun();
             try {
-                source.requireSameSlots();
-            } catch (IOException unreachable) {
-                // The feed of that shard reports it.
+                beginRun();
+                return;
+            } catch (SourceLostException | ImportException failed) {
+                if (failed instanceof ImportException it
+                        && it.kind() != ImportException.Kind.UNAVAILABLE)
+                    throw it;
+                var why = String.valueOf(failed.getMessage());
+                if (patience != null && System.nanoTime() - sinceNanos > patience.toNanos())
+                    throw new ImportException(ImportException.Kind.UNAVAILABLE, why);
+                if (!why.equals(said)) reporter.say(why + "; trying again");
+                said = why;
+                LockSupport.parkNanos(RETRY.toNanos());
             }
         }
     }
 
-    private boolean isLoaded() {
-        return feeds.stream().allMatch(ShardFeed::isLoaded);
+    private void replaceRun() {
+        run.close();
+        run = new ImportRun(options, reporter);
     }
 
-    private void awaitLoaded() {
-        var progress = new CopyProgress();
-        long before = run.copiedKeys.sum();
-        while (!isLoaded()) {
-            long keys = run.copiedKeys.sum() - before;
-            run.reporter.progress(
-                    progress.describe("copying", keys, (double) keys / Math.max(1, keysAtStart))
-                            + run.rules.longKey);
-            run.tasks.sleep(REPORT);
+    private @Nullable List<ShardFeed> resume(ImportState found) throws IOException {
+        source.requireHistory(found);
+        var resumed = new Resumption(run, source).resume(found, claim);
+        if (resumed == null) replaceRun();
+        return resumed;
+    }
+
+    private List<ShardFeed> copy() {
+        var copy = new FullCopy(run, source);
+        ImportState loading;
+        if (flushes) {
+            loading = copy.fetch(Shard::historyAtStart);
+            claim.takeAndFlush(loading, run.writer);
+            flushes = false;
+        } else {
+            claim.takeAndKeep(source.name(), source::requireHistory, run.writer);
+            var old = run.writer.state();
+            loading = copy.fetch(shard -> shard.historyIn(old));
+            if (old.isComplete()) return replace(copy, loading.completed());
+            run.writer.change(loading, List.of(ImportedCommand.FLUSHALL));
         }
-        if (run.copiedKeys.sum() == 0) return;
-        run.reporter.say("copied %,d keys in %.1f s".formatted(run.copiedKeys.sumThenReset(),
-                progress.seconds()));
-        run.reportExcluded();
+        copy.load(run::write);
+        run.writer.change(loading.completed(), List.of());
+        return copy.feeds();
+    }
+
+    private List<ShardFeed> replace(FullCopy copy, ImportState next) {
+        reporter.say("loading a new copy; the old one stays until that is complete");
+        var staged = new StagedCopy(run);
+        copy.load(staged::add);
+        staged.commit(next);
+        return copy.feeds();
+    }
+
+    private void watchSlots(ImportTasks tasks) {
+        while (true) {
+            tasks.sleep(SLOT_CHECK);
+            source.requireSameSlotsIfReachable();
+        }
     }
 
     /// Follows the source until the import fails, or another process takes it over.
     public void follow() {
-        awaitLoaded();
-        run.reporter.say("the cluster follows the source; `bell import finish` switches over");
+        explained(() -> {
+            while (true) {
+                reporter.say("the cluster follows the source; `bell import finish` switches over");
+                try {
+                    reportLag();
+                } catch (SourceLostException lost) {
+                    beginAgain(lost, null);
+                }
+            }
+        });
+    }
+
+    private void reportLag() {
         while (true) {
             run.tasks.sleep(REPORT);
-            if (!isLoaded()) awaitLoaded();
-            run.reporter.progress("following: %,d %s behind".formatted(
+            reporter.progress("following: %,d %s behind".formatted(
                     feeds.stream().mapToLong(ShardFeed::lag).sum(), feeds.getFirst().lagUnit()));
         }
     }
@@ -107,18 +173,25 @@ public final class LiveImport implements AutoCloseable {
     ///
     /// @param pauses false if the operator has stopped all that writes to the source
     public void finish(boolean pauses) {
-        awaitLoaded();
-        try (var switchover = new Switchover(run, source, feeds)) {
-            switchover.perform(pauses);
-        } catch (IOException failed) {
-            throw ImportException.unavailable(
-                    "the import is unfinished, because of the source",
-                    failed);
-        }
+        explained(() -> {
+            while (true) {
+                try (var switchover = new Switchover(run, source, feeds)) {
+                    switchover.perform(pauses);
+                    return;
+                } catch (SourceLostException lost) {
+                    beginAgain(lost, PATIENCE);
+                } catch (IOException failed) {
+                    feeds.forEach(ShardFeed::awaitReceived);
+                    throw ImportException
+                            .unavailable("the import is unfinished, because of the source", failed);
+                }
+            }
+        });
     }
 
     @Override
     public void close() {
         run.close();
+        claim.close();
     }
 }

@@ -1,17 +1,24 @@
 package org.bellwether.archive.importing;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.ProtocolException;
+import java.net.SocketException;
+import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import javax.net.ssl.SSLException;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
+import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.bellwether.archive.resp.Endpoint;
 import org.bellwether.archive.resp.RedisUrl;
 import org.bellwether.archive.resp.RespSocket;
@@ -34,14 +41,50 @@ public final class RedisSource {
     final class Shard {
         /// Null unless the source is a cluster.
         private final @Nullable BitSet slots;
+        private final String name;
+        private final SourceHistory historyAtStart;
 
-        private Shard(@Nullable BitSet slots) {
+        private Shard(@Nullable BitSet slots) throws IOException {
             this.slots = slots;
+            this.name = slots == null
+                    ? ImportState.ONLY_SHARD
+                    : slots.nextSetBit(0) + "/" + slots.toString().hashCode();
+            try (var server = connect()) {
+                this.historyAtStart = ReplicationInfo.of(server).history();
+            }
         }
 
         /// Another set of slots has another name.
         String name() {
-            return slots == null ? "all" : slots.nextSetBit(0) + "/" + slots.toString().hashCode();
+            return name;
+        }
+
+        /// Returns the history that this process has found first.
+        SourceHistory historyAtStart() {
+            return historyAtStart;
+        }
+
+        /// Returns the history that the shard must continue to replace the keys of an import.
+        SourceHistory historyIn(ImportState state) {
+            var position = state.positions().get(name);
+            return position == null ? historyAtStart : position.history();
+        }
+
+        /// @param state has this shard
+        StreamPosition positionIn(ImportState state) {
+            return Objects.requireNonNull(state.positions().get(name));
+        }
+
+        /// @throws ImportException unless the server continues the history, or that is unknown
+        ReplicationInfo requireHistory(RespSocket server, SourceHistory history)
+                throws IOException {
+            var info = ReplicationInfo.of(server);
+            if (history.isKnown() && !info.continues(history)) throw otherHistory();
+            return info;
+        }
+
+        ImportException otherHistory() {
+            return ImportException.otherHistory(toString(), url.toString());
         }
 
         boolean isOfCluster() {
@@ -84,14 +127,25 @@ public final class RedisSource {
                 throw ImportException.refused(url + " is a Sentinel; use redis+sentinel://"
                         + entry.address() + "/NAME");
             }
-            if (mode.equals("cluster"))
-                primariesBy(socket, entry.address()).keySet()
-                        .forEach(it -> shards.add(new Shard(it)));
-            else
+            if (mode.equals("cluster")) {
+                for (var slots : primariesBy(socket, entry.address()).keySet())
+                    shards.add(new Shard(slots));
+            } else {
                 shards.add(new Shard(null));
+            }
         } catch (IOException failed) {
-            throw ImportException.unavailable("cannot use " + url, failed);
+            throw ImportException.unavailable("cannot use " + url + tlsAdvice(failed), failed);
         }
+    }
+
+    /// With TLS 1.3, a server that misses a certificate may only close the connection.
+    private String tlsAdvice(IOException why) {
+        if (!url.hasTls() || why instanceof ConnectException) return "";
+        if (why.getCause() instanceof CertificateException) return " (--source-ca names its CA)";
+        return why instanceof SSLException || why instanceof SocketException
+                || why instanceof EOFException
+                        ? " (if it demands a client certificate, give one with --source-cert)"
+                        : "";
     }
 
     String name() {
@@ -99,8 +153,30 @@ public final class RedisSource {
     }
 
     /// Whether the first copy of each shard is complete.
-    public boolean isCopiedIn(ImportState state) {
-        return shards.stream().allMatch(shard -> state.positions().containsKey(shard.name()));
+    boolean isCopiedIn(ImportState state) {
+        return state.isComplete()
+                && shards.stream().allMatch(shard -> state.positions().containsKey(shard.name()));
+    }
+
+    /// Checks that this source may continue an unfinished import. After a failover it may have another
+    /// URL.
+    ///
+    /// @throws ImportException if it may not
+    void requireHistory(ImportState state) {
+        boolean isSameUrl = state.source().equals(name());
+        if (!shards.stream().map(Shard::name).toList().containsAll(state.positions().keySet()))
+            throw isSameUrl ? slotsMoved() : ImportException.otherImport();
+        if (!isSameUrl && state.positions().isEmpty()) throw ImportException.otherImport();
+        for (var shard : shards) {
+            try (var server = shard.connect()) {
+                if (isSameUrl)
+                    shard.requireHistory(server, shard.historyIn(state));
+                else if (!ReplicationInfo.of(server).continues(shard.historyIn(state)))
+                    throw ImportException.otherImport();
+            } catch (IOException failed) {
+                throw ImportException.unavailable("cannot use " + shard, failed);
+            }
+        }
     }
 
     /// Checks what [LiveImport#finish] needs of the source, and changes nothing.
@@ -180,6 +256,14 @@ public final class RedisSource {
             try (var socket = RespSocket.open(entry.at(primary))) {
                 if (!primariesBy(socket, primary).containsKey(shard.slots)) throw slotsMoved();
             }
+        }
+    }
+
+    void requireSameSlotsIfReachable() {
+        try {
+            requireSameSlots();
+        } catch (IOException unreachable) {
+            // The feed of that shard reports it.
         }
     }
 

@@ -3,74 +3,162 @@ package org.bellwether.archive.importing;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.time.Duration;
-import java.util.Objects;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.bellwether.archive.importing.RedisSource.Shard;
+import org.bellwether.archive.resp.KeyCounter;
+import org.bellwether.archive.resp.RespInput;
 import org.bellwether.archive.resp.RespSocket;
+import org.bellwether.redis.dump.RdbFileReader;
+import org.bellwether.redis.rdb.RdbFormatException;
 import org.jspecify.annotations.Nullable;
 
-/// Follows a shard as its replica. This class has the connection: it puts all that arrives into spools,
-/// from which a [StreamApplier] takes it.
+/// Follows a shard as its replica. This class has the connection: it puts one unbroken stream into a
+/// spool, from which a [StreamApplier] takes it. Where the source cannot continue that stream, the spool ends.
 final class ReplicaFeed implements ShardFeed {
     private static final Duration RETRY = Duration.ofMillis(250);
-    private static final Duration ACK_CHECK = Duration.ofMillis(20);
-    private static final long ACK_NANOS = Duration.ofSeconds(1).toNanos();
     private static final int PART_BYTES = 64 * 1024;
 
     private final ImportRun run;
     private final Shard shard;
-    private volatile @Nullable RespSocket socket;
-    private volatile @Nullable StreamApplier applier;
-    /// The stream, and its offset behind the last received byte. The ID is null without a whole snapshot.
-    private volatile @Nullable String id;
+    private final Spool commands;
+    private volatile RespSocket socket;
+    /// Of the server at the other end.
+    private volatile ReplicationInfo info;
+    /// The offsets of the stream before the first byte in the spool, and behind the last one.
+    private long first;
     private volatile long received;
-    /// Whether commands flow, so that the source expects acknowledgements.
-    private volatile boolean isStreaming;
+    private volatile boolean isFollowing;
 
-    private ReplicaFeed(ImportRun run, Shard shard) {
+    private ReplicaFeed(ImportRun run, Shard shard, SourceHistory history) throws IOException {
         this.run = run;
         this.shard = shard;
+        this.commands = run.newSpool();
+        this.socket = shard.connect();
+        run.tasks.onClose(() -> socket.close());
+        this.info = shard.requireHistory(socket, history);
     }
 
     /// @throws ServerError if the shard allows no replica
-    static ReplicaFeed start(ImportRun run, Shard shard) throws IOException {
-        var feed = new ReplicaFeed(run, shard);
-        run.tasks.onClose(feed::close);
-        var position = run.writer.committed(shard.name());
-        if (position != null) {
-            feed.id = position.id();
-            feed.received = position.offset();
-        }
-        var reply = feed.connect();
-        run.tasks.start("import-receiver", () -> feed.follow(reply));
-        run.tasks.start("import-acknowledger", feed::acknowledge);
-        return feed;
+    static ShardCopy fetch(ImportRun run, Shard shard, SourceHistory history) throws IOException {
+        return new ReplicaFeed(run, shard, history).receiveSnapshot();
     }
 
-    /// Returns the words of the reply to `PSYNC`.
-    private String[] connect() throws IOException {
-        var source = shard.connect();
-        socket = source;
+    private ShardCopy receiveSnapshot() throws IOException {
+        var reply = psync("?", -1);
+        if (reply.length != 3 || !reply[1].matches("[0-9a-zA-Z]+")
+                || !reply[2].matches("[0-9]{1,18}"))
+            throw new ProtocolException("the reply to PSYNC is unknown");
+        var id = reply[1];
+        long offset = Long.parseLong(reply[2]);
+        if (offset == 0) Acknowledger.fillEmptyStream(shard);
+        var file = run.newSpool();
+        socket.in().copySnapshot(socket.in().beginSnapshot(), file.output());
+        file.end();
+        info = info.inStream(id, offset);
+        var history = info.history();
+        receiveAfter(offset);
+        var contents = new KeyCounter();
+        read(file, contents);
+        return new ShardCopy(this,
+                new StreamPosition(id, offset, contents.streamDatabase, 0, history), contents.keys,
+                target -> {
+                    try (file) {
+                        var copy = new KeyCommandMaker(target, run.copiedKeys, false);
+                        read(file, copy);
+                        copy.flush();
+                    }
+                });
+    }
+
+    private void read(Spool file, RdbFileReader.Visitor visitor) {
         try {
-            source.introduceAsReplica();
-            var known = id;
-            return RespSocket.text(source.call("PSYNC", known == null ? "?" : known,
-                    known == null ? -1 : received + 1)).split(" ", -1);
-        } catch (IOException failed) {
-            source.close();
-            throw failed;
+            new RdbFileReader(new RespInput(file.inputFromStart()).asSource(), file.size(),
+                    run.rules.checking(visitor)).read();
+        } catch (RdbFormatException damaged) {
+            throw ImportException.refused("the snapshot of " + shard + ", " + damaged.getMessage()
+                    + "; with --scan, --exclude can leave out a key of any type");
         }
     }
 
-    private void follow(String[] firstReply) {
-        var lastReason = "";
-        for (var reply = firstReply;; reply = null) {
+    /// Receives the commands after a position.
+    ///
+    /// @param mayWait whether another process may have received those that have left the backlog. The
+    ///                feed then begins with the next new one
+    /// @return null if they are gone
+    /// @throws ServerError if the shard allows no replica
+    static @Nullable ReplicaFeed attach(ImportRun run, Shard shard, StreamPosition copied,
+            boolean mayWait) throws IOException {
+        var feed = new ReplicaFeed(run, shard, copied.history());
+        var info = feed.info;
+        var at = info.locate(copied);
+        if (at != null && (feed.tryToReceiveAfter(at.offset())
+                || mayWait && info.hasImporter() && feed.tryToReceiveNewCommands()))
+            return feed;
+        run.reporter.say(shard + " no longer has the commands that the cluster lacks, so its"
+                + " keys are copied again; a larger repl-backlog-size prevents that");
+        return null;
+    }
+
+    private boolean tryToReceiveNewCommands() throws IOException {
+        var history = info.history();
+        reconnect();
+        info = shard.requireHistory(socket, history);
+        return tryToReceiveAfter(info.offset());
+    }
+
+    private boolean tryToReceiveAfter(long offset) throws IOException {
+        if (!continues(info, offset)) return false;
+        receiveAfter(offset);
+        return true;
+    }
+
+    /// Asks only if the answer should be yes, because a server that says no forks for a snapshot.
+    private boolean continues(ReplicationInfo server, long offset) throws IOException {
+        if (!server.canSendAfter(info.stream(), offset)) return false;
+        var reply = psync(info.stream(), offset + 1);
+        if (!reply[0].equals("CONTINUE")) return false;
+        // After a failover the stream goes on under a new ID.
+        info = reply.length > 1 ? server.inStream(reply[1], server.offset()) : server;
+        run.reporter.say("following " + shard + " from offset " + offset + " on");
+        return true;
+    }
+
+    /// Returns the words of the reply.
+    private String[] psync(String id, long offset) throws IOException {
+        socket.introduceAsReplica();
+        return RespSocket.text(socket.call("PSYNC", id, offset)).split(" ", -1);
+    }
+
+    private void reconnect() throws IOException {
+        socket.close();
+        socket = shard.connect();
+    }
+
+    private void receiveAfter(long offset) {
+        first = offset;
+        received = offset;
+        run.tasks.start("import-receiver", () -> {
             try {
-                var start = reply == null ? connect() : reply;
+                receiveAll();
+            } finally {
+                socket.close();
+            }
+            commands.end();
+        });
+    }
+
+    /// Returns when the source cannot continue the stream.
+    private void receiveAll() {
+        var lastReason = "";
+        for (boolean isConnected = true;; isConnected = false) {
+            try {
+                if (!isConnected) {
+                    reconnect();
+                    if (!continues(ReplicationInfo.of(socket), received)) return;
+                }
                 lastReason = "";
-                receive(Objects.requireNonNull(socket), start);
+                receive();
             } catch (IOException broken) {
-                isStreaming = false;
                 run.tasks.check();
                 var reason = ImportException.reasonOf(broken);
                 if (!reason.equals(lastReason))
@@ -82,85 +170,33 @@ final class ReplicaFeed implements ShardFeed {
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes.
-    private void receive(RespSocket source, String[] reply) throws IOException {
-        try (source) {
-            var target = reply[0].equals("CONTINUE") ? resume(reply) : copyAll(source, reply);
-            isStreaming = true;
-            var out = target.commands.output();
+    private void receive() throws IOException {
+        try (var _ = new Acknowledger(run.tasks, shard, socket, this::committedOffset)) {
+            var out = commands.output();
             var part = new byte[PART_BYTES];
             while (true) {
-                int count = source.in().readSome(part, 0, part.length);
+                int count = socket.in().readSome(part, 0, part.length);
                 out.write(part, 0, count);
                 received += count;
             }
         }
     }
 
-    /// After a failover the stream goes on under a new ID.
-    private StreamApplier resume(String[] reply) {
-        if (reply.length > 1) id = reply[1];
-        var current = applier;
-        if (current == null) {
-            current = new StreamApplier(run, shard,
-                    Objects.requireNonNull(run.writer.committed(shard.name())), false);
-            applier = current;
-        }
-        current.setId(Objects.requireNonNull(id));
-        run.reporter.say("following " + shard + " from offset " + received + " on");
-        return current;
-    }
-
-    private StreamApplier copyAll(RespSocket source, String[] reply) throws IOException {
-        if (reply.length != 3 || !reply[1].matches("[0-9a-zA-Z]+")
-                || !reply[2].matches("[0-9]{1,18}"))
-            throw new ProtocolException("the reply to PSYNC is unknown");
-        if (id != null) {
-            run.reporter.say(shard + " no longer has the commands that the cluster lacks, so its"
-                    + " keys are copied again; a larger repl-backlog-size prevents that");
-        }
-        id = null;
-        var earlier = applier;
-        if (earlier != null) earlier.stop();
-        received = Long.parseLong(reply[2]);
-        var next = new StreamApplier(run, shard, new StreamPosition(reply[1], received, 0, 0),
-                true);
-        applier = next;
-        source.in().copySnapshot(source.in().beginSnapshot(), next.snapshot.output());
-        id = reply[1];
-        return next;
-    }
-
-    /// `WAIT` on the source counts this replica, so it acknowledges only what is committed.
-    private void acknowledge() {
-        long sent = -1;
-        long sentNanos = System.nanoTime();
-        while (true) {
-            run.tasks.sleep(ACK_CHECK);
-            var source = socket;
-            long offset = committedOffset();
-            if (source == null || !isStreaming
-                    || offset == sent && System.nanoTime() - sentNanos < ACK_NANOS)
-                continue;
-            try {
-                source.add("REPLCONF", "ACK", offset);
-                source.flush();
-            } catch (IOException broken) {
-                source.close();
-            }
-            sent = offset;
-            sentNanos = System.nanoTime();
-        }
-    }
-
-    private long committedOffset() {
-        var position = run.writer.committed(shard.name());
-        return position == null || !isLoaded() ? 0 : position.offset();
+    @Override
+    public @Nullable StreamPosition continuing(StreamPosition copied) {
+        var at = info.locate(copied);
+        return at == null || at.offset() < first ? null : at;
     }
 
     @Override
-    public boolean isLoaded() {
-        var current = applier;
-        return current != null && current.isLoaded();
+    public void follow(StreamPosition from) {
+        var applier = new StreamApplier(run, shard, from, () -> info);
+        isFollowing = true;
+        run.tasks.start("import-applier", () -> applier.applyAll(commands.input(), first));
+    }
+
+    private long committedOffset() {
+        return isFollowing ? run.positionOf(shard).offset() : 0;
     }
 
     @Override
@@ -174,20 +210,23 @@ final class ReplicaFeed implements ShardFeed {
     }
 
     @Override
-    public void awaitCaughtUp() throws IOException {
-        try (var source = shard.connect()) {
-            var info = source.info("replication");
-            long offset = Long.parseLong(info.getOrDefault("master_repl_offset", "0"));
-            var stream = info.get("master_replid");
-            run.tasks.await(() -> isLoaded()
-                    && (committedOffset() >= offset && Objects.equals(id, stream)));
+    public void awaitCaughtUp(RespSocket server) throws IOException {
+        var wanted = ReplicationInfo.of(server);
+        while (!awaitCommitted(wanted)) {
+            var current = ReplicationInfo.of(server);
+            if (!current.stream().equals(wanted.stream())) wanted = current;
         }
     }
 
-    private void close() {
-        var source = socket;
-        if (source != null) source.close();
-        var current = applier;
-        if (current != null) current.closeSpools();
+    private boolean awaitCommitted(ReplicationInfo wanted) {
+        return run.tasks.await(RETRY, () -> committedOffset() >= wanted.offset()
+                && info.stream().equals(wanted.stream()));
+    }
+
+    @Override
+    public void awaitReceived() {
+        long offset = received;
+        run.tasks.await(() -> committedOffset() >= offset || commands.isAwaited());
+        run.writer.drain();
     }
 }

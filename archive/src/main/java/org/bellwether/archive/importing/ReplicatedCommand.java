@@ -1,19 +1,23 @@
 package org.bellwether.archive.importing;
 
+import java.net.ProtocolException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.Words;
+import org.jspecify.annotations.Nullable;
 
-/// A command that a primary has sent to its replicas. A few have forms that only a replica takes.
+/// A command that a primary has sent to its replicas or to its AOF. A few have forms that no client may send.
 final class ReplicatedCommand {
     /// They change no keys. `PFCOUNT` only caches its result.
     private static final Set<String> IGNORED = Set.of("ping", "replconf", "publish", "spublish",
             "script", "pfcount");
+    private static final Set<String> FRAMING = Set.of("select", "multi", "exec");
     private static final Set<String> OF_MOVING_SLOTS = Set.of("restore-asking", "cluster",
             "trimslots");
     /// They change keys that they do not name, or in another database.
@@ -35,12 +39,55 @@ final class ReplicatedCommand {
         return name;
     }
 
-    int selectedDatabase() {
+    boolean isWrite() {
+        return !IGNORED.contains(name) && !FRAMING.contains(name);
+    }
+
+    boolean isScript() {
+        return name.startsWith("eval");
+    }
+
+    boolean movesSlots() {
+        return OF_MOVING_SLOTS.contains(name);
+    }
+
+    boolean isOfFunctions() {
+        return name.equals("function") && words.size() > 1;
+    }
+
+    /// Returns why no cluster can apply this result of [#translate]; null if nothing shows that.
+    @Nullable
+    String whyUnfit() {
+        var definition = RedisCommands.ALL.table().find(arguments);
+        if (definition == null || !definition.spec().accepts(words.size()))
+            return "Bellwether has no command " + Words.shown(words.getFirst()) + " of this form";
+        for (int at = 1; at < words.size(); at++) {
+            var tooLong = name.equals("restore") ? null : Limits.checkString(words.get(at).length);
+            if (tooLong != null) return tooLong.toString();
+            if (namesDatabase(at) && !arguments.text(at).matches("[0-9]|1[0-5]"))
+                return Words.shown(words.getFirst()) + " names a database above the last one";
+        }
+        return null;
+    }
+
+    private boolean namesDatabase(int at) {
+        return name.equals("swapdb") || name.equals("move") && at == 2
+                || name.equals("copy") && at > 3 && arguments.is(at - 1, "db");
+    }
+
+    int selectedDatabase() throws ProtocolException {
+        if (words.size() != 2 || !arguments.text(1).matches("[0-9]{1,9}"))
+            throw new ProtocolException("SELECT names no database");
         return Integer.parseInt(arguments.text(1));
     }
 
+    /// Returns the length of the value if this is a `SET`, which [#translate] may divide; otherwise 0.
+    int stringBytes() {
+        return name.equals("set") && words.size() > 2 ? words.get(2).length : 0;
+    }
+
     /// A module's command is taken to begin with its key.
-    private List<Bytes> keys() {
+    List<Bytes> keys() {
         var definition = RedisCommands.ALL.table().find(arguments);
         if (definition != null && definition.spec().accepts(words.size()))
             return definition.spec().keysIn(arguments);
@@ -53,35 +100,37 @@ final class ReplicatedCommand {
         if (OF_DATABASES.contains(name)) changed.addAll();
         var keys = keys();
         keys.forEach(key -> changed.add(new DatabaseKey(database, key)));
-        for (int i = 2; i < words.size() && (name.equals("move") || name.equals("copy")); i++) {
-            if (name.equals("move") || i > 3 && arguments.is(i - 1, "db"))
+        for (int i = 2; i < words.size() && !keys.isEmpty(); i++) {
+            if (namesDatabase(i))
                 changed.add(new DatabaseKey(Integer.parseInt(arguments.text(i)), keys.getLast()));
         }
     }
 
     /// Returns a `FUNCTION` command that succeeds a second time too.
-    List<byte[]> asRepeatable() {
+    ImportedCommand asRepeatable() {
         if (arguments.is(1, "load"))
-            return Words.of("FUNCTION", "LOAD", "REPLACE", words.getLast());
-        if (arguments.is(1, "restore") && !arguments.is(words.size() - 1, "flush"))
-            return Words.of("FUNCTION", "RESTORE", words.get(2), "REPLACE");
-        return words;
+            return ImportedCommand.ofFunctions("LOAD", "REPLACE", words.getLast());
+        if (arguments.is(1, "restore") && words.size() > 2
+                && !arguments.is(words.size() - 1, "flush"))
+            return ImportedCommand.ofFunctions("RESTORE", words.get(2), "REPLACE");
+        return ImportedCommand.ofFunctions(words.subList(1, words.size()).toArray());
     }
 
     /// Returns the commands with the same effect in a cluster.
     ///
     /// @throws ImportException if there are none
-    List<List<byte[]>> translate(KeyRules rules, ServerVersion source) {
+    List<List<byte[]>> translate(KeyRules rules, boolean isOfRedis7) {
         if (IGNORED.contains(name)) return List.of();
-        if (OF_MOVING_SLOTS.contains(name)) throw RedisSource.slotsMoved();
-        if (name.startsWith("eval")) {
-            throw ImportException.refused("the source replicates scripts, and not their writes;"
-                    + " set lua-replicate-commands to yes there, and begin again with --flush");
-        }
         var keys = rules.excludesAny() ? keys() : List.<Bytes>of();
         if (keys.stream().anyMatch(rules::excludes)) return withoutExcluded(keys, rules);
+        if (name.equals("restore-asking")) {
+            var plain = Words.of("RESTORE");
+            plain.addAll(words.subList(1, words.size()));
+            return List.of(plain);
+        }
+        if (words.size() < 3) return List.of(words);
         if (name.equals("set")) return ImportedCommand.inParts(words);
-        if (name.equals("xclaim") && !source.isAtLeast7()) return ofOldClaim();
+        if (name.equals("xclaim") && !isOfRedis7 && words.size() > 9) return ofOldClaim();
         return name.equals("xadd") || name.equals("xtrim") ? ofStream() : List.of(words);
     }
 
@@ -105,7 +154,7 @@ final class ReplicatedCommand {
         }
         int step = name.equals("mset") ? 2 : 1;
         var kept = new ArrayList<>(words.subList(0, 1));
-        for (int i = 1; i < words.size(); i += step)
+        for (int i = 1; i + step <= words.size(); i += step)
             if (!rules.excludes(arguments.bytes(i))) kept.addAll(words.subList(i, i + step));
         return List.of(kept);
     }
@@ -123,8 +172,9 @@ final class ReplicatedCommand {
             else if (!arguments.is(at, "limit") && !arguments.is(at, "idmpauto"))
                 kept.addAll(option);
         }
+        if (at >= words.size()) return List.of(kept);
         if (name.equals("xadd") && arguments.is(at, "*")) return List.of();
-        kept.addAll(words.subList(Math.min(at, words.size()), words.size()));
+        kept.addAll(words.subList(at, words.size()));
         return message == null
                 ? List.of(kept)
                 : List.of(kept, Words.of("XRESTORE", words.get(1), "MESSAGE", message.getFirst(),
@@ -139,7 +189,7 @@ final class ReplicatedCommand {
             case "limit", "idmpauto" -> 2;
             case "idmp" -> 3;
             case "maxlen", "minid" ->
-                arguments.is(at + 1, "=") || arguments.is(at + 1, "~") ? 3 : 2;
+                at + 1 < words.size() && arguments.text(at + 1).matches("[=~]") ? 3 : 2;
             default -> 0;
         };
     }

@@ -7,13 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.archive.importing.ImportState.StreamPosition;
 import org.bellwether.archive.importing.RedisSource.Shard;
 import org.bellwether.archive.resp.RespSocket;
 import org.bellwether.archive.resp.ServerError;
-import org.bellwether.redis.toolkit.Words;
 import org.jspecify.annotations.Nullable;
 
 /// Follows a shard that allows no replica. It subscribes to key events, scans all keys, and then copies
@@ -36,8 +38,8 @@ final class ScanFeed implements ShardFeed {
     private volatile @Nullable RespSocket events;
     /// Whether the source is known to send events.
     private volatile boolean hasEvents;
-    private volatile boolean isLoaded;
     /// These belong to the thread that copies.
+    private boolean hasAskedForFunctions;
     private String flushes = "";
     private Bytes functions = Bytes.EMPTY;
     private List<Bytes> libraries = List.of();
@@ -47,7 +49,18 @@ final class ScanFeed implements ShardFeed {
         this.shard = shard;
     }
 
-    static ScanFeed start(ImportRun run, Shard shard) throws IOException {
+    /// Reports that a shard is scanned because it has refused a replica.
+    ///
+    /// @throws ServerError that refusal, if it has another reason
+    static void takeOverAfter(ServerError refused, Shard shard, ImportReporter reporter)
+            throws ServerError {
+        if (!refused.hasCode("ERR", "NOPERM")) throw refused;
+        reporter.say(shard + " allows no replica (" + refused.getMessage()
+                + "), so its keys are scanned");
+    }
+
+    /// Returns a feed that begins with a comparison of all keys.
+    static ScanFeed attach(ImportRun run, Shard shard) throws IOException {
         var feed = new ScanFeed(run, shard);
         run.tasks.onClose(feed::closeEvents);
         feed.subscribe();
@@ -55,10 +68,43 @@ final class ScanFeed implements ShardFeed {
             run.reporter.say(shard + " does not show its " + EVENTS + ". Set it to EA there, or"
                     + " the cluster gets changes only from `bell import finish`");
         }
+        if (!shard.historyAtStart().isKnown()) {
+            run.reporter
+                    .say(shard + " shows neither run_id nor master_replid, so the import notices"
+                            + " a restart only if no key is left there");
+        }
         run.tasks.start("import-events", feed::listen);
-        run.tasks.start("import-copier", feed::copyForEver);
         run.tasks.start("import-pings", feed::keepAlive);
         return feed;
+    }
+
+    static ShardCopy fetch(ImportRun run, Shard shard, SourceHistory history) throws IOException {
+        return attach(run, shard).scanAll(history);
+    }
+
+    private ShardCopy scanAll(SourceHistory history) throws IOException {
+        var spool = new CommandSpool(run.newSpool());
+        var count = new LongAdder();
+        try (var keys = new ShardComparison(run, shard, streams::add)) {
+            var before = requireHistoryAfterGap(keys.source(), history);
+            noticeFlushes(keys.source());
+            dirty.take();
+            // `SCAN` can return a key twice.
+            var copy = new KeyCommandMaker(spool::add, count, true);
+            KeyPages.ofServer(keys.source(), (database, page) -> keys.dump(database, page, copy));
+            copyFunctions(keys.source(), spool::add);
+            var after = shard.requireHistory(keys.source(), before.history());
+            return new ShardCopy(this, StreamPosition.scanned(after.history()), count.sum(),
+                    target -> spool.drainTo(target, count.sum(), run.copiedKeys));
+        }
+    }
+
+    private ReplicationInfo requireHistoryAfterGap(RespSocket source, SourceHistory history)
+            throws IOException {
+        if (!history.isKnown() && !shard.isOfCluster() && RedisSource.keyCounts(source).isEmpty()
+                && !run.writer.state().positions().isEmpty() && !run.keyCounts().isEmpty())
+            throw shard.otherHistory();
+        return shard.requireHistory(source, history);
     }
 
     // Events.
@@ -166,9 +212,24 @@ final class ScanFeed implements ShardFeed {
 
     // Copies.
 
+    @Override
+    public StreamPosition continuing(StreamPosition copied) {
+        return StreamPosition.scanned(copied.history());
+    }
+
+    @Override
+    public void follow(StreamPosition from) {
+        run.tasks.start("import-copier", this::copyForEver);
+    }
+
+    private SourceHistory history() {
+        return run.positionOf(shard).history();
+    }
+
     private void copyForEver() {
         while (true) {
             try (var keys = new ShardComparison(run, shard, streams::add)) {
+                requireHistoryAfterGap(keys.source(), history());
                 while (true) {
                     copyChanges(keys);
                     rounds.incrementAndGet();
@@ -188,25 +249,18 @@ final class ScanFeed implements ShardFeed {
     private void copyChanges(ShardComparison keys) throws IOException {
         noticeFlushes(keys.source());
         var changed = dirty.take();
-        if (changed != null) {
-            KeyPages.of(changed, keys::copy);
-        } else if (run.writer.committed(shard.name()) == null && isClusterEmpty()) {
-            KeyPages.ofServer(keys.source(), keys::copy);
-        } else {
-            if (!isLoaded)
-                run.reporter.say("the cluster has keys; only those that differ are copied");
-            keys.compareAll(keys::copy);
+        shard.requireHistory(keys.source(), history());
+        if (changed == null || !changed.isEmpty()) {
+            if (changed == null)
+                keys.compareAll(keys::copy);
+            else
+                KeyPages.of(changed, keys::copy);
+            var reached = StreamPosition
+                    .scanned(shard.requireHistory(keys.source(), history()).history());
+            run.writer.add(List.of(), shard.name(), reached, reached);
         }
-        copyFunctions(keys.source());
-        if (!isLoaded) run.writer.setPosition(shard.name(), StreamPosition.SCANNED);
+        copyFunctions(keys.source(), run::write);
         run.writer.drain();
-        isLoaded = true;
-    }
-
-    private boolean isClusterEmpty() {
-        try (var cluster = run.connect()) {
-            return cluster.require("INFO", it -> it.info("keyspace")).isEmpty();
-        }
     }
 
     /// These commands have no events, but the source counts them.
@@ -218,7 +272,8 @@ final class ScanFeed implements ShardFeed {
         flushes = counts;
     }
 
-    private void copyFunctions(RespSocket source) throws IOException {
+    private void copyFunctions(RespSocket source, Consumer<ImportedCommand> target)
+            throws IOException {
         if (!shard.version().isAtLeast7()) return;
         // The names must be those in the dump, or a library that is deleted in between would stay.
         source.add("MULTI");
@@ -232,14 +287,15 @@ final class ScanFeed implements ShardFeed {
         var dump = replies.size() == 2 && replies.getFirst() instanceof byte[] bytes
                 ? Bytes.wrap(bytes)
                 : Bytes.EMPTY;
-        if (dump.isEmpty() && !isLoaded)
+        if (dump.isEmpty() && !hasAskedForFunctions)
             run.reporter.say(shard + " does not show its functions, so none are copied");
+        hasAskedForFunctions = true;
         if (dump.equals(functions) || dump.isEmpty()) return;
-        run.loadFunctions(Words.of("FUNCTION", "RESTORE", dump, "REPLACE"));
+        target.accept(ImportedCommand.ofFunctions("RESTORE", dump, "REPLACE"));
         functions = dump;
         var names = namesIn(replies.getLast());
         for (var name : libraries)
-            if (!names.contains(name)) run.loadFunctions(Words.of("FUNCTION", "DELETE", name));
+            if (!names.contains(name)) target.accept(ImportedCommand.ofFunctions("DELETE", name));
         libraries = names;
     }
 
@@ -248,11 +304,6 @@ final class ScanFeed implements ShardFeed {
         for (var library : RespSocket.list(list, 0))
             names.add(Bytes.wrap(RespSocket.bytes(RespSocket.list(library, 2).get(1))));
         return names;
-    }
-
-    @Override
-    public boolean isLoaded() {
-        return isLoaded;
     }
 
     @Override
@@ -267,12 +318,23 @@ final class ScanFeed implements ShardFeed {
     }
 
     @Override
-    public void awaitCaughtUp() {
+    public void awaitCaughtUp(RespSocket server) throws IOException {
         long pong = ping();
-        run.tasks.await(() -> pongs.get() >= pong);
+        await(server, () -> pongs.get() >= pong);
         dirty.add(hasEvents ? streams.peek() : null);
         // The round that is running may have begun before these events.
         long round = rounds.get() + 2;
-        run.tasks.await(() -> rounds.get() >= round);
+        await(server, () -> rounds.get() >= round);
+    }
+
+    private void await(RespSocket server, BooleanSupplier condition) throws IOException {
+        do {
+            shard.requireHistory(server, history());
+        } while (!run.tasks.await(RETRY, condition));
+    }
+
+    @Override
+    public void awaitReceived() {
+        run.writer.drain();
     }
 }

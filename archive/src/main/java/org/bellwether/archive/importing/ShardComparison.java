@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.archive.importing.KeyDigests.Digest;
@@ -70,7 +71,8 @@ final class ShardComparison implements AutoCloseable {
 
     /// Returns the keys that differ.
     List<Bytes> compare(int database, List<Bytes> page) throws IOException {
-        var keys = page.stream().filter(key -> shard.has(key) && !run.rules.excludes(key)).toList();
+        var keys = page.stream().filter(key -> shard.has(key) && !run.rules.excludes(key)
+                && !key.equals(KeyCommandMaker.TEMPORARY_KEY)).toList();
         if (keys.isEmpty()) return keys;
         run.tasks.check();
         long nowMillis = System.currentTimeMillis();
@@ -127,9 +129,21 @@ final class ShardComparison implements AutoCloseable {
 
     /// Gives the cluster these keys as the source has them now. No commands of the source may follow.
     void copy(int database, List<Bytes> page) throws IOException {
+        Set<Bytes> absent;
+        synchronized (run.replacing) {
+            absent = dump(database, page,
+                    new KeyCommandMaker(run.writer::add, run.copiedKeys, true));
+        }
+        if (absent.isEmpty()) return;
+        // A server keeps its connections when it becomes the replica of an empty one.
+        shard.requireHistory(source, run.positionOf(shard).history());
+        absent.forEach(key -> run.writer.add(ImportedCommand.of(database, "DEL", key)));
+    }
+
+    /// Passes on these keys as the source has them now, and returns those that it lacks.
+    Set<Bytes> dump(int database, List<Bytes> page, KeyCommandMaker copy) throws IOException {
         var keys = page.stream().filter(shard::has).distinct().toList();
         var absent = new HashSet<>(keys);
-        var copy = run.newCopy(true);
         var checked = run.rules.checking(copy);
         new KeyDumps(source, shard.version()).read(database, keys, new RdbFileReader.Visitor() {
             @Override
@@ -150,7 +164,7 @@ final class ShardComparison implements AutoCloseable {
             public void onFunctions(byte[] code) {}
         });
         copy.flush();
-        absent.forEach(key -> run.writer.add(ImportedCommand.of(database, "DEL", key)));
+        return absent;
     }
 
     @Override

@@ -1,17 +1,30 @@
 package org.bellwether.archive.importing;
 
 import java.io.IOException;
+import org.bellwether.archive.importing.ImportState.StreamPosition;
+import org.bellwether.archive.resp.RespSocket;
+import org.jspecify.annotations.Nullable;
 
-/// Brings the keys of one shard into the cluster, and keeps them up to date, on threads of its own.
+/// Receives the changes of one shard from its creation on, and keeps them until [#follow].
 interface ShardFeed {
-    /// Whether the first copy is complete.
-    boolean isLoaded();
+    /// Returns the position from which this feed continues a copy; null if it lacks changes since.
+    @Nullable
+    StreamPosition continuing(StreamPosition copied);
+
+    /// Writes the changes to the cluster, on threads of its own.
+    ///
+    /// @param from that of the feed's [ShardCopy], or a result of [#continuing]
+    void follow(StreamPosition from);
 
     /// Returns how far the cluster is behind, in the unit of [#lagUnit].
     long lag();
 
     String lagUnit();
 
-    /// Waits until the cluster has all that the shard had before this call.
-    void awaitCaughtUp() throws IOException;
+    /// Waits until the cluster has all that this server of the shard had before the call.
+    void awaitCaughtUp(RespSocket server) throws IOException;
+
+    /// Waits until the cluster has the changes that have arrived, which a source that has failed may
+    /// never send again.
+    void awaitReceived();
 }

@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.atomic.LongAdder;
 
 /// A queue of bytes in a temporary file, between a thread that receives and one that applies. The source
 /// drops a replica that reads slowly, so the first must never wait for the second.
@@ -18,25 +19,34 @@ final class Spool implements AutoCloseable {
 
     private final Path folder;
     private final FileChannel file;
+    private final LongAdder appendedBytes;
     private long readAt;
     private long writeAt;
+    private boolean hasEnded;
+    private boolean isAwaited;
     private boolean isClosed;
 
-    Spool(Path folder) {
+    Spool(Path folder, LongAdder appendedBytes) {
+        this.appendedBytes = appendedBytes;
         this.folder = folder;
         try {
-            this.file = FileChannel.open(Files.createTempFile(folder, "bell-import", null),
-                    StandardOpenOption.READ, StandardOpenOption.WRITE,
-                    StandardOpenOption.DELETE_ON_CLOSE);
+            this.file = createFile(folder);
         } catch (IOException failed) {
             throw failure(folder, failed);
         }
     }
 
-    private static ImportException failure(Path folder, IOException why) {
-        return ImportException.unavailable(
-                "cannot keep the source's data in " + folder + " (--spool names another folder)",
-                why);
+    static FileChannel createFile(Path folder) throws IOException {
+        return FileChannel.open(Files.createTempFile(folder, "bell-import", null),
+                StandardOpenOption.READ, StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
+    }
+
+    static ImportException failure(Path folder, IOException why) {
+        return new ImportException(ImportException.Kind.NO_SPOOL,
+                "cannot keep the source's data in " + folder
+                        + " (--spool names another directory): "
+                        + ImportException.reasonOf(why));
     }
 
     /// Its writes fail with an [ImportException] if the disk does.
@@ -54,7 +64,23 @@ final class Spool implements AutoCloseable {
         };
     }
 
-    /// Its reads wait for bytes, and end when the spool is closed.
+    /// Declares that no more bytes follow.
+    synchronized void end() {
+        hasEnded = true;
+        notifyAll();
+    }
+
+    synchronized long size() {
+        return writeAt;
+    }
+
+    /// Reads all bytes again. The spool must have ended before its first read.
+    synchronized InputStream inputFromStart() {
+        readAt = 0;
+        return input();
+    }
+
+    /// Its reads wait for bytes until the spool ends or is closed.
     InputStream input() {
         return new InputStream() {
             @Override
@@ -72,6 +98,8 @@ final class Spool implements AutoCloseable {
 
     private synchronized void append(ByteBuffer bytes) throws IOException {
         if (isClosed) throw new EOFException();
+        appendedBytes.add(bytes.remaining());
+        isAwaited = false;
         try {
             if (readAt == writeAt && writeAt >= REUSED_BYTES) {
                 file.truncate(0);
@@ -88,20 +116,27 @@ final class Spool implements AutoCloseable {
 
     private synchronized int take(ByteBuffer into) throws IOException {
         try {
-            while (readAt == writeAt && !isClosed)
+            while (readAt == writeAt && !hasEnded && !isClosed) {
+                isAwaited = true;
                 wait();
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException(interrupted);
         }
-        if (isClosed) return -1;
-        int count = file.read(into, readAt);
-        readAt += count;
-        return count;
+        if (isClosed || readAt == writeAt) return -1;
+        try {
+            int count = file.read(into, readAt);
+            readAt += count;
+            return count;
+        } catch (IOException failed) {
+            throw failure(folder, failed);
+        }
     }
 
-    synchronized boolean isClosed() {
-        return isClosed;
+    /// Whether the reader has taken all bytes, and has asked for more.
+    synchronized boolean isAwaited() {
+        return isAwaited;
     }
 
     @Override

@@ -72,8 +72,8 @@ final class Switchover implements AutoCloseable {
     }
 
     private void awaitCaughtUp() throws IOException {
-        for (var feed : feeds)
-            feed.awaitCaughtUp();
+        for (int i = 0; i < feeds.size(); i++)
+            feeds.get(i).awaitCaughtUp(shards.get(i).source());
         run.writer.drain();
     }
 

@@ -1,9 +1,11 @@
 package org.bellwether.archive.resp;
 
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.bellwether.redis.dump.RdbFileReader;
 import org.bellwether.redis.dump.RdbFileReader.RdbKey;
-import org.bellwether.redis.dump.RdbFileWriter;
+import org.bellwether.redis.dump.RdbOmission;
 import org.bellwether.redis.dump.ValuePart;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +13,10 @@ import org.jspecify.annotations.Nullable;
 public final class KeyCounter implements RdbFileReader.Visitor {
     public long keys;
     public long libraries;
-    /// See [RdbFileWriter#LOST_DATES].
-    public long hashesWithoutDates;
+    /// The database that is selected in the commands after a replica's snapshot.
+    public int streamDatabase;
+    /// What the node that has written the file has left out, and how often.
+    public final Map<RdbOmission, Long> omissions = new EnumMap<>(RdbOmission.class);
 
     @Override
     public Consumer<ValuePart> onKey(RdbKey key) {
@@ -32,7 +36,11 @@ public final class KeyCounter implements RdbFileReader.Visitor {
 
     @Override
     public void onAttribute(String name, String value) {
-        if (name.equals(RdbFileWriter.LOST_DATES) && value.matches("[0-9]{1,18}"))
-            hashesWithoutDates = Long.parseLong(value);
+        if (name.equals("repl-stream-db") && value.matches("[0-9]{1,9}"))
+            streamDatabase = Integer.parseInt(value);
+        for (var omission : RdbOmission.values()) {
+            if (name.equals(omission.attribute()) && value.matches("[0-9]{1,18}"))
+                omissions.put(omission, Long.valueOf(value));
+        }
     }
 }

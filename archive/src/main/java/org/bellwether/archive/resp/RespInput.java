@@ -12,6 +12,7 @@ import java.net.ProtocolException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
@@ -42,13 +43,42 @@ public final class RespInput {
 
     /// Waits until a byte is in the buffer.
     private void fill() throws IOException {
-        if (position < end) return;
-        passed += end;
-        position = 0;
-        end = 0;
-        int count = in.read(buffer);
-        if (count < 0) throw new EOFException("the connection was closed");
-        end = count;
+        if (position == end && peek() < 0) throw new EOFException("the connection was closed");
+    }
+
+    /// Returns the next byte without taking it; -1 at the end.
+    public int peek() throws IOException {
+        if (position == end) {
+            passed += end;
+            position = 0;
+            end = 0;
+            end = Math.max(0, in.read(buffer));
+        }
+        return position == end ? -1 : Byte.toUnsignedInt(buffer[position]);
+    }
+
+    /// Gives back bytes of the last [#readSome].
+    public void unreadTo(long offset) {
+        position = (int) Objects.checkIndex(offset - passed, position + 1L);
+    }
+
+    /// Reads what is left of a file, or the first 64 KiB of that.
+    public String readRest() throws IOException {
+        var rest = new StringBuilder();
+        for (; rest.length() < BUFFER_BYTES && peek() >= 0; position++)
+            rest.append((char) peek());
+        return rest.toString();
+    }
+
+    /// Skips empty lines and the timestamps of an AOF, and returns whether anything follows.
+    public boolean skipAnnotations() throws IOException {
+        for (int next = peek(); next == '#' || next == '\r' || next == '\n'; next = peek()) {
+            if (next == '#')
+                readLine();
+            else
+                position++;
+        }
+        return peek() >= 0;
     }
 
     /// Reads one byte at least, and returns their number.
@@ -65,6 +95,17 @@ public final class RespInput {
         return (into, at, countMax) -> {
             try {
                 return readSome(into, at, countMax);
+            } catch (IOException broken) {
+                throw new UncheckedIOException(broken);
+            }
+        };
+    }
+
+    /// Like [#asSource], for bytes whose end is no broken connection.
+    public RdbSource asFileSource() {
+        return (into, at, countMax) -> {
+            try {
+                return peek() < 0 ? -1 : readSome(into, at, countMax);
             } catch (IOException broken) {
                 throw new UncheckedIOException(broken);
             }
@@ -141,10 +182,13 @@ public final class RespInput {
     }
 
     public void endString() throws IOException {
-        for (int i = 0; i < 2; i++) {
-            fill();
-            position++;
-        }
+        expect('\r');
+        expect('\n');
+    }
+
+    private void expect(char next) throws IOException {
+        fill();
+        if (buffer[position++] != next) throw new ProtocolException("a string has another length");
     }
 
     /// Reads a command that a primary has sent.

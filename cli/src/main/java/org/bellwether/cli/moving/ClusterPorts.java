@@ -82,8 +82,9 @@ final class ClusterPorts {
         return hasOnlyEtcdPorts() ? EtcdImport.stateOf(requireEtcd()) : ImportState.of(find());
     }
 
-    /// @return whether there was an import
-    boolean cancelImport() {
+    /// @return the last state of the import; null if there was none
+    @Nullable
+    ImportState cancelImport() {
         return hasOnlyEtcdPorts() ? EtcdImport.cancel(requireEtcd()) : ImportState.cancel(find());
     }
 

@@ -7,9 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import org.bellwether.archive.importing.ImportState;
-import org.bellwether.archive.resp.Endpoint;
 import org.bellwether.archive.resp.KeyCounter;
 import org.bellwether.archive.resp.RespInput;
 import org.bellwether.archive.resp.RespSocket;
@@ -48,12 +46,12 @@ public final class ExportCommand implements Runnable {
         if (Files.exists(file))
             throw new Failure(Exit.USAGE, file + " already exists; nothing was changed");
         var reasons = new ArrayList<String>();
-        var ports = cluster.find();
-        for (var port : ports) {
+        for (var port : cluster.find()) {
             try (var node = RespSocket.open(port)) {
                 node.call("REPLCONF", "rdb-format", format);
+                var before = importOf(node);
                 receive(node, SnapshotRequest.send(node));
-                warnIfImporting(ports);
+                warnOf(before);
                 return;
             } catch (IOException | UncheckedIOException | RdbFormatException failed) {
                 reasons.add(port + ": " + failed.getMessage());
@@ -62,12 +60,16 @@ public final class ExportCommand implements Runnable {
         throw new Failure(Exit.UNAVAILABLE, "no export: " + String.join("; ", reasons));
     }
 
-    private static void warnIfImporting(List<Endpoint> ports) {
-        ImportOutput.run(_ -> {
-            var state = ImportState.of(ports);
-            if (state != null && !state.source().isEmpty())
-                System.err.println("bell: an import is unfinished, so the file may lack keys");
-        });
+    private static ImportState importOf(RespSocket node) throws IOException {
+        return ImportState.parse(RespSocket.text(node.call("IMPORT", "STATE")));
+    }
+
+    private static void warnOf(ImportState state) {
+        if (state.source().isEmpty()) return;
+        System.err.println("bell: an import is unfinished, so the file has " + state.contents()
+                + (state.staged().isEmpty()
+                        ? ""
+                        : ", and parts of the next copy in the databases " + state.staged()));
     }
 
     /// The file is checked while it arrives, and gets its name when it is whole.
@@ -93,11 +95,8 @@ public final class ExportCommand implements Runnable {
         } catch (IOException failed) {
             throw unwritable(failed);
         }
-        if (contents.hashesWithoutDates > 0) {
-            System.err.println("bell: the fields of " + contents.hashesWithoutDates
-                    + " hashes do not"
-                    + " expire in this file; --for redis-7.4 or --for valkey-9 keeps their dates");
-        }
+        contents.omissions
+                .forEach((what, count) -> System.err.println("bell: " + what.warning(count)));
     }
 
     private Failure unwritable(IOException why) {

@@ -1,6 +1,7 @@
 package org.bellwether.cli.moving;
 
-import java.nio.file.Files;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.api.Bytes;
@@ -10,9 +11,11 @@ import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportOptions;
 import org.bellwether.archive.importing.LiveImport;
 import org.bellwether.archive.importing.RedisSource;
+import org.bellwether.archive.importing.SavedData;
 import org.bellwether.archive.resp.RedisUrl;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.cli.terminal.Printable;
 import org.bellwether.etcd.importing.EtcdImport;
 import org.jspecify.annotations.Nullable;
@@ -22,13 +25,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "import", description = {
-        "Copies a running Redis, Valkey or etcd into the cluster and follows it, or loads an RDB file.",
+        "Copies a running Redis, Valkey or etcd into the cluster and follows it, or loads an RDB file or an AOF.",
         "Until the import ends, nothing expires in the cluster, and other writes are refused. Run it again to resume; an unfinished first copy begins again."},
         subcommands = {ImportCommand.Finish.class, ImportCommand.Status.class,
                 ImportCommand.Cancel.class})
 public final class ImportCommand implements Runnable {
     @Parameters(paramLabel = "SOURCE", arity = "0..1",
-            description = "An RDB file; redis://[USER:PASSWORD@]HOST[:PORT] of a server or of any node of a Redis Cluster; rediss:// with TLS; redis+sentinel://HOST[:PORT],…/NAME; or etcd://[USER:PASSWORD@]HOST[:PORT],…, and etcds:// with TLS.")
+            description = "An RDB file or an AOF, also with gzip; the directory of an AOF; - for standard input; redis://[USER:PASSWORD@]HOST[:PORT] of a server or of any node of a Redis Cluster; rediss:// with TLS; redis+sentinel://HOST[:PORT],…/NAME; or etcd://[USER:PASSWORD@]HOST[:PORT],…, and etcds:// with TLS.")
     private @Nullable String source;
 
     @Option(names = "--check",
@@ -39,8 +42,13 @@ public final class ImportCommand implements Runnable {
             description = "Leave out the keys that match, as in 'json:*'. It can be given several times.")
     private List<String> excluded = List.of();
 
-    @Option(names = "--flush", description = "Delete all keys of the cluster first.")
+    @Option(names = "--flush",
+            description = "Replace all keys of the cluster. They are deleted when the source's keys have arrived and are checked.")
     private boolean flushes;
+
+    @Option(names = "--partial",
+            description = "Load a truncated or corrupt file as far as it can be read, or only one part of an AOF.")
+    private boolean acceptsPart;
 
     @Option(names = "--scan",
             description = "Scan the keys and follow key events, as for a source that forbids PSYNC.")
@@ -56,7 +64,10 @@ public final class ImportCommand implements Runnable {
     public void run() {
         var from = source;
         if (from == null)
-            throw new Failure(Exit.USAGE, "name a source: an RDB file, or redis://HOST:PORT");
+            throw new Failure(Exit.USAGE,
+                    "name a source: an RDB file, an AOF, or redis://HOST:PORT");
+        if (acceptsPart && RedisUrl.isOne(from))
+            throw new Failure(Exit.USAGE, "--partial is for files");
         if (EtcdUrl.isOne(from)) {
             importEtcd(EtcdUrl.parse(from));
             return;
@@ -67,17 +78,29 @@ public final class ImportCommand implements Runnable {
             ImportOutput.run(output -> importServer(sourceOptions.connect(url), patterns, output));
             return;
         }
-        var file = Path.of(from);
-        if (!Files.isRegularFile(file)) {
-            throw new Failure(Exit.USAGE, "there is no file " + Printable.line(from)
-                    + "; the URL of a server begins with redis:// or etcd://");
-        }
         ImportOutput.run(output -> {
-            if (checks)
-                new ImportCheck(patterns, output).of(file);
-            else
-                FileImport.load(file, options(patterns), output);
+            try (var data = open(from)) {
+                if (checks)
+                    new ImportCheck(patterns, output).of(data, acceptsPart);
+                else
+                    FileImport.load(data, acceptsPart, options(patterns), output);
+            }
         });
+    }
+
+    private SavedData open(String name) {
+        try {
+            return name.equals("-")
+                    ? SavedData.ofStandardInput(sourceOptions.spool())
+                    : SavedData.open(Path.of(name), sourceOptions.spool());
+        } catch (NoSuchFileException missing) {
+            throw new Failure(Exit.USAGE, "there is no file "
+                    + Printable.line(String.valueOf(missing.getFile())) + "; name an RDB file, an"
+                    + " AOF or its directory, or a URL that begins with redis:// or etcd://");
+        } catch (IOException failed) {
+            throw new Failure(Exit.UNAVAILABLE,
+                    "cannot read " + Printable.line(name) + ": " + FailureReason.of(failed));
+        }
     }
 
     private void importEtcd(EtcdUrl url) {
@@ -107,11 +130,9 @@ public final class ImportCommand implements Runnable {
             new ImportCheck(patterns, output).of(server, scans);
             return;
         }
-        untilReplaced(output, () -> {
-            try (var live = new LiveImport(server, options(patterns), output)) {
-                live.follow();
-            }
-        });
+        try (var live = new LiveImport(server, options(patterns), output)) {
+            untilReplaced(output, live::follow);
+        }
     }
 
     @Command(name = "finish", description = {
@@ -149,15 +170,14 @@ public final class ImportCommand implements Runnable {
                 var ports = cluster.find();
                 var source = sourceOptions
                         .connect(SourceOptions.parse(url == null ? state.source() : url));
-                if (!source.isCopiedIn(state)) {
+                if (!state.isComplete()) {
                     throw new Failure(Exit.NO, "the first copy is not complete; wait until `bell"
                             + " import` says that the cluster follows the source");
                 }
                 source.requireSwitchable(!writersAreStopped);
-                try (var live = new LiveImport(source,
-                        new ImportOptions(ports, state.excluded(), false, false,
-                                sourceOptions.spool()),
-                        output)) {
+                var live = new LiveImport(source, new ImportOptions(ports, state.excluded(), false,
+                        false, sourceOptions.spool()), output);
+                try (live) {
                     live.finish(!writersAreStopped);
                 } catch (ImportException failed) {
                     if (failed.kind() != ImportException.Kind.REPLACED)
@@ -192,11 +212,14 @@ public final class ImportCommand implements Runnable {
                 output.say(state.source().isEmpty()
                         ? "the cluster was restored with its expiry held"
                         : "the import of " + state.source() + " is unfinished");
-                if (state.positions().isEmpty() && !state.source().isEmpty())
+                if (state.isComplete()) {
+                    state.positions().forEach((shard, at) -> output.say("shard " + shard
+                            + " is copied, and followed up to " + at.id() + " " + at.offset()));
+                } else if (!state.source().isEmpty()) {
                     output.say("its first copy is not complete; `bell import` shows the progress");
-                state.positions().forEach((shard, at) -> output.say(
-                        "shard " + shard + " is copied, and followed up to " + at.id() + " "
-                                + at.offset()));
+                }
+                if (!state.staged().isEmpty())
+                    output.say("the databases " + state.staged() + " hold parts of the next copy");
                 output.say(
                         "nothing expires, and clients cannot write, until `bell import finish` or"
                                 + " `bell import cancel`");
@@ -212,9 +235,15 @@ public final class ImportCommand implements Runnable {
 
         @Override
         public void run() {
-            ImportOutput.run(output -> output.say(cluster.cancelImport()
-                    ? "the import has ended; its keys stay, and may be incomplete"
-                    : "the cluster imports nothing"));
+            ImportOutput.run(output -> {
+                var state = cluster.cancelImport();
+                if (state == null)
+                    output.say("the cluster imports nothing");
+                else if (state.source().isEmpty())
+                    output.say("keys expire again, and clients can write");
+                else
+                    output.say("the import has ended; the cluster keeps " + state.contents());
+            });
         }
     }
 }

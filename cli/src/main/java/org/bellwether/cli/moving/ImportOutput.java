@@ -24,9 +24,12 @@ final class ImportOutput implements ImportReporter {
         try {
             task.accept(output);
         } catch (ImportException failed) {
-            throw new Failure(
-                    failed.kind() == ImportException.Kind.UNAVAILABLE ? Exit.UNAVAILABLE : Exit.NO,
-                    String.valueOf(failed.getMessage()));
+            int exitCode = switch (failed.kind()) {
+                case UNAVAILABLE, NO_SPOOL -> Exit.UNAVAILABLE;
+                case INTERRUPTED -> Exit.UNKNOWN;
+                case REFUSED, REPLACED -> Exit.NO;
+            };
+            throw new Failure(exitCode, String.valueOf(failed.getMessage()));
         } finally {
             output.line.end();
         }

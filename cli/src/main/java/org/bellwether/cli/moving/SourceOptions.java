@@ -27,7 +27,7 @@ final class SourceOptions {
     private @Nullable Path ca;
 
     @Option(names = "--source-cert", paramLabel = "FILE",
-            description = "For etcds://: the certificate to show to the source.")
+            description = "For rediss:// and etcds://: the client certificate for the source.")
     private @Nullable Path certificate;
 
     @Option(names = "--source-key", paramLabel = "FILE",
@@ -35,7 +35,7 @@ final class SourceOptions {
     private @Nullable Path key;
 
     @Option(names = "--spool", paramLabel = "DIR",
-            description = "Where the source's snapshot waits until it is written (default: the folder for temporary files).")
+            description = "Where the source's snapshot, or standard input, waits until it is written (default: the directory for temporary files).")
     private Path spool = Path.of(System.getProperty("java.io.tmpdir"));
 
     static RedisUrl parse(String url) {
@@ -50,16 +50,16 @@ final class SourceOptions {
         return spool;
     }
 
-    private ClientTls trust() {
-        return ca == null ? ClientTls.ofPublicAuthorities() : LoginOptions.trusting(ca);
+    private ClientTls tls() {
+        var trust = ca == null ? ClientTls.ofPublicAuthorities() : LoginOptions.trusting(ca);
+        return certificate == null
+                ? trust
+                : trust.showing(PemFiles.key(key == null ? certificate : key),
+                        PemFiles.certificates(certificate));
     }
 
     GatewayClient connect(EtcdUrl url) {
-        var tls = url.hasTls() ? trust() : null;
-        if (tls != null && certificate != null) {
-            tls = tls.showing(PemFiles.key(key == null ? certificate : key),
-                    PemFiles.certificates(certificate));
-        }
+        var tls = url.hasTls() ? tls() : null;
         var passwords = passwordFile == null
                 ? List.of(url.password())
                 : PasswordFile.spellings(passwordFile);
@@ -69,7 +69,7 @@ final class SourceOptions {
     }
 
     RedisSource connect(RedisUrl url) {
-        var tls = ClusterPorts.tlsOf(trust());
+        var tls = ClusterPorts.tlsOf(tls());
         return new RedisSource(passwordFile == null
                 ? url
                 : url.withPassword(Bytes.utf8(PasswordFile.spellings(passwordFile).getFirst())),

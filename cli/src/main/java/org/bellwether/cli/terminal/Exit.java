@@ -8,7 +8,8 @@ public final class Exit {
     public static final int NO = 1;
     /// Wrong usage, or the node cannot start.
     public static final int USAGE = 2;
-    /// The write may or may not have been applied, or its token is too old to find out.
+    /// The write may or may not have been applied, or its token is too old to find out. Or an import
+    /// was interrupted.
     public static final int UNKNOWN = 3;
     /// Nothing happened: no node is reachable, there is no leader, or the disk is full.
     public static final int UNAVAILABLE = 4;

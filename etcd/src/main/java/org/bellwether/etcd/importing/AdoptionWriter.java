@@ -9,6 +9,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Traits;
 import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportState;
+import org.bellwether.archive.importing.SourceHistory;
 import org.bellwether.etcd.admin.ImportService;
 import org.bellwether.etcd.proto.ImportRequest;
 import org.bellwether.etcd.proto.ImportResponse;
@@ -16,6 +17,7 @@ import org.bellwether.etcd.proto.KeyValueEvent;
 import org.bellwether.etcd.proto.LeaseRequest;
 import org.bellwether.etcd.proto.LeaseResponse;
 import org.bellwether.etcd.proto.NoFields;
+import org.jspecify.annotations.Nullable;
 
 /// Writes changes of the source to the cluster, in batches. Each batch also replaces the note of the
 /// import, so only one process can write, and the note tells where to resume.
@@ -23,7 +25,6 @@ final class AdoptionWriter {
     /// With one more key, a request is still within the port's limit.
     private static final int BATCH_BYTES = 400 * 1024;
     private static final int BATCH_PARTS_MAX = 2_000;
-    private static final String SHARD = "all";
 
     private final GatewayClient source;
     private final GatewayClient cluster;
@@ -37,6 +38,7 @@ final class AdoptionWriter {
     private long batches;
     private long bytes;
     private long position;
+    private SourceHistory history = new SourceHistory(SourceHistory.NO_ID, SourceHistory.NO_ID, 0);
     private long writes;
     private boolean hasTriedToEnd;
 
@@ -53,8 +55,20 @@ final class AdoptionWriter {
 
     /// Returns the source's revision that a note shows the cluster to have; 0 before the first copy is complete.
     static long positionIn(String note) {
-        var shard = ImportState.parse(note).positions().get(SHARD);
-        return shard == null ? 0 : shard.offset();
+        var state = ImportState.parse(note);
+        var shard = state.positions().get(ImportState.ONLY_SHARD);
+        return shard == null || !state.isComplete() ? 0 : shard.offset();
+    }
+
+    /// Returns the state after the last write that is known to have succeeded; null before the first.
+    @Nullable
+    ImportState state() {
+        return writes == 0 ? null : ImportState.parse(note);
+    }
+
+    /// Whether a write may have reached the cluster.
+    boolean hasTriedToWrite() {
+        return batches > 0;
     }
 
     long position() {
@@ -71,10 +85,20 @@ final class AdoptionWriter {
     }
 
     /// Takes the import over from any other process.
-    void takeOver(String present) {
+    ///
+    /// @param revision that the cluster has of the source; 0 for none
+    /// @return false if that process has changed the note meanwhile
+    boolean takeOver(String present, long revision, SourceHistory ofSource) {
         note = present;
-        position = positionIn(present);
-        flush();
+        position = revision;
+        history = ofSource;
+        try {
+            flush();
+            return true;
+        } catch (ImportException refused) {
+            if (noteOf(cluster).equals(present)) throw refused;
+            return false;
+        }
     }
 
     /// Drops the batch, and goes on from what the cluster has.
@@ -90,10 +114,8 @@ final class AdoptionWriter {
 
     void requireOwnership() {
         note = noteOf(cluster);
-        if (ImportState.parse(note).batch().startsWith(owner)) return;
-        throw new ImportException(ImportException.Kind.REPLACED, note.isEmpty()
-                ? "the import has ended"
-                : "another process has taken over the import");
+        if (!ImportState.parse(note).batch().startsWith(owner))
+            throw ImportException.replaced(note);
     }
 
     /// @param revision of the source, at which the key is like this
@@ -134,13 +156,11 @@ final class AdoptionWriter {
         if (bytes >= BATCH_BYTES || parts() >= BATCH_PARTS_MAX) flush();
     }
 
-    private void flushIfAny() {
+    void flushIfAny() {
         if (parts() > 0) flush();
     }
 
     /// Writes the batch, after which the cluster has all of a revision.
-    ///
-    /// @param revision 0 if it has only parts
     void reach(long revision) {
         position = revision;
         batch.setRevision(Math.max(revision, batch.getRevision()));
@@ -148,10 +168,10 @@ final class AdoptionWriter {
     }
 
     private void flush() {
-        write(new ImportState(url, List.of(), owner + "-" + ++batches, position == 0
-                ? Map.of()
-                : Map.of(SHARD, new ImportState.StreamPosition("revision", position, 0, 0)))
-                .toNote());
+        write(new ImportState(url, List.of(), owner + "-" + ++batches, position > 0,
+                Map.of(ImportState.ONLY_SHARD,
+                        new ImportState.StreamPosition("revision", position, 0, 0, history)),
+                List.of()).toNote());
     }
 
     /// Writes the batch, and lets clients write.
@@ -166,7 +186,7 @@ final class AdoptionWriter {
             cluster.call(ImportService.APPLY, batch.setExpectedNote(note).setNote(next).build(),
                     ImportResponse.getDefaultInstance());
         } catch (GatewayClient.Declined refused) {
-            if (batches > 1) requireOwnership();
+            if (writes > 0) requireOwnership();
             throw ImportException.refused("the cluster refuses a write: " + refused.getMessage());
         }
         note = next;

@@ -1,15 +1,17 @@
 package org.bellwether.etcd.importing;
 
-import com.google.protobuf.ByteString;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.bellwether.archive.importing.ImportException;
 import org.bellwether.archive.importing.ImportReporter;
 import org.bellwether.archive.importing.ImportState;
+import org.bellwether.archive.importing.SourceHistory;
 import org.bellwether.etcd.admin.ImportService;
 import org.bellwether.etcd.proto.AlarmRequest;
 import org.bellwether.etcd.proto.AlarmResponse;
@@ -29,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// Copies a running etcd into a cluster, and follows it. Keys keep their revisions, versions and leases.
 ///
 /// One pass over both sides, which writes what differs, is the first copy, the way to go on after the
-/// source has compacted changes, and the comparison before the switch.
+/// source has compacted changes, and the comparison before the switch. After each gap in the connection,
+/// a [HistoryCheck] comes before the next write.
 public final class EtcdImport {
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofMillis(500);
@@ -44,6 +47,14 @@ public final class EtcdImport {
     private final String url;
     private final ImportReporter reporter;
     private final AdoptionWriter writer;
+    /// The source's ID, and the highest revision that it has shown.
+    private SourceHistory history = new SourceHistory(SourceHistory.NO_ID, SourceHistory.NO_ID, 0);
+    /// Whether the cluster has keys of the source, which a [HistoryCheck] protects.
+    private boolean hasCopy;
+    /// The state before this process; null for none.
+    private @Nullable ImportState found;
+    private boolean isHistoryChecked;
+    private long differingKeys;
 
     private interface Task {
         void run() throws InterruptedException;
@@ -67,16 +78,18 @@ public final class EtcdImport {
 
     /// Ends the import of a cluster, whose keys stay as they are.
     ///
-    /// @return whether there was one
-    public static boolean cancel(GatewayClient cluster) {
-        return reported(() -> {
-            var note = AdoptionWriter.noteOf(cluster);
-            if (note.isEmpty()) return false;
-            cluster.call(ImportService.APPLY,
+    /// @return its last state; null if there was none
+    public static @Nullable ImportState cancel(GatewayClient cluster) {
+        var note = reported(() -> AdoptionWriter.noteOf(cluster));
+        if (note.isEmpty()) return null;
+        try {
+            reported(() -> cluster.call(ImportService.APPLY,
                     ImportRequest.newBuilder().setExpectedNote(note).build(),
-                    ImportResponse.getDefaultInstance());
-            return true;
-        });
+                    ImportResponse.getDefaultInstance()));
+        } catch (ImportException failed) {
+            throw failed.afterChange().leaving(null);
+        }
+        return ImportState.parse(note);
     }
 
     private static <T> T reported(Supplier<T> task) {
@@ -94,42 +107,78 @@ public final class EtcdImport {
     ///
     /// @param replaces whether the strings that the cluster has may be deleted
     public void follow(boolean replaces) {
-        reported(() -> {
-            var note = AdoptionWriter.noteOf(cluster);
-            long revision = revisionOf(source);
-            if (!note.isEmpty() && !ImportState.parse(note).source().equals(url) && !replaces) {
-                throw ImportException.refused("the cluster imports from another source; see `bell"
-                        + " import status`, or begin again with --flush");
+        explained(() -> {
+            takeOver(replaces, note -> {
+                if (note.isEmpty() && new KeyCursor(cluster, 0).peek() != null)
+                    throw ImportException.refused("the cluster has keys; --flush deletes them");
+            });
+            persist(null, () -> {
+                if (writer.position() == 0) reporter.say("copied " + reconcile() + " keys");
+                reporter.say("the cluster follows " + url + "; `bell import finish` switches over");
+                followUpTo(Long.MAX_VALUE);
+            });
+        });
+    }
+
+    /// Adds to a failure what the cluster has.
+    private void explained(Runnable task) {
+        try {
+            task.run();
+        } catch (ImportException failed) {
+            if (failed.kind() != ImportException.Kind.REPLACED) {
+                if (writer.hasTriedToWrite()) throw failed.afterChange().leaving(writer.state());
+                throw found == null || found.source().isEmpty() ? failed : failed.leaving(found);
             }
-            if (note.isEmpty() && !replaces && new KeyCursor(cluster, 0).peek() != null)
-                throw ImportException.refused("the cluster has keys; --flush deletes them");
-            writer.takeOver(note);
-            if (replaces || writer.position() > revision) writer.reach(0);
+            throw writer.position() > 0
+                    ? failed
+                    : ImportException.refused(failed.getMessage() + " during the first copy");
+        }
+    }
+
+    /// @param check throws unless the import may go on from this note
+    private void takeOver(boolean replaces, Consumer<String> check) {
+        reported(() -> {
+            // A user that may not read all keys fails here, before anything has changed.
+            new KeyCursor(source, 0).peek();
+            String note;
+            do {
+                note = AdoptionWriter.noteOf(cluster);
+                if (!replaces) check.accept(note);
+                hasCopy = !replaces && !note.isEmpty();
+                found = note.isEmpty() ? null : ImportState.parse(note);
+                if (!replaces && found != null) continueFrom(found);
+                sourceRevision();
+            } while (!writer.takeOver(note, hasCopy ? AdoptionWriter.positionIn(note) : 0,
+                    history));
             return null;
         });
-        persist(null, () -> {
-            if (writer.position() == 0) reporter.say("copied " + reconcile() + " keys");
-            reporter.say("the cluster follows " + url + "; `bell import finish` switches over");
-            followUpTo(Long.MAX_VALUE);
-        });
+    }
+
+    private void continueFrom(ImportState state) {
+        if (!state.source().equals(url)) {
+            throw ImportException.refused("the cluster imports from another source; --flush begins"
+                    + " again with this one");
+        }
+        state.positions().values().forEach(at -> history = new SourceHistory(SourceHistory.NO_ID,
+                at.history().stream(), Math.max(at.offset(), at.history().written())));
     }
 
     /// Takes over, compares both sides, catches up, and ends the import.
     ///
     /// @param fences whether to raise the source's alarm NOSPACE, under which it refuses puts and new leases
     public void finish(boolean fences) {
-        reported(() -> {
-            var note = AdoptionWriter.noteOf(cluster);
+        explained(() -> switchOver(fences));
+    }
+
+    private void switchOver(boolean fences) {
+        takeOver(false, note -> {
             if (AdoptionWriter.positionIn(note) == 0) {
                 throw ImportException.refused("the first copy is not complete; wait until `bell"
                         + " import` says that the cluster follows the source");
             }
-            revisionOf(source);
-            writer.takeOver(note);
-            return null;
         });
         persist(PATIENCE, () -> {
-            followUpTo(revisionOf(source));
+            followUpTo(sourceRevision());
             reporter.say("compared all keys; " + reconcile() + " had changed meanwhile");
             copyLeases();
         });
@@ -138,7 +187,7 @@ public final class EtcdImport {
             persist(PATIENCE, () -> {
                 if (fences) raiseAlarm();
                 copyLeases();
-                followUpTo(revisionOf(source));
+                followUpTo(sourceRevision());
                 writer.end();
             });
             hasEnded = true;
@@ -169,9 +218,11 @@ public final class EtcdImport {
                         Thread.sleep(RETRY);
                         writer.resume();
                     }
+                    requireHistory();
                     task.run();
                     return null;
                 } catch (UncheckedIOException broken) {
+                    isHistoryChecked = false;
                     if (isFirst || writer.writes() != writes) failingSince = System.nanoTime();
                     writes = writer.writes();
                     if (patience != null && System.nanoTime() - failingSince > patience.toNanos())
@@ -190,52 +241,79 @@ public final class EtcdImport {
                 RangeResponse.getDefaultInstance()).getHeader();
     }
 
-    private static long revisionOf(GatewayClient client) {
-        return headerOf(client).getRevision();
+    /// @throws ImportException if the source is another etcd, or has gone back
+    private long sourceRevision() {
+        var header = headerOf(source);
+        var id = Long.toHexString(header.getClusterId());
+        if (history.isKnown() && !history.isOfStream(id)
+                || header.getRevision() < history.written())
+            throw ImportException.otherHistory("the source", url);
+        history = new SourceHistory(SourceHistory.NO_ID, id, header.getRevision());
+        return header.getRevision();
     }
 
-    /// Makes the cluster equal to the source's newest revision.
-    ///
-    /// @return the number of keys that differed
-    private long reconcile() {
-        long differing = 0;
+    private void requireHistory() {
+        if (hasCopy && !isHistoryChecked) {
+            atNewestRevision(revision -> {
+                var check = new HistoryCheck(writer.position());
+                compare(revision, check);
+                if (!check.isContinuedBy(source))
+                    throw ImportException.otherHistory("the source", url);
+            });
+        }
+        isHistoryChecked = true;
+    }
+
+    /// Repeats a task if the source compacts its revision meanwhile.
+    private void atNewestRevision(LongConsumer task) {
         while (true) {
-            long revision = revisionOf(source);
-            writer.reach(0);
             try {
-                differing += writeDifferences(revision);
-                writer.reach(revision);
-                return differing;
+                task.accept(sourceRevision());
+                return;
             } catch (GatewayClient.Declined refused) {
                 if (!refused.is(RpcError.Known.COMPACTED)) throw refused;
             }
         }
     }
 
-    private long writeDifferences(long revision) {
-        var theirs = new KeyCursor(source, revision);
-        var ours = new KeyCursor(cluster, 0);
-        long differing = 0;
-        for (long seen = 0;;) {
-            var wanted = theirs.peek();
-            var present = ours.peek();
-            if (wanted == null && present == null) return differing;
-            int order = wanted == null || present == null
-                    ? wanted == null ? 1 : -1
-                    : ByteString.unsignedLexicographicalComparator().compare(wanted.getKey(),
-                            present.getKey());
-            if (!Objects.equals(wanted, present)) {
-                differing++;
-                writer.add(wanted != null && order <= 0
-                        ? KeyValueEvent.newBuilder().setKv(wanted).build()
-                        : deletionOf(Objects.requireNonNull(present)), revision);
+    private void compare(long revision, KeyPairs.Receiver receiver) {
+        KeyPairs.forEach(new KeyCursor(source, revision), new KeyCursor(cluster, 0), reporter,
+                receiver);
+    }
+
+    /// Makes the cluster equal to the source's newest revision. Keys are deleted last, when all others
+    /// have arrived.
+    ///
+    /// @return the number of keys that differed
+    private long reconcile() {
+        differingKeys = 0;
+        atNewestRevision(revision -> {
+            if (copyDifferences(revision)) {
+                compare(revision, (original, copy) -> {
+                    if (original == null && copy != null) writer.add(deletionOf(copy), revision);
+                });
             }
-            if (order >= 0) ours.skip();
-            if (order > 0) continue;
-            theirs.skip();
-            if (++seen % 1_000 == 0)
-                reporter.progress("%,d of %,d keys".formatted(seen, theirs.total()));
-        }
+            writer.reach(revision);
+            hasCopy = true;
+        });
+        return differingKeys;
+    }
+
+    /// Returns whether the cluster has keys that the source lacks.
+    private boolean copyDifferences(long revision) {
+        boolean[] hasOthers = {false};
+        writer.flushIfAny();
+        long writes = writer.writes();
+        compare(revision, (original, copy) -> {
+            if (Objects.equals(original, copy)) return;
+            differingKeys++;
+            if (original == null)
+                hasOthers[0] = true;
+            else
+                writer.add(KeyValueEvent.newBuilder().setKv(original).build(), revision);
+            hasCopy |= writer.writes() > writes;
+        });
+        return hasOthers[0];
     }
 
     private static KeyValueEvent deletionOf(KeyValue key) {
@@ -247,7 +325,7 @@ public final class EtcdImport {
     private void followUpTo(long revision) throws InterruptedException {
         while (writer.position() < revision) {
             // Renews the login, which a watch cannot.
-            revisionOf(source);
+            sourceRevision();
             try (var watch = new SourceWatch(source, writer.position())) {
                 if (!copyChanges(watch, revision)) reconcile();
             }
@@ -272,7 +350,7 @@ public final class EtcdImport {
                 silent = 0;
             } else {
                 writer.requireOwnership();
-                silent = revisionOf(source) > last ? silent + 1 : 0;
+                silent = sourceRevision() > last ? silent + 1 : 0;
                 if (silent == SILENT_POLLS_MAX) return false;
             }
             reporter.progress("at revision " + last + " of the source");

@@ -3,6 +3,8 @@ package org.bellwether.redis.dump;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
@@ -17,16 +19,13 @@ import org.bellwether.redis.zset.StoredSortedSet;
 
 /// Writes an RDB file in parts, so neither the file nor a collection need fit into memory.
 public final class RdbFileWriter {
-    /// The attribute that counts the hashes whose fields have lost their dates.
-    public static final String LOST_DATES = "bellwether-hashes-without-dates";
-
     private static final int PART_BYTES = 64 * 1024;
 
     private final RdbFormat format;
     private final Consumer<byte[]> receiver;
     private final RdbWriter out = new RdbWriter();
     private int database = -1;
-    private long hashesWithoutDates;
+    private final Map<RdbOmission, Long> omissions = new EnumMap<>(RdbOmission.class);
 
     public RdbFileWriter(RdbFormat format, Consumer<byte[]> receiver) {
         this.format = format;
@@ -35,7 +34,10 @@ public final class RdbFileWriter {
     }
 
     public void writeFunctions(Bytes code) {
-        if (!format.isOfRedis7()) return;
+        if (!format.isOfRedis7()) {
+            omit(RdbOmission.LIBRARIES, 1);
+            return;
+        }
         out.writeByte(RdbFileReader.FUNCTION);
         writeString(code.array());
     }
@@ -64,20 +66,25 @@ public final class RdbFileWriter {
                 begin(format.isOfRedis7() ? DumpType.STREAM_2 : DumpType.STREAM_1, key);
                 new StreamDumper(out, this::writeString, this::writeBytes, format.isOfRedis7())
                         .write(value.stream());
+                if (value.stream().remembersMessages()) omit(RdbOmission.MESSAGES, 1);
             }
         }
     }
 
-    /// Returns the number of hashes so far whose dates the format could not take.
-    public long hashesWithoutDates() {
-        return hashesWithoutDates;
+    /// Counts what the file lacks.
+    public void omit(RdbOmission what, long count) {
+        if (count > 0) omissions.merge(what, count, Long::sum);
+    }
+
+    public long omitted(RdbOmission what) {
+        return omissions.getOrDefault(what, 0L);
     }
 
     public void finish() {
-        if (hashesWithoutDates > 0) {
+        omissions.forEach((what, count) -> {
             out.writeByte(RdbFileReader.ATTRIBUTE);
-            Words.of(LOST_DATES, hashesWithoutDates).forEach(out::writeString);
-        }
+            Words.of(what.attribute(), count).forEach(out::writeString);
+        });
         out.writeByte(RdbFileReader.END);
         out.writeChecksum();
         receiver.accept(out.take());
@@ -131,7 +138,7 @@ public final class RdbFileWriter {
                 : format == RdbFormat.VALKEY_9
                         ? DumpType.VALKEY_HASH_WITH_DATES
                         : DumpType.HASH_WITH_DATES;
-        if (earliest != HashField.NEVER && type == DumpType.HASH) hashesWithoutDates++;
+        if (earliest != HashField.NEVER && type == DumpType.HASH) omit(RdbOmission.FIELD_DATES, 1);
         begin(type, key);
         if (type == DumpType.HASH_WITH_DATES) out.writeFixed(earliest);
         out.writeNumber(tree.count(fields));

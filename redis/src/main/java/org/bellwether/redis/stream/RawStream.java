@@ -35,6 +35,11 @@ public final class RawStream implements StreamSource {
                 EntryFields.decode(element.value(), new Work(Long.MAX_VALUE)));
     }
 
+    /// Whether `XADD … IDMP` has left anything.
+    public boolean remembersMessages() {
+        return tree.count(StreamKeys.MESSAGES) > 0;
+    }
+
     boolean has(StreamId id) {
         return tree.get(StreamKeys.entry(id)) != null;
     }

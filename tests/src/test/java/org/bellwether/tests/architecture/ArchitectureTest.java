@@ -174,7 +174,7 @@ class ArchitectureTest {
                     .uses("archive.resp", "redis", "redis.command", "redis.dump", "redis.glob",
                             "redis.hash", "redis.key", "redis.rdb",
                             "redis.stream", "redis.toolkit", "redis.zset", "machine.number", "api")
-                    .outside(JDK, HASH4J),
+                    .outside(JDK, JDK_SECURITY, HASH4J),
             module("archive.exporting")
                     .uses("archive.resp", "redis.dump", "redis.toolkit", "node", "machine.keyspace",
                             "storage", "api")
@@ -238,7 +238,8 @@ class ArchitectureTest {
                             "server.resp.pubsub", "server.resp.protocol", "server.connections",
                             "server.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
-            respPart("server.resp.commands").uses("archive.backups")
+            respPart("server.resp.commands")
+                    .uses("archive.backups", "archive.importing", "archive.resp")
                     .uses("server.resp.nodes", "server.resp.statistics", "fields")
                     .uses("server.resp.scripts", "server.resp.cluster", "server.resp.table",
                             "server.resp.connection", "server.resp.rights", "server.resp.pubsub",

@@ -12,6 +12,7 @@ import org.bellwether.etcd.proto.NoFields;
 import org.bellwether.etcd.rpc.JsonMessages;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,41 @@ class EtcdImportTest {
             assertTrue(etcd.gateway.post("kv/put", "{\"key\":\"YQ==\"}").body()
                     .contains("space exceeded"));
         }
+    }
+
+    @Test
+    void anEtcdThatHasLostItsDataStopsTheImport_howeverFarItGoesOn(@TempDir Path dir)
+            throws Exception {
+        int port = Ports.row(2);
+        var url = "etcd://127.0.0.1:" + port;
+        try (var node = new EtcdNodeInProcess(dir.resolve("node"));
+                var lost = new RealEtcd(dir.resolve("lost"), port);
+                var importer = BellProcess.start("import", url, "--node=" + node.http)) {
+            for (int i = 0; i < 5; i++)
+                lost.gateway.put("key" + i, "only copy");
+            importer.awaitLine("the cluster follows");
+            awaitEqual(lost.gateway, node.gateway);
+            var copy = node.gateway.range(Gateway.ALL).getKvsList();
+            lost.close();
+            try (var empty = new RealEtcd(dir.resolve("empty"), port)) {
+                assertEquals(Exit.NO, importer.awaitExit(), importer::text);
+                for (int i = 0; i < 10; i++)
+                    empty.gateway.put("key" + i, "other");
+                assertStops(url, node);
+                empty.gateway.post("kv/deleterange", JsonMessages.print(Gateway.ALL));
+                assertStops("finish", node);
+                empty.gateway.post("kv/compaction",
+                        "{\"revision\":" + empty.gateway.put("last", "") + "}");
+                assertStops(url, node);
+            }
+            assertEquals(copy, node.gateway.range(Gateway.ALL).getKvsList());
+        }
+    }
+
+    private static void assertStops(String argument, EtcdNodeInProcess node) {
+        var said = Typed.run(Exit.NO, "import", argument, "--node=" + node.http);
+        assertTrue(said.contains("restarted or replaced") && said.contains("a complete copy"),
+                said);
     }
 
     private static void change(Gateway etcd, RandomRequests requests) {

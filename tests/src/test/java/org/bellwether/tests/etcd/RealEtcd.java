@@ -17,8 +17,12 @@ final class RealEtcd implements AutoCloseable {
     private final BellProcess process;
 
     RealEtcd(Path dir) {
+        this(dir, Ports.row(2));
+    }
+
+    /// @param port for clients; it also takes the next one
+    RealEtcd(Path dir, int port) {
         assumeTrue(Terminal.has("etcd"), "etcd is not installed");
-        int port = Ports.row(2);
         var peer = "http://127.0.0.1:" + (port + 1);
         address = new Address("127.0.0.1", port);
         process = BellProcess.startAs(List.of("etcd"), "--data-dir", dir.toString(),

@@ -220,7 +220,7 @@ class OtherSourcesTest {
     }
 
     @Test
-    void aSourceWithTlsAndAUserIsFollowed() throws IOException {
+    void aSourceThatDemandsAClientCertificateAndAUserIsFollowed() throws IOException {
         assumeTrue(Terminal.has("openssl"), "openssl is not installed");
         var certificate = dir.resolve("source.pem").toString();
         var key = dir.resolve("source.key").toString();
@@ -231,16 +231,20 @@ class OtherSourcesTest {
                         "-out", certificate).awaitExit());
         int port = Ports.row(1);
         try (var source = SourceServer.start(SourceServer.USUAL, dir, "--tls-port", "" + port,
-                "--tls-cert-file", certificate, "--tls-key-file", key, "--tls-auth-clients", "no");
+                "--tls-cert-file", certificate, "--tls-key-file", key, "--tls-ca-cert-file",
+                certificate);
                 var redis = source.connect();
                 var node = cluster.connect()) {
             redis.aclSetUser("mover", "on", ">secret", "~*", "&*", "+@all");
             redis.set("k", "v");
             var url = "rediss://mover:secret@127.0.0.1:" + port;
-            cluster.run(4, "import", url, "--flush");
+            assertTrue(cluster.run(4, "import", url, "--flush").contains("--source-ca"));
+            var ca = "--source-ca=" + certificate;
+            assertTrue(cluster.run(4, "import", url, "--flush", ca).contains("--source-cert"));
 
-            cluster.follow(url, "--flush", "--source-ca", certificate);
-            cluster.run(0, "import", "finish", url, "--source-ca", certificate);
+            cluster.follow(url, "--flush", ca, "--source-cert", certificate, "--source-key", key);
+            cluster.run(0, "import", "finish", url, ca, "--source-cert", certificate,
+                    "--source-key", key);
 
             Contents.assertSame(redis, node);
         }

@@ -24,7 +24,9 @@ final class SourceServer implements AutoCloseable {
 
     final int port = Ports.row(1);
     final Path dir;
-    private final BellProcess process;
+    private final String program;
+    private final String[] arguments;
+    private BellProcess process;
 
     /// @param options begin with a file of options if the program needs one
     SourceServer(String program, Path parent, String... options) throws IOException {
@@ -36,10 +38,37 @@ final class SourceServer implements AutoCloseable {
         assumeTrue(program.startsWith("/") || Terminal.has(program), program + " is not installed");
         dir = Files.createDirectories(parent.resolve("redis-" + port));
         if (file != null) Files.copy(file, dir.resolve("dump.rdb"));
-        var words = Stream.concat(Stream.of(options), Stream.of("--port", "" + port, "--bind",
-                "127.0.0.1", "--dir", dir.toString()));
-        process = BellProcess.startAs(List.of(program), words.toArray(String[]::new));
+        this.program = program;
+        arguments = Stream.concat(Stream.of(options), Stream.of("--port", "" + port, "--bind",
+                "127.0.0.1", "--dir", dir.toString())).toArray(String[]::new);
+        launch();
+    }
+
+    private void launch() {
+        process = BellProcess.startAs(List.of(program), arguments);
         Await.until(process::text, this::answers);
+    }
+
+    /// Kills the server, and starts it with what it has saved.
+    void restart() {
+        process.close();
+        launch();
+    }
+
+    /// Returns when the server is a replica with all keys of its primary.
+    void follow(int primaryPort) {
+        try (var client = connect()) {
+            client.replicaof("127.0.0.1", primaryPort);
+            Await.until(this::log, () -> client.info().contains("master_link_status:up"));
+        }
+    }
+
+    /// Lets the server choose its successor, which must be this replica.
+    void failOverTo(SourceServer replica) {
+        try (var client = connect(); var successor = replica.connect()) {
+            client.failover();
+            Await.until(this::log, () -> successor.info().contains("role:master"));
+        }
     }
 
     /// Starts a server that keeps a long backlog, and saves only on request.

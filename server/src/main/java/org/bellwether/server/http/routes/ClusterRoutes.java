@@ -143,7 +143,7 @@ public final class ClusterRoutes {
     private @Nullable JsonObject importSummary(boolean isAdmin) {
         if (!store.settings().isImporting()) return null;
         var state = ImportState.parse(store.settings().note(Settings.IMPORT));
-        var summary = new JsonObject().with("following", !state.positions().isEmpty());
+        var summary = new JsonObject().with("following", state.isComplete());
         if (!isAdmin) return summary;
         var statistics = store.statistics();
         var usage = statistics == null ? null : statistics.usage();

@@ -17,14 +17,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import org.bellwether.api.Setting;
+import org.bellwether.api.Settings;
 import org.bellwether.archive.exporting.Export;
 import org.bellwether.archive.exporting.Exports;
+import org.bellwether.archive.importing.ImportState;
+import org.bellwether.archive.resp.ExportStreamId;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.dump.RdbFormat;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.redis.toolkit.Words;
+import org.bellwether.server.resp.cluster.Replicas;
 import org.bellwether.server.resp.connection.ClientLine;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.ServedCommand;
@@ -33,6 +37,7 @@ import org.bellwether.server.resp.rights.Permission;
 import org.bellwether.server.resp.scripts.NodeScripts;
 import org.bellwether.server.resp.table.CommandRow;
 import org.bellwether.server.resp.table.CommandRow.Group;
+import org.jspecify.annotations.Nullable;
 
 /// `REPLCONF`, `SYNC` and `PSYNC`, with which Redis's tools fetch an RDB file, and a Redis server
 /// follows this node. An [Export] writes to the connection itself, so these commands have no replies.
@@ -102,7 +107,14 @@ final class ExportCommands {
         var exports = session.server().node().exports();
         if (exports == null) throw new CommandError("ERR this node exports no data");
         if (session.replica().export != null) throw new CommandError("ERR the export has begun");
+        var stream = isPartial ? request.arguments().text(1) : "";
         request.answerWhenCaughtUp(out -> {
+            var harm = isPartial ? harmOfFollowing(session, stream) : null;
+            if (harm != null) {
+                // After most other errors, Redis would send `SYNC`.
+                out.error("NOMASTERLINK " + harm);
+                return;
+            }
             session.replica().export = exports.begin(requestOf(session, isPartial),
                     new Socket(session.connection().channel()),
                     () -> scripts.functionCodes(session.server().store()));
@@ -113,11 +125,33 @@ final class ExportCommands {
         });
     }
 
+    /// A replica deletes its keys before it loads ours, and reconnects by itself.
+    ///
+    /// @param stream the replication ID of the replica's data
+    /// @return why that data may be the only complete copy; null if nothing shows that
+    private static @Nullable String harmOfFollowing(Session session, String stream) {
+        if (ExportStreamId.isOne(stream) && !ExportStreamId.isOf(stream, clusterOf(session))) {
+            return "the replica has the data of another Bellwether cluster. To replace it, send the"
+                    + " replica REPLICAOF NO ONE, and then REPLICAOF again";
+        }
+        var state = ImportState.parse(session.server().store().settings().note(Settings.IMPORT));
+        boolean isSource = state.positions().values().stream()
+                .anyMatch(position -> position.history().isOfStream(stream));
+        return isSource || !state.source().isEmpty() && !state.isComplete()
+                ? "an import is unfinished, so the cluster may lack keys that the replica has"
+                : null;
+    }
+
+    private static String clusterOf(Session session) {
+        return Replicas.redisId(Replicas.asSeenBy(session.server()).cluster().id().uuid());
+    }
+
     private static Export.Request requestOf(Session session, boolean isPartial) {
         var state = session.replica();
         var format = Objects.requireNonNullElseGet(state.format,
                 () -> formatOf(session.server().node().settings().get(Setting.RDB_FORMAT)));
-        return new Export.Request(ClientLine.remote(session), format, isPartial, state.knowsMark,
+        return new Export.Request(ClientLine.remote(session), format,
+                isPartial ? ExportStreamId.create(clusterOf(session)) : null, state.knowsMark,
                 !state.wantsOnlyFile && state.only == null, state.only);
     }
 

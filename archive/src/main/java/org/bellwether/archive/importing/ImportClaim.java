@@ -1,0 +1,125 @@
+package org.bellwether.archive.importing;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The right of one process to import. It belongs to the process that last wrote the cluster's note, so
+/// taking it ends any other import. Used by one thread.
+final class ImportClaim implements AutoCloseable {
+    private final ImportOptions options;
+    private final String owner = UUID.randomUUID().toString();
+    private final ClusterConnection cluster;
+    /// As it was last read.
+    private String note = "";
+    private int attempts;
+    private boolean isTaken;
+    /// Whether the cluster imported nothing before this process.
+    private boolean wasFree;
+    /// Whether the cluster may differ from what this process has found.
+    private boolean hasChanged;
+
+    ImportClaim(ImportOptions options) {
+        this.options = options;
+        this.cluster = new ClusterConnection(options.cluster(), null);
+    }
+
+    /// Returns null if the cluster imports nothing.
+    ///
+    /// @throws ImportException if another process has ended the import, or has taken this claim
+    @Nullable
+    ImportState read() {
+        var found = cluster.note();
+        if (isTaken ? !isOwn(found) : found.isEmpty() && !note.isEmpty())
+            throw ImportException.replaced(found);
+        note = found;
+        return note.isEmpty() ? null : ImportState.parse(note);
+    }
+
+    boolean isTaken() {
+        return isTaken;
+    }
+
+    private boolean isOwn(String text) {
+        return ImportState.parse(text).batch().startsWith(owner);
+    }
+
+    /// Takes the claim, and starts the writer.
+    ///
+    /// @param commands are a part of the same write
+    /// @return false if the note has changed since the last [#read]
+    boolean take(ImportState next, List<ImportedCommand> commands, ImportWriter writer) {
+        var own = next.withStaged(List.of()).withBatch(owner + "/" + ++attempts);
+        var all = new ArrayList<>(ImportState.parse(note).cleanup());
+        all.addAll(commands);
+        hasChanged = true;
+        if (!isTaken) wasFree = note.isEmpty();
+        if (!cluster.replaceAnyNote(note, own.toNote(), all)) return false;
+        isTaken = true;
+        writer.start(own);
+        return true;
+    }
+
+    /// Takes the claim and deletes all keys, as one write.
+    void takeAndFlush(ImportState next, ImportWriter writer) {
+        do {
+            read();
+        } while (!take(next, List.of(ImportedCommand.FLUSHALL), writer));
+    }
+
+    /// Takes the claim, and keeps the state of an unfinished import.
+    ///
+    /// @param check throws unless this process may continue that import
+    /// @throws ImportException if the cluster has keys, and no import
+    void takeAndKeep(String source, Consumer<ImportState> check, ImportWriter writer) {
+        ImportState found;
+        do {
+            found = read();
+            if (found == null)
+                requireNoKeys();
+            else
+                check.accept(found);
+        } while (!take(found == null
+                ? ImportState.loading(source, options.excluded(), Map.of())
+                : found, List.of(), writer));
+        // Clients could write until this moment.
+        if (found == null) requireNoKeys();
+    }
+
+    void requireNoKeys() {
+        if (!cluster.keyCounts().isEmpty())
+            throw ImportException.refused("the cluster has keys; --flush deletes them all first");
+    }
+
+    /// Removes what is of no use after a failure: unfinished replacements, and the note of an import
+    /// that has loaded nothing. The writer must be stopped.
+    ///
+    /// @return the failure, together with what the cluster has
+    ImportException giveUp(ImportException failed) {
+        if (failed.kind() == ImportException.Kind.REPLACED) return failed;
+        if (!hasChanged) {
+            var found = ImportState.parse(note);
+            return found.source().isEmpty() ? failed : failed.leaving(found);
+        }
+        try {
+            for (var text = cluster.note(); isOwn(text); text = cluster.note()) {
+                var state = ImportState.parse(text);
+                boolean isUnused = wasFree && state.positions().isEmpty();
+                var next = isUnused ? "" : state.withStaged(List.of()).withBatch(owner).toNote();
+                if (cluster.replaceAnyNote(text, next, state.cleanup()))
+                    return isUnused ? failed : failed.afterChange().leaving(state);
+            }
+        } catch (ImportException unreachable) {
+            // The next command of the import cleans up.
+        }
+        return failed.afterChange().leaving(null);
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

@@ -1,0 +1,31 @@
+package org.bellwether.redis.dump;
+
+/// What a cluster can have, and an RDB file may lack. The file counts each kind in an attribute, which
+/// Redis ignores.
+public enum RdbOmission {
+    FIELD_DATES("hashes-without-dates", "the fields of %d hashes do not expire in this file;"
+            + " --for redis-7.4 or --for valkey-9 keeps their dates"), //
+    LIBRARIES("omitted-libraries",
+            "the file lacks %d libraries of functions; --for redis-7.0 keeps them"), //
+    MESSAGES("streams-without-messages", "in this file, %d streams do not remember the messages"
+            + " of XADD IDMP; `bell backup` keeps them"), //
+    LEASES("omitted-leases",
+            "the file lacks %d leases, so their keys do not expire; `bell backup` keeps them");
+
+    private final String attribute;
+    private final String warning;
+
+    RdbOmission(String attribute, String warning) {
+        this.attribute = "bellwether-" + attribute;
+        this.warning = warning;
+    }
+
+    public String attribute() {
+        return attribute;
+    }
+
+    /// Returns a sentence for the operator of `bell export`.
+    public String warning(long count) {
+        return warning.formatted(count);
+    }
+}

@@ -1,0 +1,329 @@
+package org.bellwether.tests.moving;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.bellwether.archive.resp.RespOutput;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.redis.rdb.Listpack;
+import org.bellwether.redis.rdb.RdbWriter;
+import org.bellwether.redis.toolkit.Words;
+import org.bellwether.server.config.StartException;
+import org.bellwether.tests.harness.Await;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Jedis;
+
+/// An import of files loads every byte, or changes nothing and says what is missing.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(300)
+class FileImportTest {
+    private Path dir;
+    private ImportNode cluster;
+    private Jedis node;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws StartException {
+        dir = directory;
+        cluster = new ImportNode(dir.resolve("node"));
+        node = cluster.connect();
+    }
+
+    @BeforeEach
+    void keepOneKey() throws IOException {
+        load(Exit.OK, file(commands("SET old key", "FUNCTION FLUSH")));
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+        cluster.close();
+    }
+
+    private String load(int exitCode, Path path, String... options) {
+        return cluster.run(exitCode,
+                Stream.concat(Stream.of("import", path, "--flush"), Stream.of(options)).toArray());
+    }
+
+    private void assertRefused(Path path, String reason) {
+        for (var said : List.of(load(Exit.NO, path), load(Exit.NO, path, "--check")))
+            assertTrue(said.contains(reason), said);
+        assertEquals(Set.of("old"), node.keys("*"));
+        assertEquals("OK", node.set("old", "writable"));
+    }
+
+    private Path file(byte[]... parts) throws IOException {
+        var file = Files.createTempFile(dir, "saved", "");
+        for (var part : parts)
+            Files.write(file, part, StandardOpenOption.APPEND);
+        return file;
+    }
+
+    private static byte[] commands(String... lines) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        var out = new RespOutput(bytes);
+        for (var line : lines)
+            out.write(Words.of((Object[]) line.split(" ", -1)));
+        out.flush();
+        return bytes.toByteArray();
+    }
+
+    /// Returns an RDB file with the string `first`, these fields, and the string `last`.
+    ///
+    /// @param fields an `Integer` is one byte, and a `Long` a number
+    private static byte[] rdb(String header, Object... fields) {
+        var out = new RdbWriter();
+        out.writeBytes(header.getBytes(ISO_8859_1));
+        Stream.of(List.of(0, "first", "1"), List.of(fields), List.of(0, "last", "2", 255))
+                .<Object>flatMap(List::stream).forEach(field -> {
+                    switch (field) {
+                        case Integer code -> out.writeByte(code);
+                        case Long number -> out.writeNumber(number);
+                        default -> out.writeString(Words.of(field).getFirst());
+                    }
+                });
+        out.writeChecksum();
+        return out.take();
+    }
+
+    private static byte[] listpack(Object... items) {
+        var pack = new Listpack();
+        Words.of(items).forEach(pack::add);
+        return pack.toArray();
+    }
+
+    private static byte[] gzip(byte[] plain) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (var out = new GZIPOutputStream(bytes)) {
+            out.write(plain);
+        }
+        return bytes.toByteArray();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"yes", "no"})
+    void anAofArrivesAsRedisLoadsIt(String hasPreamble) throws IOException {
+        importAof(SourceServer.USUAL, hasPreamble);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"TEST_REDIS_6", "TEST_REDIS_8", "TEST_VALKEY_9"})
+    void soDoesThatOfOtherServers(String variable) throws IOException {
+        importAof(SourceServer.named(variable), "yes");
+        importAof(SourceServer.named(variable), "no");
+    }
+
+    private void importAof(String program, String hasPreamble) throws IOException {
+        node.functionFlush();
+        try (var source = SourceServer.start(program, dir, "--aof-use-rdb-preamble", hasPreamble,
+                "--appendfsync", "no", "--appendonly", "yes", "--appendfilename", "a b.aof")) {
+            try (var redis = source.connect()) {
+                Contents.tryTo(redis, "CONFIG", "SET", "aof-timestamp-enabled", "yes");
+                var writes = new RandomWrites();
+                writes.write(redis, 1_000);
+                redis.bgrewriteaof();
+                Await.until("the rewrite",
+                        () -> redis.info("persistence").contains("aof_rewrite_in_progress:0"));
+                writes.write(redis, 1_000);
+                // Loading commands drops pending entries that were deleted. The import keeps those of
+                // Redis 6.2, as the running server has them.
+                if (Contents.knows(redis, "function")) source.restart();
+            }
+            var single = source.dir.resolve("a b.aof");
+            load(Exit.OK, Files.exists(single) ? single : source.dir);
+            try (var redis = source.connect()) {
+                Contents.awaitSame(redis, node);
+            }
+        }
+    }
+
+    @Test
+    void commandsAfterASnapshotArrive_alsoWithGzipFromStandardInput() throws IOException {
+        var saved = file(gzip(rdb("REDIS0009")), gzip(commands("INCR first", "DEL last")));
+        var terminal = System.in;
+        try (var pipe = Files.newInputStream(saved)) {
+            System.setIn(pipe);
+            assertTrue(load(Exit.OK, Path.of("-")).contains("imported 1 keys"));
+        } finally {
+            System.setIn(terminal);
+        }
+        assertEquals(Arrays.asList("2", null, null), node.mget("first", "last", "old"));
+    }
+
+    @Test
+    void theMarkThatRedisCliLeavesInAPipeIsNoFlaw() throws IOException {
+        load(Exit.OK, file(rdb("REDIS0010"), "5a".repeat(20).getBytes(ISO_8859_1)));
+        assertEquals(Set.of("first", "last"), node.keys("*"));
+    }
+
+    @Test
+    void bytesThatCannotBeAppliedChangeNothing() throws IOException {
+        var snapshot = rdb("REDIS0010");
+        assertRefused(file(), "there is no data");
+        assertRefused(file(snapshot, snapshot), "a second RDB file");
+        assertRefused(file(snapshot, new byte[100]), "--partial");
+        assertRefused(file(gzip(snapshot), Arrays.copyOf(gzip(commands("DEL last")), 5)), "gzip");
+        assertRefused(file(commands("SET a 1", "EVAL return 0")), "a script");
+        assertRefused(file(commands("JSON.SET doc $ 1")), "the key \"doc\"");
+        assertRefused(file(commands("SELECT 16", "SET far 1")), "the last database is 15");
+        assertRefused(file(rdb("REDIS0010", 250, "aof-base", "1")), "only one part of an AOF");
+    }
+
+    @Test
+    void aTruncatedAofLoadsOnlyOnRequest_andWithoutItsOpenTransaction() throws IOException {
+        var whole = commands("RPUSH jobs a b");
+        var transaction = commands("MULTI", "LPOP jobs", "RPUSH done a", "EXEC");
+        for (int length = 1; length < transaction.length; length++) {
+            var said = load(Exit.NO, file(whole, Arrays.copyOf(transaction, length)), "--check");
+            assertTrue(said.contains("offset " + whole.length + ": the data ends too early"), said);
+        }
+        var said = load(Exit.OK, file(whole, Arrays.copyOf(transaction, transaction.length - 1)),
+                "--partial");
+        assertTrue(said.contains("the data is incomplete"), said);
+        assertEquals(Set.of("jobs"), node.keys("*"));
+        assertEquals(2, node.llen("jobs"));
+    }
+
+    @Test
+    void aTruncatedSnapshotGivesOnlyWholeKeys() throws IOException {
+        var whole = rdb("REDIS0010", 1, "jobs", 2L, "x".repeat(100_000), "y".repeat(100_000));
+        var truncated = file(Arrays.copyOf(whole, 150_000));
+        assertRefused(truncated, "in the key \"jobs\"");
+        load(Exit.OK, truncated, "--partial");
+        assertEquals(Set.of("first"), node.keys("*"));
+    }
+
+    @Test
+    void anAofWithAMissingPartLoadsOnlyOnRequest_upToTheGap() throws IOException {
+        var aof = Files.createDirectory(dir.resolve("with a gap"));
+        var base = Files.write(aof.resolve("a.1.base.rdb"), rdb("REDIS0010"));
+        var later = Files.write(aof.resolve("a.2.incr.aof"), commands("DEL last"));
+        var manifest = Files.writeString(aof.resolve("a.manifest"),
+                "file a.1.base.rdb seq 1 type b\r\n");
+        assertRefused(base, "only one part");
+        assertRefused(later, "only one part");
+        assertRefused(aof, "the manifest lacks it");
+        Files.writeString(manifest,
+                "file a.1.incr.aof seq 1 type i\nfile a.2.incr.aof seq 2 type i",
+                StandardOpenOption.APPEND);
+        assertRefused(manifest, "a.1.incr.aof is missing");
+        load(Exit.OK, aof, "--partial");
+        assertEquals(Set.of("first", "last"), node.keys("*"));
+    }
+
+    @Test
+    void aCommandThatFailsLeavesACopyThatIsCalledIncomplete_andOnlyItsFileReplaces()
+            throws IOException {
+        var saved = file(commands("SET text a", "INCR text", "SET later 1"));
+        assertTrue(load(Exit.NO, saved).contains("an incomplete copy"));
+        assertTrue(cluster.run(Exit.OK, "import", "status").contains("not complete"));
+        cluster.run(Exit.NO, "import", file(commands("SET other 1")));
+        assertEquals(Set.of("text"), node.keys("*"));
+        cluster.run(Exit.OK, "import", saved, "--exclude", "text");
+        assertEquals(Set.of("later"), node.keys("*"));
+    }
+
+    @Test
+    void aCorruptValueCanBeLeftOut() throws IOException {
+        var saved = file(rdb("REDIS0010", 16, "odd:hash", listpack("no value"), 11, "odd:set",
+                "no intset", 17, "odd:scores", listpack("member", "nan")));
+        assertRefused(saved, "3 do not");
+        assertTrue(load(Exit.OK, saved, "--exclude", "odd:*").contains("left out 3 keys"));
+        assertEquals(Set.of("first", "last"), node.keys("*"));
+    }
+
+    @Test
+    void aStreamWithAWrongLengthAndAnEarlyLibraryArriveAsRedisLoadsThem() throws IOException {
+        var saved = file(rdb("REDIS0010", 246, "early", "lua", 1L, "a description",
+                "redis.register_function('seven', function() return 7 end)", 15, "events", 1L,
+                new byte[16], listpack(1, 0, 1, "field", 0, 2, 5, 1, "value", 4), 3L, 5L, 1L, 0L));
+        load(Exit.OK, saved);
+        assertEquals("[[5-1, [field, value]]]",
+                Contents.list(node, "XRANGE", "events", "-", "+").toString());
+        assertEquals(7L, Contents.say(node, "FCALL", "seven", 0));
+    }
+
+    @Test
+    void hashesOfReleaseCandidatesKeepTheirDates() throws IOException {
+        long date = 1L << 45;
+        load(Exit.OK, file(rdb("REDIS0012", 22, "large", 2L, date, "a", "1", 0L, "b", "2", 23,
+                "small", listpack("a", 1, date, "b", 2, 0))));
+        for (var key : List.of("large", "small"))
+            assertEquals(List.of(date, -1L), node.hpexpireTime(key, "a", "b"));
+    }
+
+    @Test
+    void aFileWithSlotsInTransitLoadsOnlyOnRequest() throws IOException {
+        var saved = file(rdb("VALKEY080", 243, "j".repeat(40), 1L, 100L, 200L));
+        assertRefused(saved, "was receiving slots");
+        load(Exit.OK, saved, "--partial");
+        assertEquals(Set.of("first", "last"), node.keys("*"));
+    }
+
+    @Tag("long")
+    @Test
+    void anArrayCanBeLeftOut() throws IOException {
+        try (var source = SourceServer.start(SourceServer.named("TEST_REDIS_8"), dir);
+                var redis = source.connect()) {
+            Contents.say(redis, "ARSET", "array:1", 70_000, 1, 2.5, "short", "long".repeat(30));
+            Contents.say(redis, "ARINSERT", "array:2", "a", "b");
+            redis.set("kept", "1");
+            redis.save();
+            assertRefused(source.dir.resolve("dump.rdb"), "it is an array");
+            load(Exit.OK, source.dir.resolve("dump.rdb"), "--exclude", "array:*");
+            assertEquals(Set.of("kept"), node.keys("*"));
+        }
+    }
+
+    @Test
+    void anExportNamesWhatItsFormatLeavesOut() {
+        node.functionLoad("#!lua name=one\nredis.register_function('one', function() end)");
+        Contents.say(node, "XADD", "events", "IDMP", "producer", "message", "*", "f", "v");
+        Contents.say(node, "HSETEX", "hash", "EX", 1_000, "FIELDS", 1, "f", "v");
+        var said = cluster.run(Exit.OK, "export", dir.resolve("old.rdb"), "--for", "redis-6.2");
+        for (var omission : List.of("lacks 1 libraries", "1 streams", "1 hashes"))
+            assertTrue(said.contains(omission), said);
+    }
+
+    @Test
+    void mutatedAofsAreLoadedOrRefused_withoutACrash() throws IOException {
+        long seed = Long.getLong("bellwether.seed", 1);
+        System.out.println("FileImportTest has the seed " + seed);
+        var random = new SplittableRandom(seed);
+        var names = List.of("SELECT", "SET", "MSET", "XADD", "XTRIM", "XCLAIM", "FUNCTION", "COPY",
+                "MOVE", "SWAPDB", "ZUNIONSTORE", "MULTI", "EXEC", "RESTORE-ASKING", "SORT");
+        var words = List.of("key", "out", "0", "-1", "99", "MAXLEN", "~", "IDMP", "DB", "RESTORE");
+        for (int round = 0; round < 300; round++) {
+            var bytes = commands(names.get(random.nextInt(names.size()))
+                    + random.ints(random.nextInt(6), 0, words.size())
+                            .mapToObj(at -> " " + words.get(at)).collect(Collectors.joining()));
+            if (round % 3 == 0) bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+            var said = Typed.run("import", "--check", "--exclude=out", file(bytes).toString());
+            assertFalse(said.contains("this is a bug"), said);
+        }
+    }
+}
