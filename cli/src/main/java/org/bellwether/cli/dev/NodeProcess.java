@@ -15,7 +15,7 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.config.MemoryBudget;
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.text.SavedText;
+import org.bellwether.text.SavedText;
 import picocli.CommandLine.TypeConversionException;
 
 /// Starts nodes as separate processes: `bell serve` with the Java and the classes of this process.

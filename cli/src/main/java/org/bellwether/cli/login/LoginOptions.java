@@ -17,9 +17,9 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.folder.AccessFiles;
-import org.bellwether.server.text.SavedText;
 import org.bellwether.server.tls.ClientTls;
 import org.bellwether.server.tls.Pem;
+import org.bellwether.text.SavedText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.bellwether.server.text.SavedText;
+import org.bellwether.text.SavedText;
 import org.jspecify.annotations.Nullable;
 
 /// The folder of the node on this machine, unless another one is set.

@@ -2,7 +2,7 @@ package org.bellwether.cli.options;
 
 import java.time.Duration;
 import org.bellwether.api.Limits;
-import org.bellwether.server.text.SavedText;
+import org.bellwether.text.SavedText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

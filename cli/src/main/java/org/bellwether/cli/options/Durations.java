@@ -2,7 +2,7 @@ package org.bellwether.cli.options;
 
 import java.time.Duration;
 import java.util.regex.Pattern;
-import org.bellwether.server.text.SavedText;
+import org.bellwether.text.SavedText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

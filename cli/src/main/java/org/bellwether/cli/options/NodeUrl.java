@@ -2,7 +2,7 @@ package org.bellwether.cli.options;
 
 import java.util.List;
 import org.bellwether.api.Address;
-import org.bellwether.server.text.SavedText;
+import org.bellwether.text.SavedText;
 import picocli.CommandLine.ITypeConverter;
 
 /// The HTTP address of a node: `host:port`, or a URL as a node prints it at its start.

@@ -15,7 +15,7 @@ import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.security.PortPassword;
 import org.bellwether.server.security.Secrets;
-import org.bellwether.server.text.SavedText;
+import org.bellwether.text.SavedText;
 
 /// Reads a password or a token: the first line of a file, by the rule of [SavedText].
 ///

@@ -1,7 +1,7 @@
 package org.bellwether.cli.options;
 
 import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.text.SavedText;
+import org.bellwether.text.SavedText;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 

@@ -9,7 +9,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.etcd.EtcdPort;
 import org.bellwether.server.config.ServerConfig;
-import org.bellwether.server.text.SavedText;
+import org.bellwether.text.SavedText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;

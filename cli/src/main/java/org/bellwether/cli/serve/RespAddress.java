@@ -2,7 +2,7 @@ package org.bellwether.cli.serve;
 
 import org.bellwether.api.Address;
 import org.bellwether.cli.options.Addresses;
-import org.bellwether.server.text.SavedText;
+import org.bellwether.text.SavedText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.server.text.SavedText;
 import org.bellwether.tests.fuzz.FuzzTarget;
+import org.bellwether.text.SavedText;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 

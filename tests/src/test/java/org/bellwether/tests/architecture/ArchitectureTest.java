@@ -66,6 +66,7 @@ class ArchitectureTest {
             module("request").uses("api").outside(JDK),
             module("raft").uses("fields", "api").outside(JDK),
             module("disk").outside(JDK, SLF4J),
+            module("text").outside(JDK),
             module("log").uses("disk", "raft", "api").outside(JDK, SLF4J),
             module("storage").uses("disk", "fields", "api").outside(JDK),
             module("storage.rocksdb").uses("storage", "disk", "fields", "api")
@@ -196,8 +197,7 @@ class ArchitectureTest {
                             SLF4J,
                             "io.avaje.."),
             module("server.json").outside(JDK, "io.avaje.."),
-            module("server.text").outside(JDK),
-            module("server.tls").uses("server.text", "server.security", "api")
+            module("server.tls").uses("text", "server.security", "api")
                     .outside(JDK, JDK_SECURITY, NETTY, SLF4J, "org.bouncycastle.."),
             module("server.frontend")
                     .uses("server.connections", "server.security", "server.tls", "api")
@@ -324,7 +324,7 @@ class ArchitectureTest {
             cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server.folder",
                     "server.tls"),
             commands("cli.serve").uses("server", "server.folder", "server.config", "server.tls",
-                    "server.security", "server.text", "server.frontend", "etcd").outside(SLF4J),
+                    "server.security", "text", "server.frontend", "etcd").outside(SLF4J),
             commands("cli.keys").uses("server.json").outside("io.avaje.."),
             commands("cli.monitoring"),
             commands("cli.coordination"),
@@ -392,7 +392,7 @@ class ArchitectureTest {
     }
 
     private static Module cliPart(String name) {
-        return module(name).uses("cli.terminal", "server.text", "api").outside(JDK, "picocli..");
+        return module(name).uses("cli.terminal", "text", "api").outside(JDK, "picocli..");
     }
 
     /// A family of `bell` commands that contact nodes.

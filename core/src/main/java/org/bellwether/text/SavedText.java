@@ -1,4 +1,4 @@
-package org.bellwether.server.text;
+package org.bellwether.text;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;

@@ -1,5 +1,5 @@
 /// Reads the files and values that people write by hand.
 @NullMarked
-package org.bellwether.server.text;
+package org.bellwether.text;
 
 import org.jspecify.annotations.NullMarked;
