@@ -18,7 +18,7 @@ import java.util.Locale;
 public final class SavedText {
     /// Stands for bytes that are not text.
     private static final char MALFORMED = '\uFFFD';
-    private static final char BYTE_ORDER_MARK = '\uFEFF';
+    public static final char BYTE_ORDER_MARK = '\uFEFF';
     private static final char ZERO_WIDTH_SPACE = '\u200B';
     /// Each opening quote is above its closing quote.
     private static final String OPENING_QUOTES = "\"'“‘„";

@@ -180,8 +180,10 @@ class ArchitectureTest {
                     .uses("archive.resp", "redis.dump", "redis.toolkit", "node", "machine.keyspace",
                             "storage", "api")
                     .outside(JDK, SLF4J),
-            module("archive.backups.store").uses("disk").outside(JDK, "software.amazon.awssdk.."),
-            module("archive.backups.format").uses("archive.backups.store", "storage", "raft", "api")
+            module("archive.backups.store").uses("disk", "text")
+                    .outside(JDK, JDK_SECURITY, "software.amazon.awssdk.."),
+            module("archive.backups.format")
+                    .uses("archive.backups.store", "text", "storage", "raft", "api")
                     .outside(JDK, JDK_SECURITY),
             module("archive.backups")
                     .uses("archive.backups.format", "archive.backups.store", "node.state",

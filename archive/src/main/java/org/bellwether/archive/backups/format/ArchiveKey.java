@@ -1,6 +1,8 @@
 package org.bellwether.archive.backups.format;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.EOFException;
@@ -12,13 +14,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.bellwether.archive.backups.store.ArrayOutput;
 import org.bellwether.archive.backups.store.PieceInput;
+import org.bellwether.text.SavedText;
+import org.jspecify.annotations.Nullable;
 
 /// The secret with which backups are encrypted: AES-256-GCM in chunks, with a key of its own for each
 /// object.
@@ -29,7 +35,7 @@ import org.bellwether.archive.backups.store.PieceInput;
 public final class ArchiveKey {
     static final byte[] MAGIC = {'B', 'W', 'e', 1};
     private static final int SECRET_BYTES_MIN = 32;
-    private static final int FILE_BYTES_MAX = 4096;
+    private static final int FILE_BYTES_MAX = 16_384;
     private static final int ID_BYTES = 8;
     private static final int SALT_BYTES = 32;
     private static final int CHUNK_BYTES = 1 << 16;
@@ -37,24 +43,58 @@ public final class ArchiveKey {
     private static final int NONCE_BYTES = 12;
 
     private final byte[] secret;
+    /// The secrets of the same text in other encodings, and with other line endings.
+    private final List<byte[]> variants;
 
-    private ArchiveKey(byte[] secret) {
+    private ArchiveKey(byte[] secret, List<byte[]> variants) {
         this.secret = secret;
+        this.variants = variants;
     }
 
-    /// Reads a file with random text. White space around it does not count.
+    /// Reads a file with random text or bytes. White space around them does not count.
+    ///
+    /// The key encrypts with the bytes of the file, as every released version does. It also decrypts
+    /// the objects of a file in which an editor has saved the same text differently.
     public static ArchiveKey read(Path file) throws IOException {
         if (!Files.isRegularFile(file) || !Files.isReadable(file))
             throw new IOException("cannot read the key file " + file);
         try (var in = Files.newInputStream(file)) {
             var bytes = in.readNBytes(FILE_BYTES_MAX + 1);
-            var secret = new String(bytes, ISO_8859_1).strip().getBytes(ISO_8859_1);
+            var secret = secretOf(bytes);
             if (secret.length < SECRET_BYTES_MIN || bytes.length > FILE_BYTES_MAX) {
                 throw new IOException("the key file %s must have %d to %d random characters"
                         .formatted(file, SECRET_BYTES_MIN, FILE_BYTES_MAX));
             }
-            return new ArchiveKey(secret);
+            return new ArchiveKey(secret, variantsOf(SavedText.decode(bytes)));
         }
+    }
+
+    private static byte[] secretOf(byte[] content) {
+        return new String(content, ISO_8859_1).strip().getBytes(ISO_8859_1);
+    }
+
+    private static List<byte[]> variantsOf(String saved) {
+        if (!SavedText.isText(saved)) return List.of();
+        var contents = new ArrayList<byte[]>();
+        for (var value : List.of(SavedText.strip(saved), SavedText.value(saved))) {
+            for (var newline : List.of("\n", "\r\n")) {
+                var text = String.join(newline, value.lines().toList());
+                contents.add(text.getBytes(UTF_8));
+                for (var end : List.of("", newline, " " + newline, newline + newline)) {
+                    for (var encoding : List.of(UTF_8, UTF_16LE, UTF_16BE))
+                        contents.add((SavedText.BYTE_ORDER_MARK + text + end).getBytes(encoding));
+                }
+            }
+        }
+        return contents.stream().map(ArchiveKey::secretOf)
+                .filter(secret -> secret.length >= SECRET_BYTES_MIN).toList();
+    }
+
+    /// Returns the variant of this key that has an [ID][#id]; null if that is another key.
+    public @Nullable ArchiveKey withId(String id) {
+        if (id.equals(id())) return this;
+        return variants.stream().map(variant -> new ArchiveKey(variant, variants))
+                .filter(key -> id.equals(key.id())).findFirst().orElse(null);
     }
 
     /// Returns a text that tells keys apart, and is no secret.
@@ -112,11 +152,12 @@ public final class ArchiveKey {
         var id = HexFormat.of().formatHex(in.readNBytes(ID_BYTES));
         var salt = in.readNBytes(SALT_BYTES);
         if (salt.length < SALT_BYTES) throw new EOFException();
-        if (!id.equals(id())) {
+        var key = withId(id);
+        if (key == null) {
             throw new WrongKeyException(
                     object + " is encrypted with the key " + id + ", and the key file has " + id());
         }
-        var chunks = new ChunkCipher(Cipher.DECRYPT_MODE, derive(object, salt));
+        var chunks = new ChunkCipher(Cipher.DECRYPT_MODE, key.derive(object, salt));
         return new PieceInput() {
             private boolean isLast;
 

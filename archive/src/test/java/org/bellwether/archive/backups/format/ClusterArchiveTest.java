@@ -1,5 +1,8 @@
 package org.bellwether.archive.backups.format;
 
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -18,6 +21,7 @@ import org.bellwether.api.ClusterId;
 import org.bellwether.archive.backups.store.ArchiveLocation;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
+import org.bellwether.text.SavedText;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +96,38 @@ class ClusterArchiveTest {
         assertTrue(Files.exists(file));
         write(archive(""));
         assertThrows(WrongKeyException.class, () -> read(archive("a"), PART));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"one line of more than 32 characters",
+            "two lines, as base64\nwraps a longer key"})
+    void keyIsTheSameHoweverAnEditorSavesIt(String text) throws IOException {
+        var saved = new ArrayList<byte[]>();
+        for (var lines : List.of(text, text + "\n", (text + "\n").replace("\n", "\r\n"))) {
+            saved.add(lines.getBytes(UTF_8));
+            for (var encoding : List.of(UTF_8, UTF_16LE, UTF_16BE))
+                saved.add((SavedText.BYTE_ORDER_MARK + lines).getBytes(encoding));
+        }
+        var store = new ArchiveLocation.Folder(dir).open();
+        for (var original : saved) {
+            write(new ClusterArchive(store, CLUSTER, keyOf(original)));
+            for (var copy : saved) {
+                assertArrayEquals(payloads.toArray(),
+                        read(new ClusterArchive(store, CLUSTER, keyOf(copy)), PART).toArray());
+            }
+        }
+    }
+
+    /// Released nodes and their archives know a key by these IDs.
+    @Test
+    void keyEncryptsWithTheBytesOfItsFile() throws IOException {
+        var text = SavedText.BYTE_ORDER_MARK + "k".repeat(32) + "\r\n";
+        assertEquals("6ca9a53c814a2567", keyOf(text.getBytes(UTF_8)).id());
+        assertEquals("8122ee0d99d51c79", keyOf(text.getBytes(UTF_16LE)).id());
+    }
+
+    private ArchiveKey keyOf(byte[] content) throws IOException {
+        return ArchiveKey.read(Files.write(dir.resolve("key"), content));
     }
 
     @Test
