@@ -14,7 +14,7 @@ public sealed interface ArchiveLocation {
     /// Makes no request yet.
     ObjectStore open() throws IOException;
 
-    /// Parses a path, or `s3://BUCKET/PREFIX?region=…&endpoint=…&style=…`.
+    /// Parses a path, or `s3://BUCKET/PREFIX?region=…&endpoint=…&style=…&sse=…&sse-kms-key-id=…`.
     ///
     /// @throws IllegalArgumentException with a message that does not repeat a URL, which could have a secret
     static ArchiveLocation parse(String text) {
@@ -42,15 +42,20 @@ public sealed interface ArchiveLocation {
     /// @param region      null for that of the AWS SDK's configuration
     /// @param endpoint    null for Amazon's
     /// @param isPathStyle whether requests name the bucket in the path, and not in the host
+    /// @param sse         the kind of server-side encryption; null for the default of the bucket
+    /// @param kmsKeyId    null for the default key
     record Bucket(String text, String name, String prefix, @Nullable String region,
-            @Nullable URI endpoint, boolean isPathStyle) implements ArchiveLocation {
+            @Nullable URI endpoint, boolean isPathStyle, @Nullable String sse,
+            @Nullable String kmsKeyId) implements ArchiveLocation {
         private static final Pattern FORM = Pattern
                 .compile("s3://([\\w.-]{3,63})(?:/([\\w./=+-]*))?(?:\\?(\\p{Graph}+))?");
         private static final Map<String, Pattern> OPTIONS = Map.of(
                 "region", Pattern.compile("[\\w-]+"),
                 "endpoint",
                 Pattern.compile("https?://([a-zA-Z0-9.-]+|\\[[\\p{XDigit}:]+])(:\\d{1,5})?/?"),
-                "style", Pattern.compile("path|host"));
+                "style", Pattern.compile("path|host"),
+                "sse", Pattern.compile("AES256|aws:kms|aws:kms:dsse"),
+                "sse-kms-key-id", Pattern.compile("[\\w:/.-]+"));
 
         private static Bucket parse(String text) {
             var match = FORM.matcher(text);
@@ -63,9 +68,12 @@ public sealed interface ArchiveLocation {
             var prefix = Objects.toString(match.group(2), "").replaceAll("^/+|/+$", "");
             var endpoint = options.get("endpoint");
             var style = options.getOrDefault("style", endpoint == null ? "host" : "path");
+            var kmsKeyId = options.get("sse-kms-key-id");
+            if (kmsKeyId != null && !options.getOrDefault("sse", "").startsWith("aws:kms"))
+                throw new IllegalArgumentException("sse-kms-key-id needs sse=aws:kms");
             return new Bucket(text, match.group(1), prefix.isEmpty() ? "" : prefix + "/",
                     options.get("region"), endpoint == null ? null : URI.create(endpoint),
-                    style.equals("path"));
+                    style.equals("path"), options.get("sse"), kmsKeyId);
         }
 
         private static Map<String, String> optionsOf(@Nullable String query) {
@@ -76,7 +84,8 @@ public sealed interface ArchiveLocation {
                 var form = OPTIONS.get(parts[0]);
                 if (form == null || parts.length < 2 || !form.matcher(parts[1]).matches()) {
                     throw new IllegalArgumentException("the options of s3:// are region=NAME,"
-                            + " endpoint=https://HOST:PORT and style=path or host."
+                            + " endpoint=https://HOST:PORT, style=path or host,"
+                            + " sse=AES256, aws:kms or aws:kms:dsse, and sse-kms-key-id=KEY."
                             + " Credentials come from the environment");
                 }
                 options.put(parts[0], parts[1]);

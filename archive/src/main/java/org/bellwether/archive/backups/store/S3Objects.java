@@ -4,6 +4,8 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -47,6 +49,10 @@ final class S3Objects implements ObjectStore {
 
     static ObjectStore open(ArchiveLocation.Bucket bucket) throws ObjectStoreException {
         var region = regionOf(bucket);
+        var http = UrlConnectionHttpClient.builder().connectionTimeout(CONNECT_TIMEOUT)
+                .socketTimeout(SILENCE_MAX);
+        if (bucket.endpoint() == null || bucket.endpoint().getScheme().equals("https"))
+            CaBundle.addTo(http);
         var credentials = DefaultCredentialsProvider.builder().build();
         try {
             credentials.resolveCredentials();
@@ -57,8 +63,7 @@ final class S3Objects implements ObjectStore {
                             + " AWS_SECRET_ACCESS_KEY, or give the machine a role");
         }
         var builder = S3Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder()
-                        .connectionTimeout(CONNECT_TIMEOUT).socketTimeout(SILENCE_MAX))
+                .httpClientBuilder(http)
                 .region(region).forcePathStyle(bucket.isPathStyle())
                 .credentialsProvider(credentials)
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -102,8 +107,12 @@ final class S3Objects implements ObjectStore {
         Throwable root = failed;
         while (root.getCause() != null)
             root = root.getCause();
+        if (root instanceof CertPathBuilderException) {
+            return "the server's certificate is from an unknown CA; set " + CaBundle.VARIABLE
+                    + " to the PEM file of that CA";
+        }
         var kind = root.getClass().getSimpleName();
-        return root instanceof IOException && root.getMessage() != null
+        return (root instanceof IOException || root instanceof CertificateException) && root.getMessage() != null
                 ? root.getMessage() + " (" + kind + ")"
                 : kind;
     }
@@ -168,7 +177,7 @@ final class S3Objects implements ObjectStore {
 
     @Override
     public NewObject create(String folder, String name) {
-        return new S3Upload(this, bucket.name(), keyOf(folder, name));
+        return new S3Upload(this, bucket, keyOf(folder, name));
     }
 
     @Override

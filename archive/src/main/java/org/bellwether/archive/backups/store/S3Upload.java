@@ -22,7 +22,7 @@ final class S3Upload implements ObjectStore.NewObject {
             128 << 20);
 
     private final S3Objects objects;
-    private final String bucket;
+    private final ArchiveLocation.Bucket bucket;
     private final String key;
     private final List<CompletedPart> parts = new ArrayList<>();
     private byte[] buffer = new byte[1 << 16];
@@ -30,7 +30,7 @@ final class S3Upload implements ObjectStore.NewObject {
     /// The ID of the multipart upload while it is unfinished.
     private @Nullable String upload;
 
-    S3Upload(S3Objects objects, String bucket, String key) {
+    S3Upload(S3Objects objects, ArchiveLocation.Bucket bucket, String key) {
         this.objects = objects;
         this.bucket = bucket;
         this.key = key;
@@ -64,12 +64,15 @@ final class S3Upload implements ObjectStore.NewObject {
                             .formatted(key, PARTS_MAX, PART_BYTES >> 20));
         }
         if (upload == null) {
-            upload = objects.attempt("write", key,
-                    s3 -> s3.createMultipartUpload(it -> it.bucket(bucket).key(key)).uploadId());
+            // The parts inherit the encryption.
+            upload = objects.attempt("write", key, s3 -> s3.createMultipartUpload(
+                    it -> it.bucket(bucket.name()).key(key).serverSideEncryption(bucket.sse())
+                            .ssekmsKeyId(bucket.kmsKeyId()))
+                    .uploadId());
         }
         int number = parts.size() + 1;
         var sent = objects.attempt("write", key, s3 -> s3.uploadPart(
-                it -> it.bucket(bucket).key(key).uploadId(upload).partNumber(number)
+                it -> it.bucket(bucket.name()).key(key).uploadId(upload).partNumber(number)
                         .contentMD5(md5()),
                 body()));
         parts.add(CompletedPart.builder().partNumber(number).eTag(sent.eTag()).build());
@@ -95,12 +98,13 @@ final class S3Upload implements ObjectStore.NewObject {
     public void commit() throws IOException {
         if (upload == null) {
             objects.attempt("write", key,
-                    s3 -> s3.putObject(it -> it.bucket(bucket).key(key).contentMD5(md5()), body()));
+                    s3 -> s3.putObject(it -> it.bucket(bucket.name()).key(key).contentMD5(md5())
+.serverSideEncryption(bucket.sse()).ssekmsKeyId(bucket.kmsKeyId()), body()));
             return;
         }
         sendPart();
         objects.attempt("write", key, s3 -> s3.completeMultipartUpload(
-                it -> it.bucket(bucket).key(key).uploadId(upload)
+                it -> it.bucket(bucket.name()).key(key).uploadId(upload)
                         .multipartUpload(all -> all.parts(parts))));
         upload = null;
     }

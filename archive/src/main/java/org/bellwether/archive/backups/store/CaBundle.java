@@ -1,0 +1,74 @@
+package org.bellwether.archive.backups.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import org.bellwether.text.SavedText;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+
+/// The private CAs in the PEM file that `AWS_CA_BUNDLE` names. Amazon's command line reads that
+/// environment variable, and its SDK for Java does not.
+final class CaBundle {
+    static final String VARIABLE = "AWS_CA_BUNDLE";
+    private static final int FILE_BYTES_MAX = 4 << 20;
+    private static final Pattern CERTIFICATE = Pattern
+            .compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
+
+    private CaBundle() {}
+
+    /// Makes a client trust these CAs in addition to those of the JVM.
+    static void addTo(UrlConnectionHttpClient.Builder client) throws ObjectStoreException {
+        var file = SavedText.value(Objects.toString(System.getenv(VARIABLE), ""));
+        if (file.isEmpty()) return;
+        try {
+            var trusted = read(Path.of(file));
+            for (var manager : managersOf(null)) {
+                if (manager instanceof X509TrustManager ofJvm)
+                    trusted.addAll(List.of(ofJvm.getAcceptedIssuers()));
+            }
+            var store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (var certificate : trusted)
+                store.setCertificateEntry("ca" + store.size(), certificate);
+            var managers = managersOf(store);
+            client.tlsTrustManagersProvider(() -> managers);
+        } catch (IOException | GeneralSecurityException | InvalidPathException unusable) {
+            throw new ObjectStoreException(
+                    "cannot use " + VARIABLE + "=" + file + ": " + unusable.getMessage());
+        }
+    }
+
+    private static List<Certificate> read(Path file) throws IOException, GeneralSecurityException {
+        if (!Files.isReadable(file)) throw new IOException("the file is missing or unreadable");
+        var factory = CertificateFactory.getInstance("X.509");
+        var found = new ArrayList<Certificate>();
+        for (var pem = CERTIFICATE.matcher(SavedText.read(file, FILE_BYTES_MAX)); pem.find();)
+            found.add(factory.generateCertificate(new ByteArrayInputStream(pem.group().getBytes(UTF_8))));
+        if (found.isEmpty()) throw new IOException("it has no certificate in PEM format");
+        return found;
+    }
+
+    /// @param store null for the trust store of the JVM
+    private static TrustManager[] managersOf(@Nullable KeyStore store)
+            throws GeneralSecurityException {
+        var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(store);
+        return factory.getTrustManagers();
+    }
+}
