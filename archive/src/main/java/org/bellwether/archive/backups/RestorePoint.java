@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Versioned;
 import org.bellwether.archive.backups.format.ArchiveKey;
 import org.bellwether.archive.backups.format.ArchiveListing;
+import org.bellwether.archive.backups.format.ArchiveObject;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.format.LogPart;
 import org.bellwether.archive.backups.store.ArchiveLocation;
@@ -25,9 +25,11 @@ import org.jspecify.annotations.Nullable;
 public final class RestorePoint implements AutoCloseable {
     private final ObjectStore store;
     private final ClusterArchive archive;
-    private final ArchiveListing.Chain chain;
     private final long atMillis;
-    private final TableFormat.Head head;
+    private final RestorePlanner planner;
+    private RestorePlanner.Plan plan;
+    /// The object that is being read, or at which the last attempt has failed.
+    private @Nullable ArchiveObject reading;
 
     /// The moment that an operator asks for.
     ///
@@ -40,19 +42,9 @@ public final class RestorePoint implements AutoCloseable {
         this.store = store;
         this.archive = new ClusterArchive(store, clusterOf(store, wish),
                 wish.keyFile() == null ? null : ArchiveKey.read(wish.keyFile()));
-        this.atMillis = wish.at() == null ? Long.MAX_VALUE : wish.at().toEpochMilli();
-        var listing = archive.list();
-        var found = listing.chainFor(atMillis);
-        if (listing.newest() == null)
-            throw new IOException("the cluster has no checked backup there");
-        if (found == null) {
-            throw new IOException("it has no state of " + wish.at() + ", only of "
-                    + listing.spans().stream().map(Object::toString)
-                            .collect(Collectors.joining(", "))
-                    + ". Leave out --at for the newest");
-        }
-        this.chain = found;
-        this.head = archive.headOf(chain.base());
+        this.atMillis = wish.at() == null ? ArchiveListing.NEWEST : wish.at().toEpochMilli();
+        this.planner = new RestorePlanner(archive, atMillis);
+        this.plan = planner.plan();
     }
 
     /// Finds the moment, and tries the key.
@@ -79,20 +71,23 @@ public final class RestorePoint implements AutoCloseable {
 
     /// Returns the moment; for the newest state, the time up to which that is known to be complete.
     public Instant time() {
-        return Instant.ofEpochMilli(Math.min(atMillis, chain.untilMillis()));
+        return Instant.ofEpochMilli(Math.min(atMillis, plan.chain().untilMillis()));
     }
 
     /// Returns the head of the backup with which the restore begins.
     public TableFormat.Head head() {
-        return head;
+        return plan.head();
     }
 
     /// Passes on the rows of that backup.
     public void readRows(BiConsumer<Bytes, Versioned> rows) throws IOException {
-        archive.read(chain.base(), (key, row) -> {
+        var base = plan.chain().base();
+        reading = base;
+        archive.read(base, (key, row) -> {
             rows.accept(key, row);
             return true;
         });
+        planner.markIntact(base);
     }
 
     /// Passes on the entries between that backup and the moment. One without a time, such as a change of
@@ -101,9 +96,10 @@ public final class RestorePoint implements AutoCloseable {
     /// @param millisOf returns the time of an entry, or 0
     public void readEntries(ToLongFunction<Entry> millisOf, LogPart.EntrySink sink)
             throws IOException {
-        long[] next = {chain.base().index() + 1};
+        long[] next = {plan.chain().base().index() + 1};
         var undated = new ArrayList<Entry>();
-        for (var part : chain.log()) {
+        for (var part : plan.chain().log()) {
+            reading = part;
             archive.read(part, entry -> {
                 if (entry.index() != next[0]) return;
                 long millis = millisOf.applyAsLong(entry);
@@ -112,9 +108,28 @@ public final class RestorePoint implements AutoCloseable {
                 undated.add(entry);
                 if (millis != 0) passOn(undated, sink);
             });
+            planner.markIntact(part);
             if (next[0] <= part.last()) return;
             if (part.untilMillis() <= atMillis) passOn(undated, sink);
         }
+    }
+
+    /// Called after a failed restore. If an unreadable object was the cause, this point continues with
+    /// other objects, such as an older backup and more of the log.
+    ///
+    /// @return whether the restore should begin again
+    /// @throws IOException with a message for the operator, if the moment needs that object
+    public boolean avoidUnreadable() throws IOException {
+        var suspect = reading;
+        reading = null;
+        if (suspect == null || planner.verify(suspect)) return false;
+        plan = planner.plan();
+        return true;
+    }
+
+    /// Returns what is wrong with each object that was avoided.
+    public List<String> defects() {
+        return planner.defects();
     }
 
     private static void passOn(List<Entry> entries, LogPart.EntrySink sink) throws IOException {

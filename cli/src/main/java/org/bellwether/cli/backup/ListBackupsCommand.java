@@ -1,9 +1,15 @@
 package org.bellwether.cli.backup;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
+import org.bellwether.archive.backups.format.ArchiveKey;
 import org.bellwether.archive.backups.format.ArchiveListing;
+import org.bellwether.archive.backups.format.ArchiveObject;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.format.LogPart;
 import org.bellwether.cli.client.NodeClient.Call;
@@ -19,28 +25,77 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "list",
-        description = "Prints the checked backups, and the times that can be restored. It reads the location from this machine.")
+        description = "Prints the checked backups, the times that can be restored, and the gaps. It reads the location from this machine. Exit code 1 means that the newest state cannot be restored, or that an object is corrupt.")
 final class ListBackupsCommand implements Runnable {
     @Option(names = "--from", paramLabel = "LOCATION",
             description = "A folder or an s3:// URL. Then no node is asked (default: that of the schedule).")
     private @Nullable String from;
+
+    @Option(names = "--verify", description = "Also read every object, to find corruption.")
+    private boolean verifies;
+
+    @Option(names = "--key-file", paramLabel = "FILE",
+            description = "With --verify: the key with which the backups are encrypted.")
+    private @Nullable Path keyFile;
 
     @Mixin
     private NodeOptions nodes = new NodeOptions();
 
     @Override
     public void run() {
+        var key = readKey();
         var location = ArchiveOptions.locationOf(from == null ? scheduledLocation() : from);
         try (var store = location.open()) {
-            var clusters = ClusterArchive.clustersIn(store);
-            if (clusters.isEmpty()) throw new Failure(Exit.NO, location + " has no backups");
-            for (var cluster : clusters) {
+            var problems = new ArrayList<String>();
+            boolean isEmpty = true;
+            for (var cluster : ClusterArchive.clustersIn(store)) {
+                var archive = new ClusterArchive(store, cluster, key);
+                var listing = archive.list();
+                if (listing.end().index() == 0) continue;
+                isEmpty = false;
                 System.out.println("cluster " + cluster);
-                print(new ClusterArchive(store, cluster, null).list());
+                print(listing);
+                var unreadable = verifies ? verify(archive, listing) : Set.<String>of();
+                var usable = listing.forRestore(unreadable);
+                usable.spans().forEach(span -> System.out.println("can be restored: " + span));
+                usable.gaps().forEach(gap -> System.out.println("gap: " + gap));
+                if (usable.chainFor(ArchiveListing.NEWEST) == null)
+                    problems.add("the newest state of cluster " + cluster + " cannot be restored");
+                else if (!unreadable.isEmpty())
+                    problems.add("cluster " + cluster + " has unreadable objects");
             }
+            if (isEmpty) problems.add(location + " has no backups");
+            if (!problems.isEmpty()) throw new Failure(Exit.NO, String.join("\n", problems));
         } catch (IOException failed) {
             throw new Failure(Exit.UNAVAILABLE, String.valueOf(failed.getMessage()));
         }
+    }
+
+    private @Nullable ArchiveKey readKey() {
+        if (keyFile == null) return null;
+        if (!verifies) throw new Failure(Exit.USAGE, "--key-file needs --verify");
+        try {
+            return ArchiveKey.read(keyFile);
+        } catch (IOException unusable) {
+            throw new Failure(Exit.USAGE, String.valueOf(unusable.getMessage()));
+        }
+    }
+
+    /// Prints the defects of the unreadable objects, and returns their names.
+    private static Set<String> verify(ClusterArchive archive, ArchiveListing listing)
+            throws IOException {
+        var objects = new ArrayList<ArchiveObject>(listing.checked());
+        objects.addAll(listing.unchecked());
+        objects.addAll(listing.parts());
+        var unreadable = new HashSet<String>();
+        for (var object : objects) {
+            var defect = archive.defectOf(object);
+            if (defect == null) continue;
+            System.out.println(defect);
+            unreadable.add(object.name());
+        }
+        System.out.println("verified: %d objects, %d unreadable".formatted(objects.size(), unreadable.size()));
+        return unreadable;
     }
 
     private String scheduledLocation() {
@@ -60,7 +115,5 @@ final class ListBackupsCommand implements Runnable {
         System.out.print(table);
         System.out.println("log: %d objects, %d bytes".formatted(listing.parts().size(),
                 listing.parts().stream().mapToLong(LogPart::bytes).sum()));
-        for (var span : listing.spans())
-            System.out.println("can be restored: " + span);
     }
 }

@@ -89,6 +89,7 @@ public final class RestoreCommand implements Runnable {
         try (var point = archive.find()) {
             System.out.println("restoring the state of " + point.time());
             restore(new RestoreSource.OfArchive(point), point.head().metadata().keys());
+            ArchiveOptions.warnAboutDefects(point);
         } catch (IOException unusable) {
             throw new Failure(Exit.USAGE, "cannot use " + dir + ": " + FailureReason.of(unusable));
         } catch (StartException refused) {
@@ -127,7 +128,7 @@ public final class RestoreCommand implements Runnable {
                     .formatted(dir, restored.revision(), restored.keys()));
             if (restored.founding().security().version() > 0)
                 System.out.println("it has the users and the certificate authority of the backup");
-            if (restored.isHeld()) System.out.println(ArchiveOptions.adviceOnHold());
+            if (restored.isHeld()) System.out.println(archive.adviceOnHold());
             System.out.println(NextStep.start(dir, owner,
                     (storage == StorageKind.MEMORY ? " --storage memory" : "")
                             + (insecure ? " --insecure --http " + http + " --peer " + peer : "")));

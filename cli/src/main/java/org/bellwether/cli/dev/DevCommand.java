@@ -78,9 +78,8 @@ public final class DevCommand implements Runnable {
         requireEnoughNodes();
         try (var folder = DevFolder.claim(dir)) {
             DevLayout layout;
-            // A wrong moment is refused before `--fresh` deletes anything.
             try (var point = findMoment()) {
-                if (fresh) folder.empty();
+                if (fresh) folder.requireDeletable();
                 layout = layout(folder, point);
             }
             refuseIfRunning(layout);
@@ -88,7 +87,7 @@ public final class DevCommand implements Runnable {
             DevAddCommand.deleteRequest(dir);
             new DevCluster(dir, layout, DevFolder.foreignNodes(dir, layout)).run();
         } catch (StartException refused) {
-            throw new Failure(Exit.USAGE, FailureReason.of(refused));
+            throw new Failure(ArchiveOptions.exitCodeOf(refused.getCause()), FailureReason.of(refused));
         }
     }
 
@@ -115,24 +114,27 @@ public final class DevCommand implements Runnable {
         return archive.find();
     }
 
-    /// Creates an open cluster of one node with the state of this moment.
+    /// Creates an open cluster of one node with the state of this moment. `--fresh` deletes the earlier
+    /// cluster only when the restore is complete.
     private void restore(DevFolder folder, DevLayout layout, RestorePoint point)
             throws StartException {
         System.out.println("restoring the state of " + point.time());
         var progress = new ProgressBar("restore", point.head().metadata().keys(), "rows");
-        var config = new ServerConfig(DevLayout.folder(dir, 1), layout.http(1), layout.peer(1),
+        var config = new ServerConfig(folder.prepareRestore(), layout.http(1), layout.peer(1),
                 false)
                 .withStorage(layout.storage());
         var restored = BackupRestore.restore(new RestoreSource.OfArchive(point), config,
                 new NewCluster(DevLayout.name(1), NODES, true, archive.holdsExpiry()),
                 progress::at);
         progress.done();
+        ArchiveOptions.warnAboutDefects(point);
+        folder.replaceWithRestored();
         folder.createLayout(layout, restored.founding().cluster());
-        if (restored.isHeld()) System.out.println(ArchiveOptions.adviceOnHold());
+        if (restored.isHeld()) System.out.println(archive.adviceOnHold());
     }
 
     private DevLayout layout(DevFolder folder, @Nullable RestorePoint point) throws StartException {
-        var found = DevFolder.currentLayout(dir);
+        var found = fresh ? null : DevFolder.currentLayout(dir);
         if (found != null && point != null) {
             throw new Failure(Exit.USAGE,
                     dir + " contains a cluster; for --from, choose another --dir,"
@@ -153,10 +155,12 @@ public final class DevCommand implements Runnable {
             wanted = wanted.withEtcdPort(DevLayout.NO_PORT).withUsualEtcdPort();
         if (found == null) {
             refuseTakenPorts(wanted);
-            if (point == null)
+            if (point == null) {
+                if (fresh) folder.empty();
                 folder.createCluster(wanted, voters);
-            else
+            } else {
                 restore(folder, wanted, point);
+            }
         } else if (voters != null) {
             throw new Failure(Exit.USAGE, "--voters is for a new cluster, but " + dir
                     + " contains one; `bell voters N` changes its target");
@@ -172,13 +176,7 @@ public final class DevCommand implements Runnable {
     }
 
     private void refuseIfRunning(DevLayout layout) {
-        for (int i : layout.numbers()) {
-            var running = NodeProcess.running(DevLayout.folder(dir, i));
-            if (running.isPresent())
-                throw new Failure(Exit.USAGE,
-                        "%s of %s is still running as process %d; stop it first"
-                                .formatted(DevLayout.name(i), dir, running.get().pid()));
-        }
+        layout.numbers().forEach(number -> DevFolder.requireStopped(dir, number));
         refuseTakenPorts(layout);
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.bellwether.api.Address;
@@ -33,8 +34,10 @@ import picocli.CommandLine.TypeConversionException;
 public final class DevFolder implements AutoCloseable {
     private static final String LAYOUT = "bellwether-dev.properties";
     private static final String LOCK = "bellwether-dev.lock";
+    /// The folder of a restored node until it is complete.
+    private static final String RESTORED = "bellwether-dev.restored";
     private static final Pattern OURS = Pattern
-            .compile("n[1-7]|" + LAYOUT + "(\\.new)?|" + LOCK + "|" + DevAddCommand.REQUEST);
+            .compile("n[1-7]|" + LAYOUT + "(\\.new)?|" + LOCK + "|" + RESTORED + "|" + DevAddCommand.REQUEST);
 
     /// The first line of the properties file. `%s` is the ID of the cluster.
     private static final String CLUSTER = "cluster %s";
@@ -86,20 +89,59 @@ public final class DevFolder implements AutoCloseable {
         }
     }
 
+    static void requireStopped(Path dir, int number) {
+        NodeProcess.running(DevLayout.folder(dir, number)).ifPresent(process -> {
+            throw new Failure(Exit.USAGE, "%s of %s is still running as process %d; stop it first"
+                    .formatted(DevLayout.name(number), dir, process.pid()));
+        });
+    }
+
+    /// @throws Failure if a node runs, or the folder contains files that are not from `bell dev`
+    void requireDeletable() {
+        for (int i = 1; i <= DevLayout.NODES_MAX; i++)
+            requireStopped(dir, i);
+        for (var name : names()) {
+            if (!OURS.matcher(name).matches())
+                throw new Failure(Exit.USAGE,
+                        "--fresh deletes only files of `bell dev`, but the folder contains "
+                                + dir.resolve(name));
+        }
+    }
+
     /// Deletes the data of all nodes.
-    ///
-    /// @throws Failure if the folder contains anything else; then nothing is deleted
     void empty() {
+        deleteOurs(_ -> true);
+    }
+
+    /// Returns the folder for a restore, without the remains of an earlier one.
+    Path prepareRestore() {
+        deleteOurs(RESTORED::equals);
+        return dir.resolve(RESTORED);
+    }
+
+    /// Deletes the data of all nodes, and makes the restored node the first.
+    void replaceWithRestored() {
+        deleteOurs(name -> !name.equals(RESTORED));
+        try {
+            Files.move(dir.resolve(RESTORED), DevLayout.folder(dir, 1));
+        } catch (IOException broken) {
+            throw new Failure(Exit.USAGE, "cannot use " + dir + ": " + FailureReason.of(broken));
+        }
+    }
+
+    private List<String> names() {
         try (var entries = Files.list(dir)) {
-            var all = entries.toList();
-            for (var entry : all) {
-                if (!OURS.matcher(entry.getFileName().toString()).matches())
-                    throw new Failure(Exit.USAGE,
-                            "--fresh deletes only files of `bell dev`, but the folder contains "
-                                    + entry);
-            }
-            for (var entry : all) {
-                if (!entry.endsWith(LOCK)) Folders.delete(entry);
+            return entries.map(entry -> entry.getFileName().toString()).toList();
+        } catch (IOException broken) {
+            throw new Failure(Exit.USAGE, "cannot read " + dir + ": " + FailureReason.of(broken));
+        }
+    }
+
+    private void deleteOurs(Predicate<String> isChosen) {
+        try {
+            for (var name : names()) {
+                if (OURS.matcher(name).matches() && !name.equals(LOCK) && isChosen.test(name))
+                    Folders.delete(dir.resolve(name));
             }
         } catch (IOException broken) {
             throw new Failure(Exit.USAGE, "cannot empty " + dir + ": " + FailureReason.of(broken));

@@ -106,8 +106,19 @@ public final class ArchiveOptions {
         }
     }
 
+    /// Names the objects without which a restore has succeeded.
+    public static void warnAboutDefects(RestorePoint point) {
+        for (var defect : point.defects()) {
+            System.err.println(
+                    "bell: warning: " + defect + "; the restore is complete without that object");
+        }
+    }
+
     /// Says how to end the hold on a restored cluster.
-    public static String adviceOnHold() {
-        return "no key expires, and writes are refused, until: bell import cancel";
+    public String adviceOnHold() {
+        return (holdsExpiry
+                ? ""
+                : "the backup was taken during an import or a hold, so imported keys may be missing\n")
+                + "no key expires, and writes are refused, until: bell import cancel";
     }
 }

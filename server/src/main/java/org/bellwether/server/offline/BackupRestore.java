@@ -74,6 +74,26 @@ public final class BackupRestore {
     ///                        failed restore leaves nothing in the folder
     public static Restored restore(RestoreSource source, ServerConfig config, NewCluster as,
             LongConsumer progress) throws StartException {
+        while (true) {
+            try {
+                return attempt(source, config, as, progress);
+            } catch (StartException | RuntimeException failed) {
+                // Corrupt data can fail in any way before its object's last checksum is read.
+                if (!avoidUnreadable(source)) throw failed;
+            }
+        }
+    }
+
+    private static boolean avoidUnreadable(RestoreSource source) throws StartException {
+        try {
+            return source.avoidUnreadable();
+        } catch (IOException needed) {
+            throw new StartException("cannot restore " + source + ": " + needed.getMessage(), needed);
+        }
+    }
+
+    private static Restored attempt(RestoreSource source, ServerConfig config, NewCluster as,
+            LongConsumer progress) throws StartException {
         var dir = config.dir();
         var old = membershipOf(source);
         // Refuses wrong options before the long part.

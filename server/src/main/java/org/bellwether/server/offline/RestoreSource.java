@@ -24,6 +24,11 @@ public interface RestoreSource {
     default void readEntries(ToLongFunction<Entry> millisOf, LogPart.EntrySink sink)
             throws IOException {}
 
+    /// See [RestorePoint#avoidUnreadable].
+    default boolean avoidUnreadable() throws IOException {
+        return false;
+    }
+
     /// A file of `bell backup`.
     record OfFile(Path file) implements RestoreSource {
         @Override
@@ -58,6 +63,11 @@ public interface RestoreSource {
         public void readEntries(ToLongFunction<Entry> millisOf, LogPart.EntrySink sink)
                 throws IOException {
             point.readEntries(millisOf, sink);
+        }
+
+        @Override
+        public boolean avoidUnreadable() throws IOException {
+            return point.avoidUnreadable();
         }
 
         @Override

@@ -4,15 +4,22 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The objects of one cluster, and the moments that they can restore. Their names tell all that.
 public final class ArchiveListing {
+    /// The moment that stands for the newest state.
+    public static final long NEWEST = Long.MAX_VALUE;
+
     private final List<FullBackup> checked;
     private final List<FullBackup> unchecked;
     private final List<LogPart> parts;
+    private final ArchiveEnd end;
 
-    /// A time of which every moment can be restored, in milliseconds since 1970.
+    /// A period, in milliseconds since 1970.
     public record Span(long fromMillis, long untilMillis) {
         @Override
         public String toString() {
@@ -28,12 +35,25 @@ public final class ArchiveListing {
         }
 
         public long untilMillis() {
-            return Math.max(base.millis(), log.isEmpty() ? 0 : log.getLast().untilMillis());
+            return log.stream().mapToLong(LogPart::untilMillis).reduce(base.millis(), Math::max);
+        }
+
+        /// Returns the objects in the order in which a restore reads them.
+        public List<ArchiveObject> objects() {
+            return Stream.<ArchiveObject>concat(Stream.of(base), log.stream()).toList();
         }
     }
 
     public ArchiveListing(List<FullBackup> checked, List<FullBackup> unchecked,
             List<LogPart> parts) {
+        this(checked, unchecked, parts, Stream.concat(parts.stream().map(LogPart::end),
+                Stream.concat(checked.stream(), unchecked.stream()).map(FullBackup::end))
+                .reduce(ArchiveEnd.NONE, ArchiveEnd::max));
+    }
+
+    private ArchiveListing(List<FullBackup> checked, List<FullBackup> unchecked,
+            List<LogPart> parts, ArchiveEnd end) {
+        this.end = end;
         this.checked = checked.stream()
                 .sorted(Comparator.comparingLong(FullBackup::index)
                         .thenComparingLong(FullBackup::millis))
@@ -41,6 +61,25 @@ public final class ArchiveListing {
         this.unchecked = List.copyOf(unchecked);
         this.parts = parts.stream().sorted(Comparator.comparingLong(LogPart::first)
                 .thenComparing(Comparator.comparingLong(LogPart::last).reversed())).toList();
+    }
+
+    ArchiveListing endingAt(ArchiveEnd known) {
+        return new ArchiveListing(checked, unchecked, parts, known);
+    }
+
+    /// Returns the listing for a restore. That checks what it reads, so it can use unchecked backups too.
+    ///
+    /// @param unreadable the names of objects to leave out
+    public ArchiveListing forRestore(Set<String> unreadable) {
+        Predicate<ArchiveObject> isUsable = object -> !unreadable.contains(object.name());
+        return new ArchiveListing(
+                Stream.concat(checked.stream(), unchecked.stream()).filter(isUsable).toList(),
+                List.of(), parts.stream().filter(isUsable).toList(), end);
+    }
+
+    /// Returns the newest state of which the archive has a trace.
+    public ArchiveEnd end() {
+        return end;
     }
 
     /// Returns the backups that were read back, the oldest first.
@@ -76,16 +115,39 @@ public final class ArchiveListing {
         return new Chain(base, log);
     }
 
+    /// Returns the last index of the log that follows an index without a gap.
+    public long endOfLogAfter(long index) {
+        return chainOf(new FullBackup(index, 0, 0, 0), NEWEST).lastIndex();
+    }
+
     /// Returns what restores a moment; null if nothing does.
     ///
-    /// @param atMillis [Long#MAX_VALUE] for the newest state
+    /// @param atMillis or [#NEWEST]
     public @Nullable Chain chainFor(long atMillis) {
+        var chain = chainTowards(atMillis);
+        boolean arrives = chain != null && (atMillis == NEWEST
+                ? chain.lastIndex() >= end.index()
+                : chain.untilMillis() >= atMillis);
+        return arrives ? chain : null;
+    }
+
+    /// Returns the chain that gets closest to a moment; null if all backups are later.
+    public @Nullable Chain chainTowards(long atMillis) {
         for (var base : checked.reversed()) {
-            if (base.millis() > atMillis) continue;
-            var chain = chainOf(base, atMillis);
-            return atMillis == Long.MAX_VALUE || chain.untilMillis() >= atMillis ? chain : null;
+            if (base.millis() <= atMillis) return chainOf(base, atMillis);
         }
         return null;
+    }
+
+    /// Returns the times after the oldest backup that cannot be restored, the oldest first.
+    public List<Span> gaps() {
+        var spans = spans();
+        var gaps = new ArrayList<Span>();
+        for (int i = 1; i < spans.size(); i++)
+            gaps.add(new Span(spans.get(i - 1).untilMillis(), spans.get(i).fromMillis()));
+        if (!spans.isEmpty() && chainFor(NEWEST) == null)
+            gaps.add(new Span(spans.getLast().untilMillis(), end.millis()));
+        return gaps;
     }
 
     /// Returns the times that can be restored, the oldest first.
@@ -93,7 +155,7 @@ public final class ArchiveListing {
         var spans = new ArrayList<Span>();
         for (int i = 0; i < checked.size(); i++) {
             var base = checked.get(i);
-            long next = i + 1 < checked.size() ? checked.get(i + 1).millis() : Long.MAX_VALUE;
+            long next = i + 1 < checked.size() ? checked.get(i + 1).millis() : NEWEST;
             long until = Math.min(next, chainOf(base, next).untilMillis());
             boolean continues = !spans.isEmpty() && spans.getLast().untilMillis() >= base.millis();
             spans.add(new Span(continues ? spans.removeLast().fromMillis() : base.millis(), until));

@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
@@ -31,11 +34,15 @@ public final class ClusterArchive {
     /// A listing of so many objects takes about 60 MB.
     public static final int OBJECTS_MAX = 1_000_000;
     private static final int BUFFER_BYTES = 1 << 16;
+    /// Bounds the deletions that follow one upload.
+    private static final int MARKERS_MAX = 16;
     private static final short GZIP_MAGIC = 0x1f8b;
 
     private final ObjectStore store;
     private final String folder;
     private final @Nullable ArchiveKey key;
+    /// The markers that this instance has listed or written, and has yet to delete.
+    private final Set<ArchiveEnd> markers = ConcurrentHashMap.newKeySet();
 
     /// Writes the content of an object.
     @FunctionalInterface
@@ -63,27 +70,49 @@ public final class ClusterArchive {
     }
 
     public ArchiveListing list() throws IOException {
+        return list(0);
+    }
+
+    /// Lists all backups, and the parts of the log that begin at this index or later.
+    public ArchiveListing list(long fromIndex) throws IOException {
+        var first = listOnce(fromIndex);
+        if (first.chainFor(ArchiveListing.NEWEST) != null) return first;
+        // A listing beside an uploader can show an object and miss the one before. The next one has both.
+        return listOnce(fromIndex).endingAt(first.end());
+    }
+
+    private ArchiveListing listOnce(long fromIndex) throws IOException {
         var backups = new ArrayList<FullBackup>();
         var marks = new HashSet<String>();
         var parts = new ArrayList<LogPart>();
+        var ends = new ArrayList<ArchiveEnd>();
         long[] count = {0};
-        store.list(folder, (name, bytes) -> {
+        ObjLongConsumer<String> collect = (name, bytes) -> {
             if (++count[0] > OBJECTS_MAX) return;
-            var backup = FullBackup.named(name, bytes);
-            var part = LogPart.named(name, bytes);
-            if (backup != null) backups.add(backup);
-            if (part != null) parts.add(part);
-            if (name.endsWith(FullBackup.CHECKED)) marks.add(name);
-        });
+            if (FullBackup.named(name, bytes) instanceof FullBackup backup) {
+                backups.add(backup);
+            } else if (LogPart.named(name, bytes) instanceof LogPart part) {
+                parts.add(part);
+            } else if (FullBackup.markedBy(name) instanceof FullBackup marked) {
+                marks.add(marked.name());
+                ends.add(marked.end());
+            } else if (ArchiveEnd.named(name) instanceof ArchiveEnd marker) {
+                ends.add(marker);
+                if (markers.size() < MARKERS_MAX) markers.add(marker);
+            }
+        };
+        store.list(folder, "end-", "", collect);
+        store.list(folder, "full-", "", collect);
+        store.list(folder, "log-", fromIndex == 0 ? "" : LogPart.nameBefore(fromIndex), collect);
         if (count[0] > OBJECTS_MAX) {
             throw new IOException(
                     "the folder %s has %d objects, and the limit is %d: delete the oldest"
                             .formatted(folder, count[0], OBJECTS_MAX));
         }
-        Predicate<FullBackup> isChecked = backup -> marks
-                .contains(backup.name() + FullBackup.CHECKED);
-        return new ArchiveListing(backups.stream().filter(isChecked).toList(),
+        Predicate<FullBackup> isChecked = backup -> marks.contains(backup.name());
+        var listing = new ArchiveListing(backups.stream().filter(isChecked).toList(),
                 backups.stream().filter(isChecked.negate()).toList(), parts);
+        return listing.endingAt(ends.stream().reduce(listing.end(), ArchiveEnd::max));
     }
 
     // Writing.
@@ -92,28 +121,45 @@ public final class ClusterArchive {
     public void add(FullBackup backup, ContentWriter<OutputStream> tables) throws IOException {
         write(backup.name(), tables);
         try {
-            read(backup, (_, _) -> true);
+            verify(backup);
         } catch (DamagedObjectException damaged) {
             store.delete(folder, backup.name());
             throw damaged;
         }
-        try (var mark = store.create(folder, backup.name() + FullBackup.CHECKED)) {
+        mark(backup.name() + FullBackup.CHECKED);
+    }
+
+    private void mark(String name) throws IOException {
+        try (var mark = store.create(folder, name)) {
             mark.content().write('\n');
             mark.commit();
         }
     }
 
-    /// Uploads a part of the log, and reads it back.
+    /// Uploads a part of the log, reads it back, and marks it as the [end][ArchiveEnd].
     public void add(LogPart part, ContentWriter<LogPart.EntrySink> entries) throws IOException {
         write(part.name(), content -> entries.writeTo(part.write(content)));
         checkOrDelete(part);
+        mark(part.end().name());
+        deleteMarkersBefore(part.last());
+        markers.add(part.end());
+    }
+
+    private void deleteMarkersBefore(long index) {
+        var outdated = markers.stream().filter(marker -> marker.index() < index).toList();
+        outdated.forEach(markers::remove);
+        try {
+            for (var marker : outdated)
+                store.delete(folder, marker.name());
+        } catch (IOException ignored) {
+            // An old marker is harmless, and the next listing finds it again.
+        }
     }
 
     /// @throws DamagedObjectException if the part was deleted
     public void checkOrDelete(LogPart part) throws IOException {
         try {
-            read(part, _ -> {
-            });
+            verify(part);
         } catch (DamagedObjectException damaged) {
             delete(part);
             throw damaged;
@@ -164,11 +210,32 @@ public final class ClusterArchive {
     public void deleteUnfinished(long throughIndex) throws IOException {
         store.deleteUnfinished(folder, name -> {
             var part = LogPart.named(name, 0);
+            if (ArchiveEnd.named(name) instanceof ArchiveEnd marker)
+                return marker.index() <= throughIndex;
             return part == null ? name.startsWith("full-") : part.last() <= throughIndex;
         });
     }
 
     // Reading.
+
+    /// Reads a whole object, and checks it.
+    public void verify(ArchiveObject object) throws IOException {
+        switch (object) {
+            case FullBackup backup -> read(backup, (_, _) -> true);
+            case LogPart part -> read(part, _ -> {
+            });
+        }
+    }
+
+    /// Like [#verify], and returns why the object is corrupt or needs another key; null if it is fine.
+    public @Nullable String defectOf(ArchiveObject object) throws IOException {
+        try {
+            verify(object);
+            return null;
+        } catch (DamagedObjectException | WrongKeyException unreadable) {
+            return unreadable.getMessage();
+        }
+    }
 
     /// Reads only the head of a backup.
     public TableFormat.Head headOf(FullBackup backup) throws IOException {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param last        index of its last entry
 /// @param untilMillis every write that was acknowledged before this time is in an entry up to `last`
 /// @param bytes       of the object; 0 if unknown
-public record LogPart(long first, long last, long untilMillis, long bytes) {
+public record LogPart(long first, long last, long untilMillis, long bytes) implements ArchiveObject {
     private static final Pattern NAME = Pattern.compile("log-(\\d{18})-(\\d{18})-(\\d{1,18})");
     private static final int MAGIC = 0x42576c01; // "BWl", and the version
     /// Far above the limit of any node. It is checked before memory is allocated.
@@ -38,8 +38,18 @@ public record LogPart(long first, long last, long untilMillis, long bytes) {
                 : null;
     }
 
+    @Override
     public String name() {
         return String.format(Locale.ROOT, "log-%018d-%018d-%d", first, last, untilMillis);
+    }
+
+    /// Returns a text that sorts just before the names of the parts that begin at this index.
+    static String nameBefore(long first) {
+        return String.format(Locale.ROOT, "log-%018d", first);
+    }
+
+    public ArchiveEnd end() {
+        return new ArchiveEnd(last, untilMillis);
     }
 
     /// Begins the content, and returns what appends the entries to it.

@@ -69,22 +69,23 @@ final class FolderObjects implements ObjectStore {
     @Override
     public List<String> folders() throws IOException {
         var names = new ArrayList<String>();
-        visit(pathOf(""), (name, file) -> {
+        visit(pathOf(""), _ -> true, (name, file) -> {
             if (!file.isRegularFile()) names.add(name);
         });
         return names;
     }
 
     @Override
-    public void list(String folder, ObjLongConsumer<String> objects) throws IOException {
-        visit(pathOf(folder), (name, file) -> objects.accept(name, file.size()));
+    public void list(String folder, String prefix, String after, ObjLongConsumer<String> objects) throws IOException {
+        visit(pathOf(folder), name -> name.startsWith(prefix) && name.compareTo(after) > 0,
+(name, file) -> objects.accept(name, file.size()));
     }
 
-    private void visit(Path folder, BiConsumer<String, BasicFileAttributes> visitor)
+    private void visit(Path folder, Predicate<String> names, BiConsumer<String, BasicFileAttributes> visitor)
             throws IOException {
         if (Files.notExists(folder)) return;
         attempt("list", folder, () -> {
-            try (var files = Files.newDirectoryStream(folder)) {
+            try (var files = Files.newDirectoryStream(folder, file -> names.test(file.getFileName().toString()))) {
                 for (var file : files) {
                     try {
                         visitor.accept(file.getFileName().toString(),
@@ -184,7 +185,7 @@ final class FolderObjects implements ObjectStore {
     @Override
     public void deleteUnfinished(String folder, Predicate<String> names) throws IOException {
         var parts = new ArrayList<String>();
-        list(folder, (name, _) -> {
+        list(folder, "", "", (name, _) -> {
             var match = UNFINISHED.matcher(name);
             if (match.matches() && names.test(match.group(1))) parts.add(name);
         });

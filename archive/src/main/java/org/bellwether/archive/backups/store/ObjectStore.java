@@ -14,8 +14,13 @@ public interface ObjectStore extends AutoCloseable {
     /// Returns the names of the folders.
     List<String> folders() throws IOException;
 
-    /// Passes the name and the size of each object in a folder, in any order.
-    void list(String folder, ObjLongConsumer<String> objects) throws IOException;
+    /// Passes the name and the size of each object in a folder, in any order. Objects that are created
+    /// or deleted meanwhile may be left out.
+    ///
+    /// @param prefix with which the names begin
+    /// @param after  only names that sort after this text; empty for all
+    void list(String folder, String prefix, String after, ObjLongConsumer<String> objects)
+            throws IOException;
 
     InputStream open(String folder, String name) throws IOException;
 

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -121,26 +122,26 @@ final class S3Objects implements ObjectStore {
         return bucket.prefix() + folder + "/" + name;
     }
 
-    private ListObjectsV2Iterable pages(String prefix) {
+    private ListObjectsV2Iterable pages(String prefix, @Nullable String after) {
         return client.listObjectsV2Paginator(
-                list -> list.bucket(bucket.name()).prefix(prefix).delimiter("/"));
+                list -> list.bucket(bucket.name()).prefix(prefix).startAfter(after).delimiter("/"));
     }
 
     @Override
     public List<String> folders() throws IOException {
         var prefix = bucket.prefix();
-        return attempt("list", prefix, _ -> pages(prefix).commonPrefixes().stream()
+        return attempt("list", prefix, _ -> pages(prefix, null).commonPrefixes().stream()
                 .map(folder -> folder.prefix().substring(prefix.length()).replace("/", ""))
                 .toList());
     }
 
     @Override
-    public void list(String folder, ObjLongConsumer<String> objects) throws IOException {
-        var prefix = keyOf(folder, "");
-        attempt("list", prefix, _ -> {
-            for (var object : pages(prefix).contents())
-                objects.accept(object.key().substring(prefix.length()), object.size());
-            return prefix;
+    public void list(String folder, String prefix, String after, ObjLongConsumer<String> objects) throws IOException {
+        var path = keyOf(folder, "");
+        attempt("list", path, _ -> {
+            for (var object : pages(path + prefix, after.isEmpty() ? null : path + after).contents())
+                objects.accept(object.key().substring(path.length()), object.size());
+            return path;
         });
     }
 
