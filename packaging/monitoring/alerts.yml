@@ -101,6 +101,16 @@ groups:
           summary: "the backups of {{ $labels.job }} fail"
           runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherbackupsfail
 
+      - alert: BellwetherBackupChainBroken
+        # A new full backup can repair the chain between two scrapes.
+        expr: >
+          max by (job) (bellwether_backup_chain_broken) > 0
+          or time() - max by (job) (bellwether_backup_last_gap_timestamp_seconds > 0) < 3600
+        labels: {severity: critical}
+        annotations:
+          summary: "the backups of {{ $labels.job }} have lost objects or a part of the log"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherbackupchainbroken
+
       - alert: BellwetherSlowSyncs
         expr: >
           histogram_quantile(0.99, sum by (job, instance, le) (rate(bellwether_log_sync_duration_seconds_bucket[5m]))) > 0.25

@@ -13,7 +13,7 @@ export let Member;
 
 /**
  * @typedef {{term: number, leader: ?string, failures_tolerated: number, security: string, warnings: !Array<string>,
- *     members: !Array<!Member>, backup: ({age_ms: ?number, in_progress: boolean}|undefined),
+ *     members: !Array<!Member>, backup: ({age_ms: ?number, in_progress: boolean, health: string}|undefined),
  *     import: ({source: (string|undefined), following: boolean, keys: (?number|undefined)}|undefined)}}
  */
 export let Cluster;

@@ -102,7 +102,8 @@ function Backups({cluster: {backup}, isAdmin}) {
       <div class="row spread"><h2>Backups</h2>
         ${isAdmin && html`<button class="small" disabled=${backup?.in_progress} onClick=${backup ? takeOne : schedule}>Take a backup</button>`}</div>
       ${!backup ? html`<p>None are scheduled.</p>` : html`
-        <p>${backup.age_ms === null ? 'No backup is checked yet.' : `The last checked backup is ${duration(backup.age_ms)} old.`}</p>
+        <p>${backup.age_ms === null ? 'No backup is checked yet.' : `The last checked backup is ${duration(backup.age_ms)} old.`}
+          ${' '}<span class=${backup.health === 'healthy' ? 'tag good' : 'tag warn'}>${backup.health}</span></p>
         ${backup.in_progress && html`<label>A backup is in progress<progress /></label>`}`}
     </section>`;
 }

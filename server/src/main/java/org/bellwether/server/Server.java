@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Address;
@@ -26,6 +27,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.StoreFutures;
 import org.bellwether.archive.backups.BackupService;
+import org.bellwether.archive.backups.FinalUpload;
 import org.bellwether.archive.exporting.Exports;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.Node;
@@ -466,8 +468,10 @@ public final class Server implements AutoCloseable {
     private void shutDown() {
         backups.close();
         var ended = new CompletableFuture<Void>();
+        var lastWrites = new AtomicReference<@Nullable FinalUpload>();
         var sent = new CompletableFuture<Void>();
         loop.execute(() -> {
+            lastWrites.set(backups.finalUpload());
             // The node closes first, because it answers the pending requests on these connections.
             node.close(() -> ended.complete(null));
             http.close();
@@ -482,6 +486,11 @@ public final class Server implements AutoCloseable {
         await(ended, CLOSE_MAX);
         await(sent, CLOSE_MAX);
         await(transport.closed(), CLOSE_MAX);
+        var upload = lastWrites.get();
+        if (upload != null) upload.start(index -> {
+            if (!ended.isDone()) throw new IOException("the node's disk does not answer");
+            return folder.readClosedLog(index);
+        }).join();
         metrics.close();
         loops.close();
         security.close();

@@ -1,5 +1,6 @@
 package org.bellwether.archive.backups;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
@@ -14,6 +15,7 @@ import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Settings;
+import org.bellwether.archive.backups.format.ArchiveKey;
 import org.jspecify.annotations.Nullable;
 
 /// The schedule and its progress, as a [note][Settings#note] of the cluster. It is immutable;
@@ -23,6 +25,8 @@ public final class BackupNote {
     public static final String NAME = "backups";
     private static final int ERROR_CHARS_MAX = 400;
     private static final int ATTEMPTS = 10;
+    /// A new uploader has this long to set [Field#SYNC_KNOWN].
+    private static final long TAKEOVER_MILLIS = 10_000;
 
     private final BackupSchedule schedule;
     private final SortedMap<String, String> lines;
@@ -53,8 +57,14 @@ public final class BackupNote {
         LOG_INDEX,
         /// The [time][LogPart#untilMillis] up to which the log is uploaded.
         LOG_TIME,
-        /// When the uploader last found that entries are missing.
+        /// When the uploader last found that entries or objects are missing.
         GAP,
+        /// A number that rises with each request to upload the log now and check the chain.
+        SYNC_WANTED,
+        /// The last of these requests that has succeeded or failed.
+        SYNC_DONE,
+        /// Equals [#CHOSEN] if the uploader's binary knows these requests.
+        SYNC_KNOWN,
         /// Why the last attempt at a backup, or at deleting old ones, has failed.
         FULL_ERROR,
         /// Why the last upload of the log has failed.
@@ -150,7 +160,14 @@ public final class BackupNote {
                         "");
     }
 
-    /// Returns the outcome of [#requesting], which is a refusal unless the cluster has a schedule.
+    /// Returns the edit that asks the uploader to upload all writes up to now, and to check the chain.
+    public static Edit syncing(KeyValueStore store) {
+        return current -> current == null || !current.belongsTo(store.cluster().id())
+                ? current
+                : current.with(Field.SYNC_WANTED, current.number(Field.SYNC_WANTED) + 1);
+    }
+
+    /// Returns the outcome of [#requesting] or [#syncing], which is a refusal unless the cluster has a schedule.
     public static Outcome outcomeOfRequest(KeyValueStore store, Outcome outcome,
             @Nullable BackupNote note) {
         if (!(outcome instanceof Outcome.Applied)
@@ -168,6 +185,20 @@ public final class BackupNote {
 
     public BackupSchedule schedule() {
         return schedule;
+    }
+
+    /// Reads this node's key file; null without encryption. Nodes with different keys would make an
+    /// archive that no single key restores, so it must have the key with which the schedule began.
+    @Nullable
+    ArchiveKey readKey() throws IOException {
+        var file = schedule.keyFile();
+        if (file == null) return null;
+        var key = ArchiveKey.read(file);
+        var agreed = key.withId(text(Field.KEY_ID));
+        if (agreed != null) return agreed;
+        throw new IOException(
+                file + " has the key " + key.id() + ", but the schedule began with the key "
+                        + text(Field.KEY_ID) + "; a new key needs a file with another name");
     }
 
     public boolean belongsTo(ClusterId cluster) {
@@ -199,6 +230,30 @@ public final class BackupNote {
     /// Returns why backups or the log fail; empty if neither does.
     public String error() {
         return text(text(Field.FULL_ERROR).isEmpty() ? Field.LOG_ERROR : Field.FULL_ERROR);
+    }
+
+    /// Whether entries or objects are missing, and no newer backup makes up for them yet.
+    public boolean isChainBroken() {
+        return number(Field.GAP) > number(Field.FULL_TIME)
+                && number(Field.WANTED) > number(Field.FULL_INDEX);
+    }
+
+    public BackupHealth health(ClusterId cluster) {
+        if (!belongsTo(cluster)) return BackupHealth.STOPPED;
+        if (isChainBroken()) return BackupHealth.BROKEN;
+        if (!error().isEmpty()) return BackupHealth.FAILING;
+        return number(Field.FULL_INDEX) == 0 ? BackupHealth.STARTING : BackupHealth.HEALTHY;
+    }
+
+    /// Whether a request of [#syncing] waits for the uploader.
+    public boolean isSyncing() {
+        return number(Field.SYNC_WANTED) > number(Field.SYNC_DONE);
+    }
+
+    /// Whether the uploader may answer [#syncing]. One with an earlier binary ignores it.
+    public boolean canSync(long nowMillis) {
+        return number(Field.SYNC_KNOWN) == number(Field.CHOSEN)
+                || nowMillis - number(Field.CHOSEN) < TAKEOVER_MILLIS;
     }
 
     /// Whether a backup is under way, or is asked for and has not failed.

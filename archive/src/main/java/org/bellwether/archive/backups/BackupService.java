@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Follows the cluster's [BackupNote] on one node (ADR 26). Every node keeps the entries that the
 /// archive lacks. The leader chooses an uploader, and that node runs a [FullBackupTask] and a
-/// [LogUploadTask].
+/// [LogUploadTask]. A [FinalUpload] follows the end of a schedule or of a node.
 ///
 /// Two nodes may upload for a moment, which is harmless: objects have committed data only, and their
 /// names say which.
@@ -32,6 +32,10 @@ public final class BackupService implements AutoCloseable {
     private @Nullable BackupNote note;
     private @Nullable UploaderNode uploader;
     private List<UploadTask> tasks = List.of();
+    private final OverdueWatch overdue;
+    /// The final upload of the last schedule that has ended, and the index after which it needs the log.
+    private volatile CompletableFuture<Void> ending = CompletableFuture.completedFuture(null);
+    private long endingAfterIndex;
     private int doubts;
     private boolean isChoosing;
 
@@ -40,6 +44,7 @@ public final class BackupService implements AutoCloseable {
         this.store = store;
         this.log = log;
         this.loop = loop;
+        this.overdue = new OverdueWatch(store);
     }
 
     /// Called on the loop, when the node takes part.
@@ -54,7 +59,16 @@ public final class BackupService implements AutoCloseable {
     private void onSecond() {
         follow();
         if (uploader != null) uploader.closeStalledBackup();
-        if (note != null) choose(note);
+        holdLog();
+        var seen = note;
+        if (seen == null) return;
+        choose(seen);
+        overdue.check(seen);
+    }
+
+    private void holdLog() {
+        log.holdAfter(Math.min(ending.isDone() ? Long.MAX_VALUE : endingAfterIndex,
+                note == null ? Long.MAX_VALUE : note.number(Field.LOG_INDEX)));
     }
 
     private void follow() {
@@ -65,7 +79,13 @@ public final class BackupService implements AutoCloseable {
         var now = BackupNote.of(settings);
         if (now != null && !now.belongsTo(store.cluster().id())) now = null;
         note = now;
-        log.holdAfter(now == null ? Long.MAX_VALUE : now.number(Field.LOG_INDEX));
+        if (uploader != null && before != null && before.number(Field.FULL_INDEX) > 0
+                && (now == null || now.number(Field.SINCE) != before.number(Field.SINCE))) {
+            var upload = new FinalUpload(before, log);
+            endingAfterIndex = upload.afterIndex();
+            ending = upload.start(uploader);
+        }
+        holdLog();
         if (uploader != null && !uploader.isNamedIn(now)) stopTasks();
         if (now == null) return;
         if (now.text(Field.UPLOADER).isEmpty()) choose(now);
@@ -77,6 +97,10 @@ public final class BackupService implements AutoCloseable {
         } else if (before != null && (now.number(Field.WANTED) != before.number(Field.WANTED)
                 || now.isInProgress() && !before.isInProgress())) {
             tasks.forEach(UploadTask::wake);
+        } else if (before != null
+                && now.number(Field.SYNC_WANTED) != before.number(Field.SYNC_WANTED)) {
+            // A failing full backup keeps its pause, however often a monitor asks.
+            tasks.stream().filter(LogUploadTask.class::isInstance).forEach(UploadTask::wake);
         }
     }
 
@@ -108,7 +132,16 @@ public final class BackupService implements AutoCloseable {
         return stopped;
     }
 
-    /// Called off the loop. It does not wait for a bucket that hangs.
+    /// Returns the upload of all that the node has applied; null without a schedule. Called on the loop,
+    /// just before the node closes, so that it acknowledges no later write.
+    public @Nullable FinalUpload finalUpload() {
+        var newest = log.lastIndex() == 0 ? null : BackupNote.of(store.settings());
+        return newest == null || !newest.belongsTo(store.cluster().id())
+                ? null
+                : new FinalUpload(newest, log);
+    }
+
+    /// Stops the regular uploads. Called off the loop. It waits only for seconds if a bucket hangs.
     @Override
     public void close() {
         var stopped = CompletableFuture.supplyAsync(() -> {
@@ -117,5 +150,6 @@ public final class BackupService implements AutoCloseable {
             return stopTasks();
         }, loop).completeOnTimeout(List.of(), STOP_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
         stopped.forEach(task -> task.awaitEnd(STOP_MAX));
+        ending.join();
     }
 }

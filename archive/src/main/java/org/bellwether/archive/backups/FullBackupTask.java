@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.time.Instant;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.archive.backups.format.ClusterArchive;
+import org.bellwether.archive.backups.format.DamagedObjectException;
 import org.bellwether.archive.backups.format.FullBackup;
+import org.bellwether.archive.backups.format.WrongKeyException;
 import org.bellwether.storage.TableFormat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -107,10 +109,33 @@ final class FullBackupTask extends UploadTask {
         }
     }
 
+    private static boolean isCorrupt(ClusterArchive archive, FullBackup backup) throws IOException {
+        try {
+            archive.verify(backup);
+            return false;
+        } catch (WrongKeyException ofEarlierSchedule) {
+            return false;
+        } catch (DamagedObjectException corrupt) {
+            log.warn("older backups are kept, because {}", corrupt.getMessage());
+            return true;
+        }
+    }
+
     private void thinOut(ClusterArchive archive, UploaderNode.Current now) throws IOException {
         var schedule = node.schedule();
-        var surplus = schedule.retention().surplusOf(archive.list(), now.millis(),
-                schedule.every());
+        var listing = archive.list();
+        var surplus = schedule.retention().surplusOf(listing, now.millis(), schedule.every());
+        var base = surplus.base();
+        // The backup that replaces the older objects was checked days ago. If it is corrupt by now,
+        // restores need them until a later backup takes its place.
+        if (base != null && (!surplus.backups().isEmpty() || !surplus.parts().isEmpty())
+                && !isCorrupt(archive, base))
+            delete(archive, surplus);
+        requireRunning();
+        archive.deleteUnfinished(now.note().number(Field.LOG_INDEX));
+    }
+
+    private void delete(ClusterArchive archive, RetentionRule.Surplus surplus) throws IOException {
         for (var backup : surplus.backups()) {
             requireRunning();
             archive.delete(backup);
@@ -119,7 +144,5 @@ final class FullBackupTask extends UploadTask {
             requireRunning();
             archive.delete(part);
         }
-        requireRunning();
-        archive.deleteUnfinished(now.note().number(Field.LOG_INDEX));
     }
 }

@@ -1,10 +1,13 @@
 package org.bellwether.archive.backups;
 
 import java.io.IOException;
-import java.io.Serial;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Revision;
 import org.bellwether.archive.backups.BackupNote.Field;
+import org.bellwether.archive.backups.format.ArchiveListing;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.format.LogPart;
 import org.bellwether.archive.backups.format.WrongKeyException;
@@ -13,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Uploads the entries that the archive lacks, as one object in each step.
+/// Uploads the entries that the archive lacks, as one object in each step, and runs the [ChainCheck].
 final class LogUploadTask extends UploadTask {
     private static final Logger log = LoggerFactory.getLogger(LogUploadTask.class);
     private static final long UNKNOWN = -1;
@@ -23,12 +26,10 @@ final class LogUploadTask extends UploadTask {
     private long uploadedIndex = UNKNOWN;
     private @Nullable Revision notedRevision;
     private long unnotedBytes;
-
-    /// The node has compacted entries that the archive lacks.
-    private static final class CompactedException extends IOException {
-        @Serial
-        private static final long serialVersionUID = 1;
-    }
+    /// The last uploaded part, until the note has it.
+    private @Nullable LogPart unnoted;
+    private final ChainCheck chain = new ChainCheck();
+    private long uploadDueNanos;
 
     LogUploadTask(UploaderNode node) {
         super(node, "backups-log", Field.LOG_ERROR, Duration.ofSeconds(30));
@@ -40,71 +41,96 @@ final class LogUploadTask extends UploadTask {
     }
 
     @Override
-    Duration step(ClusterArchive archive) throws IOException {
-        if (uploadedIndex == UNKNOWN) resume(archive);
-        long began = System.nanoTime();
-        var now = node.current();
-        try {
-            if (now.index() > uploadedIndex) upload(archive, now);
-        } catch (CompactedException gap) {
-            restart(now);
-        }
-        return node.schedule().logEvery().minusNanos(System.nanoTime() - began);
+    BackupNote afterFailure(BackupNote note) {
+        return note.with(Field.SYNC_DONE, note.number(Field.SYNC_WANTED));
     }
 
-    /// Finds the end of the log in the archive, and asks for a backup unless the newest one reaches it.
-    private void resume(ClusterArchive archive) throws IOException {
+    @Override
+    Duration step(ClusterArchive archive) throws IOException {
+        boolean resumes = uploadedIndex == UNKNOWN;
+        if (resumes) resume(archive);
+        long began = System.nanoTime();
         var now = node.current();
-        long noted = now.note().number(Field.LOG_INDEX);
+        boolean isUrgent = resumes || now.note().isSyncing();
+        if (isUrgent || began - uploadDueNanos >= 0) {
+            upload(archive, now);
+            uploadDueNanos = began + TimeUnit.NANOSECONDS.convert(node.schedule().logEvery());
+        }
+        if (isUrgent || !chain.untilDue().isPositive()) {
+            var broken = chain.findBreak(archive, node.current().note(), uploadedIndex);
+            if (broken != null) restart(broken);
+        }
+        if (now.note().isSyncing()) {
+            node.change(note -> note.with(Field.SYNC_DONE, now.note().number(Field.SYNC_WANTED))
+                    .with(Field.LOG_ERROR, ""));
+        }
+        return Collections.min(
+                List.of(chain.untilDue(), Duration.ofNanos(uploadDueNanos - System.nanoTime())));
+    }
+
+    /// Finds the end of the log in the archive.
+    private void resume(ClusterArchive archive) throws IOException {
+        var note = node.current().note();
+        long noted = note.number(Field.LOG_INDEX);
         var listing = archive.list();
         long end = noted;
+        unnoted = null;
         for (var part : listing.parts()) {
             // The uploader before may have ended between the upload of such a part and its check.
             if (part.last() <= noted) continue;
             try {
                 archive.checkOrDelete(part);
-                if (part.first() <= end + 1) end = Math.max(end, part.last());
+                if (part.first() > end + 1 || part.last() <= end) continue;
+                end = part.last();
+                unnoted = part;
             } catch (WrongKeyException ignored) {
                 // It is the last part of an earlier schedule.
             }
         }
-        var base = listing.newest();
-        boolean hasGap = base != null && base.index() >= now.note().number(Field.WANTED)
-                && listing.chainOf(base, Long.MAX_VALUE).lastIndex() < end;
-        if (hasGap)
-            restart(now);
-        else
-            uploadedIndex = end;
+        // A schedule that returns to its location continues the log there, if the node still has it.
+        var earlier = listing.chainTowards(ArchiveListing.NEWEST);
+        if (note.number(Field.LOG_TIME) == 0 && earlier != null && earlier.lastIndex() < noted
+                && !node.entriesFrom(earlier.lastIndex() + 1).isEmpty())
+            end = earlier.lastIndex();
+        uploadedIndex = end;
+        uploadDueNanos = System.nanoTime();
     }
 
-    private void restart(UploaderNode.Current now) throws IOException {
-        node.change(note -> note.restartingAfter(now.index()).with(Field.GAP, now.millis()));
+    /// Marks the chain as broken, and asks for a backup as the base of a new one.
+    private void restart(String why) throws IOException {
+        var now = node.current();
+        node.change(note -> note.restartingAfter(now.index()).with(Field.GAP,
+                Math.max(now.millis(), note.number(Field.FULL_TIME) + 1)));
         uploadedIndex = now.index();
-        log.warn(
-                "the archive lacks entries before {} that this node cannot supply; a full backup follows",
-                now.index());
+        unnoted = null;
+        log.warn("the backup chain is broken: {}; a full backup follows", why);
     }
 
     private void upload(ClusterArchive archive, UploaderNode.Current now) throws IOException {
-        var part = new LogPart(uploadedIndex + 1, now.index(), now.millis(), 0);
-        archive.add(part, sink -> {
-            for (long next = part.first(); next <= part.last();) {
-                var entries = node.entriesFrom(next);
-                if (entries.isEmpty()) throw new CompactedException();
-                for (var entry : entries) {
-                    if (entry.index() > part.last()) break;
-                    sink.accept(entry);
-                    unnotedBytes += LogStore.recordBytes(entry.bytes());
-                    next = entry.index() + 1;
-                }
-            }
-        });
-        uploadedIndex = part.last();
+        try {
+            if (now.index() > uploadedIndex)
+                add(archive, new LogPart(uploadedIndex + 1, now.index(), now.millis(), 0));
+        } catch (EntrySource.CompactedException gap) {
+            restart(String.valueOf(gap.getMessage()));
+        }
+        var part = unnoted;
         // A change of the note is an entry too. If each upload were noted, an idle cluster would never rest.
-        if (now.revision().equals(notedRevision) && unnotedBytes < UNNOTED_BYTES_MAX) return;
+        if (part == null || now.revision().equals(notedRevision) && unnotedBytes < UNNOTED_BYTES_MAX
+                && !now.note().isSyncing() && now.note().text(Field.LOG_ERROR).isEmpty())
+            return;
         node.change(note -> note.with(Field.LOG_INDEX, part.last()).with(Field.LOG_TIME,
                 part.untilMillis()));
+        unnoted = null;
         notedRevision = now.revision();
         unnotedBytes = 0;
+    }
+
+    private void add(ClusterArchive archive, LogPart part) throws IOException {
+        archive.add(part, sink -> node.copy(part, entry -> {
+            sink.accept(entry);
+            unnotedBytes += LogStore.recordBytes(entry.bytes());
+        }));
+        uploadedIndex = part.last();
+        unnoted = part;
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import org.bellwether.archive.backups.format.ArchiveListing;
 import org.bellwether.archive.backups.format.FullBackup;
 import org.bellwether.archive.backups.format.LogPart;
+import org.jspecify.annotations.Nullable;
 
 /// Decides which objects of an archive stay. The newest checked backup always stays.
 ///
@@ -19,7 +20,9 @@ public record RetentionRule(Duration keep, int daily, int weekly) {
     private static final long DAYS_AFTER_MONDAY = 3;
 
     /// The objects that the rule does not keep.
-    record Surplus(List<FullBackup> backups, List<LogPart> parts) {}
+    ///
+    /// @param base the backup that replaces them; null if there is none
+    record Surplus(@Nullable FullBackup base, List<FullBackup> backups, List<LogPart> parts) {}
 
     /// A clock that jumps ahead must not cost the history. So the time since the backup before the newest
     /// counts as two intervals at most.
@@ -27,7 +30,7 @@ public record RetentionRule(Duration keep, int daily, int weekly) {
     /// @param every the time between full backups
     Surplus surplusOf(ArchiveListing listing, long clockMillis, Duration every) {
         var checked = listing.checked();
-        if (checked.isEmpty()) return new Surplus(List.of(), List.of());
+        if (checked.isEmpty()) return new Surplus(null, List.of(), List.of());
         long nowMillis = Math.min(clockMillis,
                 checked.get(Math.max(0, checked.size() - 2)).millis() + 2 * every.toMillis());
         int base = 0;
@@ -48,7 +51,7 @@ public record RetentionRule(Duration keep, int daily, int weekly) {
         listing.unchecked().stream().filter(backup -> backup.index() <= newestIndex)
                 .forEach(backups::add);
         long baseIndex = checked.get(base).index();
-        return new Surplus(backups,
+        return new Surplus(checked.get(base), backups,
                 listing.parts().stream().filter(part -> part.last() <= baseIndex).toList());
     }
 

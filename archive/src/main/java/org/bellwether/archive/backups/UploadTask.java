@@ -92,7 +92,7 @@ abstract sealed class UploadTask permits FullBackupTask, LogUploadTask {
                     pause = retry;
                     retry = Collections.min(List.of(retry.multipliedBy(2), retryMax));
                 }
-                if (!isStopped && wakeUps.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS))
+                if (!isStopped && wakeUps.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS))
                     wakeUps.drainPermits();
             }
         } catch (InterruptedException stopped) {
@@ -104,6 +104,7 @@ abstract sealed class UploadTask permits FullBackupTask, LogUploadTask {
 
     private Duration attempt() throws IOException {
         if (archive == null) {
+            node.change(note -> note.with(Field.SYNC_KNOWN, note.number(Field.CHOSEN)));
             var key = readKey();
             if (store == null) store = node.schedule().to().open();
             archive = new ClusterArchive(store, node.cluster(), key);
@@ -114,19 +115,14 @@ abstract sealed class UploadTask permits FullBackupTask, LogUploadTask {
         return pause;
     }
 
-    /// Nodes with different keys would make an archive that no single key restores.
+    /// The first uploader of a schedule decides about its key.
     private @Nullable ArchiveKey readKey() throws IOException {
         var file = node.schedule().keyFile();
         if (file == null) return null;
-        var key = ArchiveKey.read(file);
-        var id = key.id();
-        var agreed = node.change(
+        var id = ArchiveKey.read(file).id();
+        return node.change(
                 note -> note.text(Field.KEY_ID).isEmpty() ? note.with(Field.KEY_ID, id) : note)
-                .text(Field.KEY_ID);
-        if (agreed.equals(id)) return key;
-        throw new IOException(
-                file + " has the key " + id + ", but the schedule began with the key " + agreed
-                        + "; a new key needs a file with another name");
+                .readKey();
     }
 
     private void report(Throwable failed) {

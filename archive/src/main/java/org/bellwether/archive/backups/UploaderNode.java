@@ -25,7 +25,7 @@ import org.bellwether.raft.Entry;
 import org.jspecify.annotations.Nullable;
 
 /// The node, for the threads that upload. Their calls run on its loop, and block until it answers.
-final class UploaderNode {
+final class UploaderNode implements EntrySource {
     /// For a read or a write of the note.
     static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration ANSWER_MAX = Duration.ofMinutes(1);
@@ -127,8 +127,8 @@ final class UploaderNode {
                 }));
     }
 
-    /// See [CommittedLog#read].
-    List<Entry> entriesFrom(long index) throws IOException {
+    @Override
+    public List<Entry> entriesFrom(long index) throws IOException {
         return call(answer -> log.read(index, answer::complete));
     }
 

@@ -27,6 +27,9 @@ import picocli.CommandLine.Parameters;
         "Writes a consistent backup of all keys and values to a file, while the cluster serves.",
         "With --check, it verifies an existing backup and prints a summary."})
 public final class BackupCommand implements Runnable {
+    /// Well above the staleness of a replica that is caught up.
+    private static final long STALE_MILLIS = 2_000;
+
     @Parameters(paramLabel = "FILE",
             description = "The backup file. It must not exist, except with --check.")
     private Path file = Path.of("");
@@ -59,7 +62,8 @@ public final class BackupCommand implements Runnable {
                 receiveBackup();
             } else {
                 try (var _ = FolderOwner.keep(dir)) {
-                    System.out.println(describe(FolderBackup.write(dir, file)));
+                    System.out.println(describe(FolderBackup.write(dir, file,
+                            warning -> System.err.println("bell: warning: " + warning))));
                 }
             }
         } catch (StartException refused) {
@@ -93,10 +97,23 @@ public final class BackupCommand implements Runnable {
             var summary = BackupFile.receive(body, file, progress::at);
             progress.done();
             System.out.println(describe(summary) + ", from " + stream.node());
+            warnIfStale(stream);
         } catch (BackupFile.DamagedException damaged) {
             throw new Failure(Exit.UNAVAILABLE, "no backup: the data from " + stream.node()
                     + " is damaged: " + damaged.what());
         }
+    }
+
+    /// A node without a quorum serves a backup too, because its data may be all that is left.
+    private static void warnIfStale(NodeClient.Stream stream) {
+        var millis = stream.headers().firstValueAsLong("KV-Staleness");
+        if (millis.isPresent() && millis.getAsLong() < STALE_MILLIS) return;
+        System.err.println("bell: warning: " + stream.node()
+                + " lags or is cut off from the leader, so the backup may lack "
+                + (millis.isPresent()
+                        ? "the writes of the last " + Math.ceilDiv(millis.getAsLong(), 1000) + " s"
+                        : "recent writes")
+                + "; --node chooses another node");
     }
 
     /// Names the node in read errors, so that they differ from errors of the local disk.

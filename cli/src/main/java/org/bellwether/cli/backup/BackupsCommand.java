@@ -1,13 +1,12 @@
 package org.bellwether.cli.backup;
 
+import static org.bellwether.cli.backup.BackupsState.PATH;
+
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.archive.backups.store.ArchiveLocation;
 import org.bellwether.cli.client.NodeClient.Call;
@@ -24,15 +23,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "backups",
-        description = "Shows the schedule of backups, and how it goes. Exit code 1 means that there is none, or that backups fail.",
+        description = "Uploads the last writes, checks the backups for missing objects, and shows their schedule. Exit code 1 means that there is none, that uploads fail, or that the newest state cannot be restored.",
         subcommands = {BackupsCommand.Schedule.class, BackupsCommand.Now.class,
                 ListBackupsCommand.class,
                 BackupsCommand.Off.class})
 public final class BackupsCommand implements Runnable {
-    static final String PATH = "/v1/backups";
-    static final String NONE = "no backups are scheduled; `bell backups schedule` changes that";
-    private static final Duration POLL = Duration.ofMillis(250);
-
     @Option(names = "--json", description = "Print the answer of `GET /v1/backups` as it is.")
     private boolean json;
 
@@ -41,18 +36,20 @@ public final class BackupsCommand implements Runnable {
 
     @Override
     public void run() {
-        var state = NodeJson.object(nodes.client().ask(Call.get(PATH)));
-        if (json) System.out.println(Printable.json(NodeJson.write(state)));
-        if (!(state.get("schedule") instanceof Map<?, ?> schedule))
-            throw new Failure(Exit.NO, NONE);
-        if (!json) {
-            printSchedule(schedule);
+        var client = nodes.client();
+        var state = BackupsState.of(client).sync(client);
+        if (json) {
+            System.out.println(Printable.json(NodeJson.write(state.fields())));
+        } else {
+            printSchedule(state);
             printProgress(state);
         }
-        requireWorking(state, Exit.NO);
+        state.requireHealthy(Exit.NO);
     }
 
-    private static void printSchedule(Map<?, ?> schedule) {
+    private static void printSchedule(BackupsState state) {
+        var schedule = state.schedule();
+        if (schedule == null) return;
         Function<String, String> field = name -> Printable.line(NodeJson.text(schedule, name));
         System.out.println("backups go to " + field.apply("to") + (field.apply("key_file").isEmpty()
                 ? ", not encrypted"
@@ -64,11 +61,11 @@ public final class BackupsCommand implements Runnable {
                         field.apply("keep_weekly")));
     }
 
-    private static void printProgress(Map<?, ?> state) {
-        var uploader = NodeJson.text(state, "uploader");
+    private static void printProgress(BackupsState state) {
+        var uploader = NodeJson.text(state.fields(), "uploader");
         if (!uploader.isEmpty()) System.out.println("uploader: " + Printable.line(uploader));
         printTime("last checked backup", state, "last_backup");
-        if (isInProgress(state))
+        if (state.isInProgress())
             System.out.println("a backup is in progress");
         else
             printTime("next backup", state, "next_backup");
@@ -76,35 +73,12 @@ public final class BackupsCommand implements Runnable {
         printTime("last gap in the log, until", state, "last_gap");
     }
 
-    private static void printTime(String what, Map<?, ?> state, String field) {
-        long millis = NodeJson.number(state, field);
+    private static void printTime(String what, BackupsState state, String field) {
+        long millis = NodeJson.number(state.fields(), field);
         if (millis > 0) System.out.println(what + ": " + Instant.ofEpochMilli(millis));
     }
 
-    private static boolean isInProgress(Map<?, ?> state) {
-        return Boolean.TRUE.equals(state.get("in_progress"));
-    }
-
-    private static void requireWorking(Map<?, ?> state, int exitCode) {
-        if (state.get("schedule") == null) throw new Failure(Exit.NO, NONE);
-        if (!Boolean.TRUE.equals(state.get("active"))) {
-            throw new Failure(Exit.NO, "this schedule is from before the recovery;"
-                    + " `bell backups schedule` starts backups again");
-        }
-        var error = NodeJson.text(state, "error");
-        if (!error.isEmpty()) throw new FailingBackups(exitCode, error);
-    }
-
-    private static final class FailingBackups extends Failure {
-        final String error;
-
-        FailingBackups(int exitCode, String error) {
-            super(exitCode, "backups fail on " + error + "\nthe cluster keeps trying");
-            this.error = error;
-        }
-    }
-
-    /// Sends a request that leads to a backup, and waits for it.
+    /// Waits for the backup to which a request leads.
     static final class Waiting {
         @Option(names = "--no-wait", description = "Do not wait until the backup is checked.")
         private boolean returnsAtOnce;
@@ -112,18 +86,18 @@ public final class BackupsCommand implements Runnable {
         @Mixin
         private NodeOptions nodes = new NodeOptions();
 
-        /// @param accepted gets the schedule
-        void ask(Call call, Consumer<Map<?, ?>> accepted) {
+        BackupsState await(BackupsState accepted) {
             var client = nodes.client();
-            var state = NodeJson.object(client.ask(call.asRepeatable()));
-            if (state.get("schedule") instanceof Map<?, ?> schedule) accepted.accept(schedule);
-            if (returnsAtOnce) return;
-            while (isInProgress(state)) {
-                LockSupport.parkNanos(POLL.toNanos());
-                state = NodeJson.object(client.ask(Call.get(PATH)));
+            try {
+                var state = accepted.awaitBackup(client);
+                // A check that finds the chain broken starts another backup.
+                if (state.problem() == null) state = state.sync(client).awaitBackup(client);
+                printTime("last checked backup", state, "last_backup");
+                return state;
+            } catch (Failure unanswered) {
+                throw new Failure(Exit.UNKNOWN, "outcome unknown: " + unanswered.getMessage()
+                        + "\nthe cluster has accepted the request; `bell backups` shows how it goes");
             }
-            printTime("last checked backup", state, "last_backup");
-            requireWorking(state, Exit.UNAVAILABLE);
         }
     }
 
@@ -132,7 +106,7 @@ public final class BackupsCommand implements Runnable {
             "It replaces an earlier schedule; options that are left out get their defaults."})
     static final class Schedule implements Runnable {
         @Parameters(paramLabel = "LOCATION",
-                description = "A folder that all nodes share, or s3://BUCKET/PREFIX?region=NAME&endpoint=URL. The nodes take credentials from their environment.")
+                description = "A folder that all nodes share, or s3://BUCKET/PREFIX?region=NAME&endpoint=URL&sse=AES256. The nodes take credentials and AWS_CA_BUNDLE from their environment.")
         private String to = "";
 
         @Option(names = "--every", paramLabel = "TIME",
@@ -184,25 +158,51 @@ public final class BackupsCommand implements Runnable {
             put.accept("keep", keep);
             put.accept("keep_daily", keepDaily);
             put.accept("keep_weekly", keepWeekly);
-            var before = NodeJson.object(waiting.nodes.client().ask(Call.get(PATH)));
-            try {
-                waiting.ask(Call.json("PUT", PATH, fields), BackupsCommand::printSchedule);
-            } catch (FailingBackups failed) {
-                if (Boolean.TRUE.equals(before.get("active")) && before.get("error") == null
-                        && before.get("schedule") instanceof Map<?, ?> earlier)
-                    throw goBack(earlier, failed.error);
-                throw failed;
-            }
+            replaceWith(fields);
+        }
+
+        private void replaceWith(Map<String, String> fields) {
+            var client = waiting.nodes.client();
+            var before = BackupsState.of(client);
+            var earlier = before.isActive() ? before.schedule() : null;
+            boolean worked = before.fields().get("error") == null;
+            if (earlier != null && !NodeJson.text(earlier, "to").equals(fields.get("to")))
+                warnIfIncomplete(worked && !waiting.returnsAtOnce ? before.sync(client) : before);
+            var accepted = put(fields);
+            printSchedule(accepted);
+            if (waiting.returnsAtOnce) return;
+            var state = waiting.await(accepted);
+            var problem = state.problem();
+            if (problem != null && state.isActive() && earlier != null && worked)
+                throw goBack(earlier, problem);
+            state.requireHealthy(Exit.NO);
+        }
+
+        /// The first backup in the new location has these writes, so the command goes on.
+        private static void warnIfIncomplete(BackupsState earlier) {
+            var problem = earlier.problem();
+            if (problem == null) return;
+            System.err.println("bell: warning: the earlier location may lack the writes since "
+                    + earlier.uploadedUntil() + ": " + Printable.line(problem));
+        }
+
+        private BackupsState put(Map<String, String> fields) {
+            return BackupsState.of(waiting.nodes.client(), Call.json("PUT", PATH, fields));
         }
 
         /// A mistake in a new schedule must not stop backups that work.
-        private Failure goBack(Map<?, ?> earlier, String error) {
+        private Failure goBack(Map<?, ?> earlier, String problem) {
             var fields = new HashMap<String, String>();
             earlier.forEach((name, value) -> fields.put(name.toString(), String.valueOf(value)));
-            NodeJson.object(
-                    waiting.nodes.client().ask(Call.json("PUT", PATH, fields).asRepeatable()));
+            try {
+                put(fields).awaitBackup(waiting.nodes.client());
+            } catch (Failure unanswered) {
+                return new Failure(Exit.UNKNOWN, problem
+                        + "\nthe failing schedule may still be in effect: "
+                        + unanswered.getMessage());
+            }
             return new Failure(Exit.UNAVAILABLE,
-                    "backups fail on " + error + "\nthe earlier schedule is in effect again");
+                    problem + "\nthe earlier schedule is in effect again");
         }
     }
 
@@ -214,18 +214,34 @@ public final class BackupsCommand implements Runnable {
 
         @Override
         public void run() {
-            waiting.ask(Call.of("POST", PATH), _ -> System.out.println("a backup is in progress"));
+            var accepted = BackupsState.of(waiting.nodes.client(), Call.of("POST", PATH));
+            System.out.println("a backup is in progress");
+            if (!waiting.returnsAtOnce) waiting.await(accepted).requireHealthy(Exit.UNAVAILABLE);
         }
     }
 
-    @Command(name = "off", description = "Removes the schedule. The backups stay where they are.")
+    @Command(name = "off",
+            description = "Uploads the last writes, and removes the schedule. The backups stay where they are.")
     static final class Off implements Runnable {
+        @Option(names = "--force",
+                description = "Remove it at once, even if the backups lack writes.")
+        private boolean force;
+
         @Mixin
         private NodeOptions nodes = new NodeOptions();
 
         @Override
         public void run() {
-            NodeJson.object(nodes.client().ask(Call.of("DELETE", PATH).asRepeatable()));
+            var client = nodes.client();
+            var state = BackupsState.of(client);
+            if (!force) state = state.sync(client);
+            var missing = "the backups may lack the writes since " + state.uploadedUntil();
+            if (state.isActive() && !force && state.problem() != null) {
+                throw new Failure(Exit.UNAVAILABLE, state.problem() + "\n" + missing
+                        + ", so the schedule stays; `bell backups off --force` removes it anyway");
+            }
+            BackupsState.of(client, Call.of("DELETE", PATH));
+            if (state.isActive() && force) System.out.println(missing);
             System.out.println("no backups are scheduled; those that exist stay");
         }
     }

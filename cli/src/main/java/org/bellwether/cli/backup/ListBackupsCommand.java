@@ -5,14 +5,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import org.bellwether.archive.backups.format.ArchiveKey;
 import org.bellwether.archive.backups.format.ArchiveListing;
 import org.bellwether.archive.backups.format.ArchiveObject;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.format.LogPart;
-import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.login.NodeOptions;
 import org.bellwether.cli.options.ArchiveOptions;
@@ -94,14 +92,14 @@ final class ListBackupsCommand implements Runnable {
             System.out.println(defect);
             unreadable.add(object.name());
         }
-        System.out.println("verified: %d objects, %d unreadable".formatted(objects.size(), unreadable.size()));
+        System.out.println(
+                "verified: %d objects, %d unreadable".formatted(objects.size(), unreadable.size()));
         return unreadable;
     }
 
     private String scheduledLocation() {
-        var state = NodeJson.object(nodes.client().ask(Call.get(BackupsCommand.PATH)));
-        if (state.get("schedule") instanceof Map<?, ?> schedule)
-            return NodeJson.text(schedule, "to");
+        var schedule = BackupsState.of(nodes.client()).schedule();
+        if (schedule != null) return NodeJson.text(schedule, "to");
         throw new Failure(Exit.NO, "no backups are scheduled; --from names where earlier ones are");
     }
 

@@ -26,7 +26,8 @@ final class DevCluster {
     /// While all nodes agree on the leader, they are asked less often: each request costs processor time.
     private static final int INTERVALS_PER_LOOK = 10;
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(8);
+    /// It includes the ten seconds of a node's final upload to the backups.
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(18);
 
     private final Path dir;
     private final LeaderWatch watch = new LeaderWatch();

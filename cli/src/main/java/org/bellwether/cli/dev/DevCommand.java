@@ -87,7 +87,8 @@ public final class DevCommand implements Runnable {
             DevAddCommand.deleteRequest(dir);
             new DevCluster(dir, layout, DevFolder.foreignNodes(dir, layout)).run();
         } catch (StartException refused) {
-            throw new Failure(ArchiveOptions.exitCodeOf(refused.getCause()), FailureReason.of(refused));
+            throw new Failure(ArchiveOptions.exitCodeOf(refused.getCause()),
+                    FailureReason.of(refused));
         }
     }
 

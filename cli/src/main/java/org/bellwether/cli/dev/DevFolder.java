@@ -37,7 +37,8 @@ public final class DevFolder implements AutoCloseable {
     /// The folder of a restored node until it is complete.
     private static final String RESTORED = "bellwether-dev.restored";
     private static final Pattern OURS = Pattern
-            .compile("n[1-7]|" + LAYOUT + "(\\.new)?|" + LOCK + "|" + RESTORED + "|" + DevAddCommand.REQUEST);
+            .compile("n[1-7]|" + LAYOUT + "(\\.new)?|" + LOCK + "|" + RESTORED + "|"
+                    + DevAddCommand.REQUEST);
 
     /// The first line of the properties file. `%s` is the ID of the cluster.
     private static final String CLUSTER = "cluster %s";

@@ -42,6 +42,12 @@ public final class CommittedLog {
                 : 0;
     }
 
+    /// Returns the time of the last applied entry that has one, in milliseconds since 1970; 0 if
+    /// [#lastIndex] is.
+    public long lastMillis() {
+        return lastIndex() == 0 ? 0 : storage.metadata().stamp().clockMillis();
+    }
+
     /// Reads about 1 MiB of entries on the disk thread. The last ones may be after [#lastIndex], and
     /// then are not known to be committed.
     ///

@@ -1,10 +1,12 @@
 package org.bellwether.server.folder;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +22,7 @@ import org.bellwether.log.LogConfig;
 import org.bellwether.log.Recovered;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.node.config.JoinRecord;
+import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.config.ServerConfig;
@@ -34,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// thread that alone uses the log.
 public final class NodeFolder implements AutoCloseable {
     private static final long CLOSING_SECONDS = 3;
+    private static final int READ_BYTES = 1 << 20;
     private static final int FORMER_ADDRESSES_MAX = 3;
 
     private final Path dir;
@@ -50,6 +54,8 @@ public final class NodeFolder implements AutoCloseable {
     private final SecurityRecord latestSecurity;
     private final Member listed;
     private final List<Address> formerAddresses;
+    /// The log for [#readClosedLog]. Used on the disk thread.
+    private @Nullable SegmentedLog reopened;
 
     private NodeFolder(ServerConfig config, FolderDisk folder, Identity identity, SegmentedLog log,
             Recovered recovered) throws StartException, IOException {
@@ -310,10 +316,38 @@ public final class NodeFolder implements AutoCloseable {
         return log;
     }
 
+    /// Reads about 1 MiB of entries after the node has closed its log. Any thread may call it.
+    public List<Entry> readClosedLog(long fromIndex) throws IOException {
+        try {
+            return disk.submit(() -> {
+                if (reopened == null) {
+                    var again = new SegmentedLog(folder, LogConfig.DEFAULT, identity);
+                    again.open();
+                    reopened = again;
+                }
+                return reopened.read(fromIndex, READ_BYTES);
+            }).get();
+        } catch (ExecutionException failed) {
+            throw new IOException("cannot read the log: " + failed.getCause(), failed);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        }
+    }
+
+    private void closeReopenedLog() {
+        try {
+            if (reopened != null) reopened.close();
+        } catch (IOException ignored) {
+            // It was only read.
+        }
+    }
+
     /// Unlocks the folder. The log was closed before on the disk thread, or stays as it is after a
     /// failure.
     @Override
     public void close() {
+        if (!disk.isShutdown()) disk.execute(this::closeReopenedLog);
         disk.shutdown();
         background.shutdown();
         try {

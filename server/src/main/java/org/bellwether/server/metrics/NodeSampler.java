@@ -83,8 +83,16 @@ final class NodeSampler {
                 "Age of the last checked backup, or of a schedule that has none yet; 0 without a schedule.",
                 note == null ? 0 : note.age(store.clusterMillis()).toSeconds());
         samples.gauge("bellwether_backup_failing",
-                "Whether scheduled backups or uploads of the log fail, or have stopped with a recovery.",
-                note != null && !(note.error().isEmpty() && note.belongsTo(store.cluster().id())));
+                "Whether uploads of backups fail, are overdue or have stopped with a recovery, or their chain is broken.",
+                note != null && note.health(store.cluster().id()).isFailure());
+        samples.gauge("bellwether_backup_chain_broken",
+                "Whether the backups lack objects or entries, and no new full backup is checked yet.",
+                note != null && note.isChainBroken());
+        samples.gauge("bellwether_backup_last_gap_timestamp_seconds",
+                "When the chain of backups was last found broken, since 1970; 0 if never.",
+                note == null
+                        ? 0
+                        : Duration.ofMillis(note.number(BackupNote.Field.GAP)).toSeconds());
     }
 
     /// Events without a time happened before this node learned about them.

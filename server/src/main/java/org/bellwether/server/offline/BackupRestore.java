@@ -88,7 +88,8 @@ public final class BackupRestore {
         try {
             return source.avoidUnreadable();
         } catch (IOException needed) {
-            throw new StartException("cannot restore " + source + ": " + needed.getMessage(), needed);
+            throw new StartException("cannot restore " + source + ": " + needed.getMessage(),
+                    needed);
         }
     }
 

@@ -2,6 +2,7 @@ package org.bellwether.server.offline;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.AtomicFile;
 import org.bellwether.server.folder.BackupFile;
@@ -13,11 +14,19 @@ import org.bellwether.storage.StorageException;
 public final class FolderBackup {
     private FolderBackup() {}
 
+    /// Like [#write(Path, Path, Consumer)], without warnings.
+    public static Summary write(Path dir, Path file) throws StartException {
+        return write(dir, file, _ -> {
+        });
+    }
+
     /// Writes a backup of a stopped node, with all that it knows to be committed. The node stays
     /// unchanged.
     ///
+    /// @param warnings gets a text if the backup leaves out entries of the log
     /// @throws StartException if the folder has no node, or is in use or damaged
-    public static Summary write(Path dir, Path file) throws StartException {
+    public static Summary write(Path dir, Path file, Consumer<String> warnings)
+            throws StartException {
         if (!Bootstrap.isNode(dir)) {
             Bootstrap.refuseUnfinishedCommand(dir);
             throw new StartException("there is no node in " + dir);
@@ -25,6 +34,7 @@ public final class FolderBackup {
         try (var part = AtomicFile.create(file);
                 var node = StoppedNode.openToRead(dir)) {
             node.apply(node.committedThrough());
+            long leftOut = node.recovered.last().index() - node.storage().appliedIndex();
             try (var all = node.storage().view()) {
                 BackupFile.write(all, node.head(), part);
             }
@@ -34,6 +44,12 @@ public final class FolderBackup {
             part.commit(false);
             OfflineSecurity.record(dir, node.lastMembership().security(), "backup",
                     "revision " + summary.revision());
+            if (leftOut > 0) {
+                warnings.accept("the backup leaves out the last " + leftOut
+                        + " log entries, which the node"
+                        + " does not know to be committed. They may hold acknowledged writes:"
+                        + " start the node and back it up, or use `bell recover` if its cluster is lost");
+            }
             return summary;
         } catch (IOException | StorageException | IllegalStateException failed) {
             throw new StartException("cannot back up " + dir + ": " + failed.getMessage(), failed);

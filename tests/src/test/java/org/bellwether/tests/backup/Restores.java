@@ -1,12 +1,14 @@
 package org.bellwether.tests.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bellwether.api.Address;
@@ -23,6 +25,7 @@ import org.bellwether.server.config.StorageKind;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.transport.Ports;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisException;
 
 /// Restores moments of an archive, and runs each as a node in the process of the test.
 final class Restores {
@@ -79,6 +82,30 @@ final class Restores {
             Typed.run(Exit.NO, "backups", "--node", address(port).toString());
             check.accept(client);
         }
+    }
+
+    /// Starts a thread that increments a key until its node stops, and returns when that is under way.
+    static Thread countUntilClosed(Jedis client, AtomicInteger acknowledged) {
+        int before = acknowledged.get();
+        var thread = Thread.ofPlatform().start(() -> {
+            try (client) {
+                while (true)
+                    acknowledged.accumulateAndGet((int) client.incr("count"), Math::max);
+            } catch (JedisException expected) {
+                // The node has stopped.
+            }
+        });
+        Await.until("some writes", () -> acknowledged.get() > before + 20);
+        return thread;
+    }
+
+    /// Checks that the newest state has all acknowledged writes of [#countUntilClosed].
+    void checkCount(AtomicInteger acknowledged) throws StartException {
+        check(restored -> {
+            var count = restored.get("count");
+            assertTrue(count != null && Integer.parseInt(count) >= acknowledged.get(),
+                    count + " of " + acknowledged);
+        });
     }
 
     static Address address(int port) {

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 
 /// Three node processes upload to a folder or to SeaweedFS, while nodes are killed and connections break.
@@ -154,7 +156,7 @@ class ScheduledBackupsTest {
             }
             // The first part of 8 MiB arrives, and then no request does, not even the one that aborts.
             s3.relay.breakAfter(12 << 20, () -> 0);
-            var said = Typed.run(Exit.UNAVAILABLE,
+            var said = Typed.run(Exit.NO,
                     withNodes("backups schedule " + s3.failingUrl() + " --log-every 1s --keep 1d"));
             assertTrue(said.contains("cannot write s3://backups/of/test/"), said);
             assertEquals(1, s3.unfinishedUploads());
@@ -206,6 +208,30 @@ class ScheduledBackupsTest {
                 turns);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void stoppedClusterHasUploadedEveryAcknowledgedWrite(boolean atOnce) throws Exception {
+        var folder = Files.createDirectory(dir.resolve("backups")).toString();
+        Typed.run(Exit.OK, withNodes("backups schedule " + folder + " --log-every 1h"));
+        int uploader = awaitUploader();
+        var acknowledged = new AtomicInteger();
+        var writers = cluster.nodes().stream().map(cluster::resp)
+                .map(address -> Restores.countUntilClosed(
+                        new Jedis(address.host(), address.port(), Await.TIMEOUT_MILLIS),
+                        acknowledged))
+                .toList();
+        if (atOnce) {
+            cluster.nodes().forEach(node -> cluster.signal(node, "TERM"));
+            cluster.nodes().forEach(cluster::awaitExit);
+        } else {
+            cluster.stop(uploader);
+            cluster.others(uploader).forEach(cluster::stop);
+        }
+        for (var writer : writers)
+            writer.join();
+        new Restores(dir, folder).checkCount(acknowledged);
+    }
+
     @Test
     void devOpensAMoment() throws Exception {
         var folder = Files.createDirectory(dir.resolve("backups")).toString();
@@ -217,12 +243,14 @@ class ScheduledBackupsTest {
             client.flushAll();
         }
         new Restores(dir, folder).awaitArchived(before);
+        Files.createDirectories(dir.resolve("dev/n2"));
         int port = Ports.row(13);
         try (var dev = BellProcess.start("dev", "--from", folder, "--at", before.toString(),
-                "--hold-expiry",
+                "--hold-expiry", "--fresh",
                 "--dir", dir + "/dev", "--resp-port", "" + port, "--http-port", "" + (port + 11),
                 "--peer-port", "" + (port + 12))) {
             dev.awaitLine("ready");
+            assertFalse(Files.exists(dir.resolve("dev/n2")));
             try (var client = new Jedis("127.0.0.1", port, Await.TIMEOUT_MILLIS)) {
                 assertEquals("value", client.get("key"));
                 Typed.run(Exit.OK, "import", "cancel", "--node", "127.0.0.1:" + (port + 11));

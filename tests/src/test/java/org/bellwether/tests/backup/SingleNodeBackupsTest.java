@@ -3,78 +3,21 @@ package org.bellwether.tests.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import org.bellwether.api.Consistency;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.node.config.MaintenanceConfig;
-import org.bellwether.server.Server;
-import org.bellwether.server.config.ServerConfig;
-import org.bellwether.server.config.StartException;
-import org.bellwether.server.config.StorageKind;
-import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.tests.harness.Await;
-import org.bellwether.transport.Ports;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /// One node in the process of the test uploads to a folder.
 @Timeout(300)
-class SingleNodeBackupsTest {
-    private final int port = Ports.row(3);
-
-    @TempDir
-    Path dir;
-
-    private Server start(long logBytesMax) throws StartException {
-        var folder = dir.resolve("n1");
-        var http = Restores.address(port);
-        var peer = Restores.address(port + 1);
-        if (!Files.exists(folder))
-            Bootstrap.createCluster(List.of(new Bootstrap.Founder(folder, "n1", http, peer)));
-        var usual = new ServerConfig(folder, http, peer, false).withStorage(StorageKind.MEMORY)
-                .withResp(Restores.address(port + 2), null, Consistency.LINEARIZABLE, null)
-                .withRespFlush();
-        var eager = new MaintenanceConfig(1 << 20, Duration.ofMillis(200), 0, Duration.ZERO,
-                logBytesMax,
-                Duration.ofSeconds(1), 128 << 10, 0);
-        return Server.start(
-                new ServerConfig(folder, usual.endpoints(), usual.security(), usual.storage(),
-                        usual.memory(), usual.cluster(), eager, usual.limits()),
-                Throwable::printStackTrace);
-    }
-
-    private Jedis connect() {
-        return new Jedis("127.0.0.1", port + 2, Await.TIMEOUT_MILLIS);
-    }
-
-    private String bell(int exitCode, String command) {
-        return Typed.run(exitCode, (command + " --node " + Restores.address(port)).split(" ", -1));
-    }
-
-    private static void assertSays(String part, String text) {
-        assertTrue(text.contains(part), text);
-    }
-
-    private Path schedule(String options) throws IOException {
-        var folder = Files.createDirectories(dir.resolve("backups"));
-        assertSays("last checked backup",
-                bell(Exit.OK, "backups schedule " + folder + " --log-every 1s " + options));
-        return folder;
-    }
-
+class SingleNodeBackupsTest extends SingleNodeFixture {
     @Test
     void momentBeforeAFlushIsRestored() throws Exception {
         try (var _ = start(1 << 30); var client = connect()) {

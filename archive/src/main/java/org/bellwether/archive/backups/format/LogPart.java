@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// @param last        index of its last entry
 /// @param untilMillis every write that was acknowledged before this time is in an entry up to `last`
 /// @param bytes       of the object; 0 if unknown
-public record LogPart(long first, long last, long untilMillis, long bytes) implements ArchiveObject {
+public record LogPart(long first, long last, long untilMillis,
+        long bytes) implements ArchiveObject {
     private static final Pattern NAME = Pattern.compile("log-(\\d{18})-(\\d{18})-(\\d{1,18})");
     private static final int MAGIC = 0x42576c01; // "BWl", and the version
     /// Far above the limit of any node. It is checked before memory is allocated.

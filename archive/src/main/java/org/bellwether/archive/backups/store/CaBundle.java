@@ -59,7 +59,8 @@ final class CaBundle {
         var factory = CertificateFactory.getInstance("X.509");
         var found = new ArrayList<Certificate>();
         for (var pem = CERTIFICATE.matcher(SavedText.read(file, FILE_BYTES_MAX)); pem.find();)
-            found.add(factory.generateCertificate(new ByteArrayInputStream(pem.group().getBytes(UTF_8))));
+            found.add(factory
+                    .generateCertificate(new ByteArrayInputStream(pem.group().getBytes(UTF_8))));
         if (found.isEmpty()) throw new IOException("it has no certificate in PEM format");
         return found;
     }

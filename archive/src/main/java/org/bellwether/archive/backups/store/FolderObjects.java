@@ -76,16 +76,19 @@ final class FolderObjects implements ObjectStore {
     }
 
     @Override
-    public void list(String folder, String prefix, String after, ObjLongConsumer<String> objects) throws IOException {
+    public void list(String folder, String prefix, String after, ObjLongConsumer<String> objects)
+            throws IOException {
         visit(pathOf(folder), name -> name.startsWith(prefix) && name.compareTo(after) > 0,
-(name, file) -> objects.accept(name, file.size()));
+                (name, file) -> objects.accept(name, file.size()));
     }
 
-    private void visit(Path folder, Predicate<String> names, BiConsumer<String, BasicFileAttributes> visitor)
+    private void visit(Path folder, Predicate<String> names,
+            BiConsumer<String, BasicFileAttributes> visitor)
             throws IOException {
         if (Files.notExists(folder)) return;
         attempt("list", folder, () -> {
-            try (var files = Files.newDirectoryStream(folder, file -> names.test(file.getFileName().toString()))) {
+            try (var files = Files.newDirectoryStream(folder,
+                    file -> names.test(file.getFileName().toString()))) {
                 for (var file : files) {
                     try {
                         visitor.accept(file.getFileName().toString(),

@@ -113,9 +113,10 @@ final class S3Objects implements ObjectStore {
                     + " to the PEM file of that CA";
         }
         var kind = root.getClass().getSimpleName();
-        return (root instanceof IOException || root instanceof CertificateException) && root.getMessage() != null
-                ? root.getMessage() + " (" + kind + ")"
-                : kind;
+        return (root instanceof IOException || root instanceof CertificateException)
+                && root.getMessage() != null
+                        ? root.getMessage() + " (" + kind + ")"
+                        : kind;
     }
 
     private String keyOf(String folder, String name) {
@@ -136,10 +137,12 @@ final class S3Objects implements ObjectStore {
     }
 
     @Override
-    public void list(String folder, String prefix, String after, ObjLongConsumer<String> objects) throws IOException {
+    public void list(String folder, String prefix, String after, ObjLongConsumer<String> objects)
+            throws IOException {
         var path = keyOf(folder, "");
         attempt("list", path, _ -> {
-            for (var object : pages(path + prefix, after.isEmpty() ? null : path + after).contents())
+            for (var object : pages(path + prefix, after.isEmpty() ? null : path + after)
+                    .contents())
                 objects.accept(object.key().substring(path.length()), object.size());
             return path;
         });

@@ -99,7 +99,8 @@ final class S3Upload implements ObjectStore.NewObject {
         if (upload == null) {
             objects.attempt("write", key,
                     s3 -> s3.putObject(it -> it.bucket(bucket.name()).key(key).contentMD5(md5())
-.serverSideEncryption(bucket.sse()).ssekmsKeyId(bucket.kmsKeyId()), body()));
+                            .serverSideEncryption(bucket.sse()).ssekmsKeyId(bucket.kmsKeyId()),
+                            body()));
             return;
         }
         sendPart();

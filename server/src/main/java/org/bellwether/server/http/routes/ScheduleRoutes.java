@@ -7,6 +7,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Member;
 import org.bellwether.api.Outcome;
+import org.bellwether.archive.backups.BackupHealth;
 import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.archive.backups.BackupNote.Field;
 import org.bellwether.archive.backups.BackupSchedule;
@@ -20,7 +21,7 @@ import org.bellwether.server.http.exchange.RouteAccess;
 import org.bellwether.server.http.exchange.Routes;
 import org.jspecify.annotations.Nullable;
 
-/// `/v1/backups`: shows, sets and removes the schedule of backups, and asks for one now.
+/// `/v1/backups`: shows, sets and removes the schedule of backups, and asks for an upload now.
 public final class ScheduleRoutes {
     private static final String PATH = "/v1/backups";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -35,6 +36,7 @@ public final class ScheduleRoutes {
         routes.add(HttpMethod.GET, PATH, RouteAccess.ADMIN, this::show);
         routes.addWithParameters(HttpMethod.PUT, PATH, RouteAccess.ADMIN, this::schedule);
         routes.addWithParameters(HttpMethod.POST, PATH, RouteAccess.ADMIN, this::request);
+        routes.addWithParameters(HttpMethod.POST, PATH + "/sync", RouteAccess.ADMIN, this::sync);
         routes.addWithParameters(HttpMethod.DELETE, PATH, RouteAccess.ADMIN,
                 exchange -> change(exchange, "off", _ -> null));
     }
@@ -67,6 +69,13 @@ public final class ScheduleRoutes {
         });
     }
 
+    private void sync(Exchange exchange) {
+        BackupNote.change(store, BackupNote.syncing(store),
+                new Parameters(exchange).remainingOptions(store).timeout(),
+                (outcome, note) -> exchange
+                        .answer(reply(BackupNote.outcomeOfRequest(store, outcome, note), note)));
+    }
+
     private void change(Exchange exchange, String detail, BackupNote.Edit edit) {
         var timeout = new Parameters(exchange).remainingOptions(store).timeout();
         BackupNote.change(store, edit, timeout, (outcome, note) -> {
@@ -93,7 +102,15 @@ public final class ScheduleRoutes {
                 .with("next_backup", time(last == 0 ? 0 : note.schedule().nextAfter(last)))
                 .with("log_until", time(note.number(Field.LOG_TIME)))
                 .with("last_gap", time(note.number(Field.GAP)))
-                .with("error", note.error().isEmpty() ? null : note.error()).reply();
+                .with("health", note.health(cluster.id()).label())
+                .with("syncing", note.canSync(store.clusterMillis()) ? note.isSyncing() : null)
+                .with("error", errorOf(note)).reply();
+    }
+
+    /// Clients that do not know `health` learn of a broken chain here.
+    private static @Nullable String errorOf(BackupNote note) {
+        if (!note.error().isEmpty()) return note.error();
+        return note.isChainBroken() ? "the uploader: " + BackupHealth.BROKEN.warning() : null;
     }
 
     private static @Nullable Long time(long millis) {
@@ -108,15 +125,15 @@ public final class ScheduleRoutes {
                 .with("age_ms", note.number(Field.FULL_TIME) == 0
                         ? null
                         : note.age(store.clusterMillis()).toMillis())
-                .with("in_progress", note.isInProgress());
+                .with("in_progress", note.isInProgress())
+                .with("health", note.health(store.cluster().id()).label());
     }
 
     /// Returns a warning for `/v1/cluster`, or null. All users read it, so it names no location.
     static @Nullable String warning(KeyValueStore store) {
         var note = BackupNote.of(store.settings());
         if (note == null) return null;
-        if (!note.belongsTo(store.cluster().id()))
-            return "backups have stopped with the recovery; `bell backups schedule` starts them again";
-        return note.error().isEmpty() ? null : "backups fail; `bell backups` says why";
+        var health = note.health(store.cluster().id());
+        return health == BackupHealth.HEALTHY ? null : health.warning();
     }
 }

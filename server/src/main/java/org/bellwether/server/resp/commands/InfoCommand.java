@@ -254,7 +254,10 @@ final class InfoCommand {
         var backups = BackupNote.of(server.store().settings());
         line("rdb_bgsave_in_progress", backups != null && backups.isInProgress() ? 1 : 0);
         line("rdb_last_save_time", SaveCommands.lastSaveSeconds(backups));
-        line("rdb_last_bgsave_status", backups == null || backups.error().isEmpty() ? "ok" : "err");
+        line("rdb_last_bgsave_status",
+                backups != null && backups.health(server.store().cluster().id()).isFailure()
+                        ? "err"
+                        : "ok");
         line("aof_enabled", 1);
         line("aof_rewrite_in_progress", 0);
         line("aof_last_write_status", "ok");

@@ -1,0 +1,38 @@
+package org.bellwether.archive.backups;
+
+import java.util.Locale;
+
+/// Whether the scheduled backups can restore the cluster now. Every place that shows this asks
+/// [BackupNote#health].
+public enum BackupHealth {
+    /// A checked backup and an unbroken log reach the last upload, and the next one is not overdue.
+    HEALTHY(""),
+    /// The schedule has no checked backup yet.
+    STARTING("nothing can be restored until the first backup is checked"),
+    /// Objects or entries are missing.
+    BROKEN("the backup chain is broken: the newest writes cannot be restored until a new full backup is checked"),
+    /// An upload fails or is overdue.
+    FAILING("backups fail; `bell backups` says why"),
+    /// The schedule belongs to the cluster before a recovery.
+    STOPPED("backups have stopped with the recovery; `bell backups schedule` starts them again");
+
+    private final String warning;
+
+    BackupHealth(String warning) {
+        this.warning = warning;
+    }
+
+    /// Returns a text for all users, which names no location; empty for [#HEALTHY].
+    public String warning() {
+        return warning;
+    }
+
+    /// Returns the word for this state in HTTP.
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    public boolean isFailure() {
+        return this != HEALTHY && this != STARTING;
+    }
+}

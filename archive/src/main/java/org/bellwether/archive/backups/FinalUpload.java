@@ -1,0 +1,99 @@
+package org.bellwether.archive.backups;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.bellwether.api.ClusterId;
+import org.bellwether.archive.backups.BackupNote.Field;
+import org.bellwether.archive.backups.format.ArchiveEnd;
+import org.bellwether.archive.backups.format.ClusterArchive;
+import org.bellwether.archive.backups.format.LogPart;
+import org.bellwether.node.state.CommittedLog;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Uploads the applied entries that the archive lacks when a node stops or a schedule ends, or logs what
+/// is missing.
+///
+/// It needs no quorum and leaves the note alone. When a whole cluster stops, any node may be the last or
+/// know of the most writes, so each does this.
+public final class FinalUpload {
+    /// Service managers kill a process 30 seconds after they have asked it to stop.
+    private static final Duration TIME_MAX = Duration.ofSeconds(10);
+    /// Nodes that stop together may replace each other's object during its check.
+    private static final int ATTEMPTS = 3;
+    private static final Logger log = LoggerFactory.getLogger(FinalUpload.class);
+
+    private final BackupNote note;
+    private final ArchiveEnd end;
+
+    /// Called on the loop. The upload ends with the entry that the node has applied by now.
+    FinalUpload(BackupNote note, CommittedLog entries) {
+        this.note = note;
+        this.end = new ArchiveEnd(entries.lastIndex(),
+                Math.max(entries.lastMillis(), note.number(Field.LOG_TIME)));
+    }
+
+    /// Returns the index after which the upload may need the log.
+    long afterIndex() {
+        return note.number(Field.LOG_INDEX);
+    }
+
+    /// Begins the upload on a thread of its own.
+    ///
+    /// @return completes normally within [#TIME_MAX]
+    public CompletableFuture<Void> start(EntrySource entries) {
+        var done = new CompletableFuture<Void>();
+        var thread = Thread.ofPlatform().name("backups-final").daemon()
+                .start(() -> run(entries, done));
+        return done.orTimeout(TIME_MAX.toMillis(), TimeUnit.MILLISECONDS).exceptionally(failed -> {
+            boolean isLate = failed instanceof TimeoutException;
+            report(isLate
+                    ? "it timed out after " + TIME_MAX.toSeconds() + " s"
+                    : failed.getMessage());
+            if (isLate) thread.interrupt();
+            return null;
+        });
+    }
+
+    private void run(EntrySource entries, CompletableFuture<Void> done) {
+        for (int attempt = 1; !done.isDone(); attempt++) {
+            try {
+                upload(entries);
+                done.complete(null);
+            } catch (IOException | RuntimeException | LinkageError failed) {
+                if (attempt == ATTEMPTS) done.completeExceptionally(failed);
+            }
+        }
+    }
+
+    private void upload(EntrySource entries) throws IOException {
+        if (note.number(Field.FULL_INDEX) == 0)
+            throw new IOException(BackupHealth.STARTING.warning());
+        if (note.isChainBroken()) throw new IOException(BackupHealth.BROKEN.warning());
+        if (end.index() <= afterIndex()) return;
+        try (var store = note.schedule().to().open()) {
+            var archive = new ClusterArchive(store, ClusterId.parse(note.text(Field.CLUSTER)),
+                    note.readKey());
+            var listing = archive.list(afterIndex() + 1);
+            if (listing.newest() == null) throw new IOException("all full backups are missing");
+            long uploaded = listing.endOfLogAfter(afterIndex());
+            if (uploaded >= end.index()) return;
+            var part = new LogPart(uploaded + 1, end.index(), end.millis(), 0);
+            archive.add(part, sink -> entries.copy(part, sink));
+            log.info("the last writes are uploaded, up to entry {}", part.last());
+        }
+    }
+
+    private void report(@Nullable String why) {
+        long until = Math.max(note.number(Field.LOG_TIME), note.number(Field.SINCE));
+        log.warn(
+                "the backups in {} may lack the writes since {}, because the final upload failed: {}."
+                        + " The data directory has them, and `bell backup` saves them to a file",
+                note.schedule().to(), Instant.ofEpochMilli(until), why);
+    }
+}

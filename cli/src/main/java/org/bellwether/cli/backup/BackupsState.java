@@ -1,0 +1,123 @@
+package org.bellwether.cli.backup;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import org.bellwether.archive.backups.BackupHealth;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.NodeJson;
+import org.bellwether.cli.client.ServerProblem;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.cli.terminal.Printable;
+import org.jspecify.annotations.Nullable;
+
+/// An answer of `/v1/backups`.
+///
+/// @param fields nodes of earlier versions send neither `health` nor `syncing`
+/// @param isLate whether [#sync] has timed out
+record BackupsState(Map<?, ?> fields, boolean isLate) {
+    static final String PATH = "/v1/backups";
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration SYNC_MAX = Duration.ofSeconds(30);
+
+    static BackupsState of(NodeClient client) {
+        return of(client, Call.get(PATH));
+    }
+
+    static BackupsState of(NodeClient client, Call call) {
+        return new BackupsState(NodeJson.object(client.ask(call.asRepeatable())), false);
+    }
+
+    /// Makes the uploader upload all writes so far and check the chain, and waits for the result.
+    BackupsState sync(NodeClient client) {
+        if (!isActive()) return this;
+        var state = this;
+        if (canSync()) {
+            var answer = client.ask(Call.of("POST", PATH + "/sync").asRepeatable());
+            if (answer.status() != 200) return unchecked(ServerProblem.of(answer));
+            state = new BackupsState(NodeJson.object(answer), false);
+        }
+        long deadline = System.nanoTime() + SYNC_MAX.toNanos();
+        while (state.is("syncing") && System.nanoTime() - deadline < 0)
+            state = poll(client);
+        return state.isActive() && !state.canSync()
+                ? state.unchecked("a node runs an earlier version")
+                : new BackupsState(state.fields, state.is("syncing"));
+    }
+
+    private BackupsState unchecked(String why) {
+        System.err.println(
+                "bell: warning: the backups were not checked just now, and may lack the writes since "
+                        + uploadedUntil() + ": " + Printable.line(why));
+        return this;
+    }
+
+    /// Waits until the full backup is checked, or has failed.
+    BackupsState awaitBackup(NodeClient client) {
+        var state = this;
+        while (state.isInProgress())
+            state = poll(client);
+        return state;
+    }
+
+    private static BackupsState poll(NodeClient client) {
+        LockSupport.parkNanos(POLL.toNanos());
+        return of(client);
+    }
+
+    @Nullable
+    Map<?, ?> schedule() {
+        return fields.get("schedule") instanceof Map<?, ?> schedule ? schedule : null;
+    }
+
+    boolean isActive() {
+        return is("active");
+    }
+
+    boolean isInProgress() {
+        return is("in_progress");
+    }
+
+    private boolean canSync() {
+        return fields.get("syncing") != null;
+    }
+
+    private boolean is(String field) {
+        return Boolean.TRUE.equals(fields.get(field));
+    }
+
+    /// Returns why the backups are not healthy; null if they are.
+    @Nullable
+    String problem() {
+        if (schedule() == null)
+            return "no backups are scheduled; `bell backups schedule` changes that";
+        if (!isActive()) return BackupHealth.STOPPED.warning();
+        if (fields.get("error") instanceof String error) return "backups fail on " + error;
+        if (fields.get("last_backup") == null) return BackupHealth.STARTING.warning();
+        return isLate
+                ? "the uploader has not uploaded the last writes within " + SYNC_MAX.toSeconds()
+                        + " s"
+                : null;
+    }
+
+    /// @param exitCode for a schedule that is in effect, and fails
+    void requireHealthy(int exitCode) {
+        var problem = problem();
+        if (problem == null) return;
+        throw isActive()
+                ? new Failure(exitCode, problem + "\nthe cluster keeps trying")
+                : new Failure(Exit.NO, problem);
+    }
+
+    /// Returns the time up to which writes are known to be uploaded, for a message.
+    String uploadedUntil() {
+        long full = NodeJson.number(fields, "last_backup");
+        return full <= 0
+                ? "the cluster began"
+                : Instant.ofEpochMilli(Math.max(full, NodeJson.number(fields, "log_until")))
+                        .toString();
+    }
+}

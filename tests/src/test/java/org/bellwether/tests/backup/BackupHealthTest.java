@@ -1,0 +1,129 @@
+package org.bellwether.tests.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.tests.harness.Await;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Backups are healthy only while they restore the newest writes, and an orderly end uploads those.
+@Timeout(300)
+class BackupHealthTest extends SingleNodeFixture {
+    private static final String RARELY = "--log-every 1h --every 9999d";
+    private static final String NO_GAP = "\nbellwether_backup_last_gap_timestamp_seconds 0";
+
+    private void delete(String regex) throws IOException {
+        for (var object : objects(regex))
+            Files.delete(object);
+    }
+
+    private void awaitHealthy() {
+        Await.until("a new backup", () -> !bell(Exit.OK, "status").contains("warning: the backup"));
+        bell(Exit.OK, "backups");
+    }
+
+    @Test
+    void brokenChainIsReportedAndReplaced() throws Exception {
+        try (var _ = start(1 << 30)) {
+            schedule(RARELY);
+            assertSays(NO_GAP, http("GET", "/metrics"));
+            int keys = 0;
+            for (var lost : List.of(".*", "log-.*", "full-[\\d-]+", "")) {
+                write("key" + ++keys);
+                bell(Exit.OK, "backups");
+                delete(lost);
+                if (lost.isEmpty()) Files.write(objects("log-.*").getLast(), new byte[5]);
+                assertSays("last gap",
+                        Typed.run("backups", "--node", Restores.address(port).toString()));
+                awaitHealthy();
+                assertSays(", " + keys + " keys", restore(Exit.OK, ""));
+            }
+            assertFalse(http("GET", "/metrics").contains(NO_GAP));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void idleClusterFindsTheLossWithoutBeingAsked() throws Exception {
+        try (var _ = start(1 << 30)) {
+            var restores = new Restores(dir, schedule(RARELY).toString());
+            write("key");
+            delete(".*");
+            Await.within(Duration.ofMinutes(2), () -> "a new backup",
+                    () -> restores.listing().newest() != null);
+            assertSays(", 1 keys", restore(Exit.OK, ""));
+        }
+    }
+
+    @Test
+    void stopUploadsEveryAcknowledgedWrite() throws Exception {
+        var acknowledged = new AtomicInteger();
+        Restores restores;
+        Thread writer;
+        try (var _ = start(1 << 30)) {
+            restores = new Restores(dir, schedule(RARELY).toString());
+            writer = Restores.countUntilClosed(connect(), acknowledged);
+        }
+        writer.join();
+        restores.checkCount(acknowledged);
+    }
+
+    @Test
+    void endOfAScheduleUploadsTheLastWrites() throws Exception {
+        try (var _ = start(1 << 30)) {
+            schedule(RARELY);
+            write("before off");
+            bell(Exit.OK, "backups off");
+            assertSays(", 1 keys", restore(Exit.OK, ""));
+
+            schedule(RARELY);
+            write("before another location");
+            bell(Exit.OK, "backups schedule " + Files.createDirectory(dir.resolve("other")));
+            assertSays(", 2 keys", restore(Exit.OK, ""));
+
+            schedule(RARELY);
+            write("before DELETE");
+            http("DELETE", "/v1/backups");
+        }
+        assertSays(", 3 keys", restore(Exit.OK, ""));
+    }
+
+    @Test
+    void exitCodeFourLeavesTheScheduleAsItWas() throws Exception {
+        try (var _ = start(1 << 30)) {
+            var folder = schedule(RARELY);
+            bell(Exit.UNAVAILABLE, "backups schedule " + dir.resolve("typo"));
+            assertSays(folder + ", not encrypted", bell(Exit.OK, "backups"));
+            assertFalse(bell(Exit.OK, "backups list").contains("gap"));
+
+            Files.move(folder, dir.resolve("away"));
+            assertSays("bell backups off --force", bell(Exit.UNAVAILABLE, "backups off"));
+            assertSays("\"health\":\"failing\"", http("GET", "/v1/cluster"));
+            assertSays("may lack the writes since", bell(Exit.OK, "backups off --force"));
+            assertSays("keeps trying", bell(Exit.NO, "backups schedule " + folder));
+        }
+    }
+
+    @Test
+    void scheduleContinuesWithAKeyFileThatWasSavedAgain() throws Exception {
+        var key = Files.writeString(dir.resolve("key"), "k".repeat(32) + "\r\n", UTF_16);
+        try (var _ = start(1 << 30)) {
+            schedule(RARELY + " --key-file " + key);
+        }
+        Files.writeString(key, "k".repeat(32));
+        try (var _ = start(1 << 30)) {
+            write("key");
+            bell(Exit.OK, "backups");
+        }
+        assertSays(", 1 keys", restore(Exit.OK, "--key-file " + key));
+    }
+}

@@ -1,0 +1,168 @@
+package org.bellwether.tests.backup;
+
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Random;
+import java.util.TreeMap;
+import org.bellwether.archive.backups.format.ArchiveListing;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Whatever happens to an object of an archive, a restore is complete, or fails and names the last point
+/// in time that works.
+@Timeout(300)
+class DamagedArchiveTest extends SingleNodeFixture {
+    private static final long SEED = Long.getLong("seed", 1);
+    private static final int KEYS = 5;
+    private static final String FULL = "full-[\\d-]+";
+
+    private final Random random = new Random(SEED);
+    /// The number of keys from each time on.
+    private final TreeMap<Long, Integer> keysAt = new TreeMap<>();
+
+    private enum Harm {
+        DELETE, FLIP, TRUNCATE
+    }
+
+    /// Makes two full backups, with log after each. The last part is that of the node's stop.
+    private ArchiveListing createArchive(String options) throws Exception {
+        System.out.println("DamagedArchiveTest has the seed " + SEED);
+        Path folder;
+        try (var _ = start(1 << 30)) {
+            folder = schedule(("--log-every 1h --every 9999d " + options).strip());
+            keysAt.put(0L, 0);
+            for (int keys = 1; keys <= KEYS; keys++) {
+                keysAt.put(Restores.now().toEpochMilli(), keys);
+                write("key" + keys);
+                if (keys < KEYS) bell(Exit.OK, keys == 2 ? "backups now" : "backups");
+            }
+        }
+        return new Restores(dir, folder.toString()).listing();
+    }
+
+    private void harm(Path object, Harm harm) throws IOException {
+        var bytes = Files.readAllBytes(object);
+        switch (harm) {
+            case DELETE -> Files.delete(object);
+            case TRUNCATE ->
+                Files.write(object, Arrays.copyOf(bytes, random.nextInt(bytes.length)));
+            case FLIP -> {
+                // gzip ignores most of its first ten bytes.
+                bytes[bytes.length > 10 ? random.nextInt(10, bytes.length) : 0] ^= (byte) 0xff;
+                Files.write(object, bytes);
+            }
+        }
+    }
+
+    private void assertOnlyRestoresUntil(long millis, String options) throws IOException {
+        var at = "--at " + Instant.ofEpochMilli(millis);
+        assertSays("repeat the command with " + at, restore(Exit.USAGE, options));
+        assertSays(", " + requireNonNull(keysAt.floorEntry(millis)).getValue() + " keys",
+                restore(Exit.OK, options + " " + at));
+    }
+
+    @Test
+    void eachObjectIsLostOrCorruptInTurn() throws Exception {
+        harmEachObject("", 1);
+    }
+
+    @Test
+    @Tag("long")
+    void eachEncryptedObjectIsLostOrCorruptInTurn() throws Exception {
+        harmEachObject("--key-file " + Files.writeString(dir.resolve("key"), "k".repeat(32)), 5);
+    }
+
+    private void harmEachObject(String options, int rounds) throws Exception {
+        var listing = createArchive(options);
+        var newest = listing.checked().getLast();
+        // Only the log after the newest backup has no substitute.
+        var lastTimeWithout = new HashMap<String, Long>();
+        long before = newest.millis();
+        for (var part : listing.parts()) {
+            if (part.last() <= newest.index()) continue;
+            lastTimeWithout.put(part.name(), before);
+            before = Math.max(before, part.untilMillis());
+        }
+        assertTrue(lastTimeWithout.size() >= 3, lastTimeWithout::toString);
+        assertEquals(1, objects("end-.*").size());
+        for (var object : objects(".*")) {
+            var whole = Files.readAllBytes(object);
+            var lastTime = lastTimeWithout.get(object.getFileName().toString());
+            for (int i = 0; i < rounds * Harm.values().length; i++) {
+                harm(object, Harm.values()[i % Harm.values().length]);
+                if (lastTime == null)
+                    assertSays(", " + KEYS + " keys", restore(Exit.OK, options));
+                else
+                    assertOnlyRestoresUntil(lastTime, options);
+                Files.write(object, whole);
+            }
+        }
+    }
+
+    @Test
+    void namedTimeWorksWhenSeveralObjectsAreBad() throws Exception {
+        var listing = createArchive("");
+        var from = "backups list --from " + dir.resolve("backups");
+        assertSays(" 0 unreadable", bell(Exit.OK, from + " --verify"));
+        harm(objects(FULL).getLast(), Harm.FLIP);
+        assertSays("complete without that object", restore(Exit.OK, ""));
+        assertSays(" 1 unreadable", bell(Exit.NO, from + " --verify"));
+
+        var parts = objects("log-.*");
+        int middle = parts.size() - 3;
+        harm(parts.getLast(), Harm.DELETE);
+        assertSays("gap: ", bell(Exit.NO, from));
+        harm(parts.get(middle), Harm.FLIP);
+        assertOnlyRestoresUntil(listing.parts().get(middle - 1).untilMillis(), "");
+
+        harm(objects(FULL).getFirst(), Harm.TRUNCATE);
+        assertSays("no earlier point in time", restore(Exit.USAGE, ""));
+    }
+
+    @Test
+    void devKeepsItsClusterIfTheRestoreFails() throws Exception {
+        try (var _ = start(1 << 30)) {
+            schedule("--log-every 1h");
+            write("last");
+        }
+        harm(objects("log-.*").getLast(), Harm.FLIP);
+        var earlier = Files.writeString(
+                Files.createDirectories(dir.resolve("dev/n1")).resolve("data"), "earlier");
+        int first = Ports.row(13);
+        assertSays("repeat the command with --at", Typed.run(Exit.USAGE,
+                ("dev --fresh --from %s/backups --dir %s/dev --storage memory"
+                        + " --resp-port %d --http-port %d --peer-port %d")
+                        .formatted(dir, dir, first, first + 11, first + 12).split(" ", -1)));
+        assertTrue(Files.exists(earlier));
+    }
+
+    @Test
+    @Tag("long")
+    void retentionKeepsWhatReplacesACorruptBackup() throws Exception {
+        long newest = createArchive("").checked().getLast().millis();
+        Await.until("the backup to age", () -> System.currentTimeMillis() > newest + 1_500);
+        harm(objects(FULL).getLast(), Harm.FLIP);
+        try (var _ = start(1 << 30)) {
+            bell(Exit.OK, "backups");
+            // The uploader deletes unfinished objects after the outdated ones.
+            var unfinished = Files
+                    .createFile(objects(FULL).getLast().resolveSibling("full-1.0.part"));
+            schedule("--log-every 1h --every 9999d --keep 1s");
+            Await.until("the retention", () -> !Files.exists(unfinished));
+        }
+        assertSays(", " + KEYS + " keys", restore(Exit.OK, ""));
+    }
+}

@@ -1,0 +1,108 @@
+package org.bellwether.tests.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.bellwether.api.Consistency;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.disk.Folders;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.server.Server;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+
+/// The base of tests in which one node, in the process of the test, uploads to a directory.
+abstract class SingleNodeFixture {
+    final int port = Ports.row(3);
+
+    @TempDir
+    Path dir;
+
+    Server start(long logBytesMax) throws StartException {
+        var folder = dir.resolve("n1");
+        var http = Restores.address(port);
+        var peer = Restores.address(port + 1);
+        if (!Files.exists(folder))
+            Bootstrap.createCluster(List.of(new Bootstrap.Founder(folder, "n1", http, peer)));
+        var usual = new ServerConfig(folder, http, peer, false).withStorage(StorageKind.MEMORY)
+                .withResp(Restores.address(port + 2), null, Consistency.LINEARIZABLE, null)
+                .withRespFlush();
+        var eager = new MaintenanceConfig(1 << 20, Duration.ofMillis(200), 0, Duration.ZERO,
+                logBytesMax,
+                Duration.ofSeconds(1), 128 << 10, 0);
+        return Server.start(
+                new ServerConfig(folder, usual.endpoints(), usual.security(), usual.storage(),
+                        usual.memory(), usual.cluster(), eager, usual.limits()),
+                Throwable::printStackTrace);
+    }
+
+    Jedis connect() {
+        return new Jedis("127.0.0.1", port + 2, Await.TIMEOUT_MILLIS);
+    }
+
+    String bell(int exitCode, String command) {
+        return Typed.run(exitCode, (command + " --node " + Restores.address(port)).split(" ", -1));
+    }
+
+    static void assertSays(String part, String text) {
+        assertTrue(text.contains(part), text);
+    }
+
+    Path schedule(String options) throws IOException {
+        var folder = Files.createDirectories(dir.resolve("backups"));
+        assertSays("last checked backup",
+                bell(Exit.OK, "backups schedule " + folder
+                        + (options.contains("--log-every") ? " " : " --log-every 1s ") + options));
+        return folder;
+    }
+
+    void write(String key) {
+        try (var client = connect()) {
+            client.set(key, "value of " + key);
+        }
+    }
+
+    /// Returns the objects in the directory of [#schedule] whose names match, sorted.
+    List<Path> objects(String regex) throws IOException {
+        try (var clusters = Files.list(dir.resolve("backups"));
+                var files = Files.list(clusters.findFirst().orElseThrow())) {
+            return files.filter(file -> file.getFileName().toString().matches(regex)).sorted()
+                    .toList();
+        }
+    }
+
+    /// Restores from the directory of [#schedule], and returns the output. A failure must leave nothing.
+    String restore(int exitCode, String options) throws IOException {
+        var into = dir.resolve("trial");
+        var said = Typed.run(exitCode, "restore --from %s/backups --dir %s --storage memory %s"
+                .formatted(dir, into, options).strip().split(" +", -1));
+        assertEquals(exitCode == Exit.OK, Files.exists(into), said);
+        Folders.delete(into);
+        return said;
+    }
+
+    String http(String method, String path) throws IOException, InterruptedException {
+        try (var client = HttpClient.newHttpClient()) {
+            return client.send(
+                    HttpRequest.newBuilder(URI.create("http://" + Restores.address(port) + path))
+                            .method(method, HttpRequest.BodyPublishers.noBody()).build(),
+                    BodyHandlers.ofString()).body();
+        }
+    }
+}
