@@ -4,12 +4,15 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -47,6 +50,10 @@ final class S3Objects implements ObjectStore {
 
     static ObjectStore open(ArchiveLocation.Bucket bucket) throws ObjectStoreException {
         var region = regionOf(bucket);
+        var http = UrlConnectionHttpClient.builder().connectionTimeout(CONNECT_TIMEOUT)
+                .socketTimeout(SILENCE_MAX);
+        if (bucket.endpoint() == null || bucket.endpoint().getScheme().equals("https"))
+            CaBundle.addTo(http);
         var credentials = DefaultCredentialsProvider.builder().build();
         try {
             credentials.resolveCredentials();
@@ -57,8 +64,7 @@ final class S3Objects implements ObjectStore {
                             + " AWS_SECRET_ACCESS_KEY, or give the machine a role");
         }
         var builder = S3Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder()
-                        .connectionTimeout(CONNECT_TIMEOUT).socketTimeout(SILENCE_MAX))
+                .httpClientBuilder(http)
                 .region(region).forcePathStyle(bucket.isPathStyle())
                 .credentialsProvider(credentials)
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -102,36 +108,43 @@ final class S3Objects implements ObjectStore {
         Throwable root = failed;
         while (root.getCause() != null)
             root = root.getCause();
+        if (root instanceof CertPathBuilderException) {
+            return "the server's certificate is from an unknown CA; set " + CaBundle.VARIABLE
+                    + " to the PEM file of that CA";
+        }
         var kind = root.getClass().getSimpleName();
-        return root instanceof IOException && root.getMessage() != null
-                ? root.getMessage() + " (" + kind + ")"
-                : kind;
+        return (root instanceof IOException || root instanceof CertificateException)
+                && root.getMessage() != null
+                        ? root.getMessage() + " (" + kind + ")"
+                        : kind;
     }
 
     private String keyOf(String folder, String name) {
         return bucket.prefix() + folder + "/" + name;
     }
 
-    private ListObjectsV2Iterable pages(String prefix) {
+    private ListObjectsV2Iterable pages(String prefix, @Nullable String after) {
         return client.listObjectsV2Paginator(
-                list -> list.bucket(bucket.name()).prefix(prefix).delimiter("/"));
+                list -> list.bucket(bucket.name()).prefix(prefix).startAfter(after).delimiter("/"));
     }
 
     @Override
     public List<String> folders() throws IOException {
         var prefix = bucket.prefix();
-        return attempt("list", prefix, _ -> pages(prefix).commonPrefixes().stream()
+        return attempt("list", prefix, _ -> pages(prefix, null).commonPrefixes().stream()
                 .map(folder -> folder.prefix().substring(prefix.length()).replace("/", ""))
                 .toList());
     }
 
     @Override
-    public void list(String folder, ObjLongConsumer<String> objects) throws IOException {
-        var prefix = keyOf(folder, "");
-        attempt("list", prefix, _ -> {
-            for (var object : pages(prefix).contents())
-                objects.accept(object.key().substring(prefix.length()), object.size());
-            return prefix;
+    public void list(String folder, String prefix, String after, ObjLongConsumer<String> objects)
+            throws IOException {
+        var path = keyOf(folder, "");
+        attempt("list", path, _ -> {
+            for (var object : pages(path + prefix, after.isEmpty() ? null : path + after)
+                    .contents())
+                objects.accept(object.key().substring(path.length()), object.size());
+            return path;
         });
     }
 
@@ -168,7 +181,7 @@ final class S3Objects implements ObjectStore {
 
     @Override
     public NewObject create(String folder, String name) {
-        return new S3Upload(this, bucket.name(), keyOf(folder, name));
+        return new S3Upload(this, bucket, keyOf(folder, name));
     }
 
     @Override
