@@ -3,9 +3,7 @@ package org.bellwether.server;
 import io.netty.channel.IoEventLoop;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -43,7 +41,6 @@ import org.bellwether.request.RulesVersion;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.connections.ClientDescriptors;
-import org.bellwether.server.connections.ClientPort;
 import org.bellwether.server.connections.RefusedWrites;
 import org.bellwether.server.connections.SharedMemory;
 import org.bellwether.server.connections.SocketLoops;
@@ -95,10 +92,8 @@ public final class Server implements AutoCloseable {
     private final Node node;
     private final NodeStore store;
     private final SecurityTasks securityTasks;
-    private final HttpServer http;
     private final RespBackend respBackend;
-    private final List<RespServer> resp;
-    private final Map<FrontEnd.Port, FrontEnd> frontEnds = new LinkedHashMap<>();
+    private final FrontEnds frontEnds = new FrontEnds();
     private final Metrics metrics;
     private final BackupService backups;
     private final RefusedWrites refusedOfJava = new RefusedWrites("Java callers");
@@ -134,33 +129,34 @@ public final class Server implements AutoCloseable {
         this.backups = new BackupService(store, store.committedLog(), loop);
         node.onSecurity(security::apply);
         this.securityTasks = new SecurityTasks(security, tls, folder);
-        this.http = new HttpServer(store, loop, BuildVersion.number(), new NodeSecurity(security,
-                tls, transport::isSecurelyLinked,
-                () -> ports().values().stream().mapToInt(ClientPort::openConnections).sum()));
+        var http = new HttpServer(store, loop, BuildVersion.number(), new NodeSecurity(security,
+                tls, transport::isSecurelyLinked, frontEnds::openConnections));
+        frontEnds.add("http", folder.http().port() == 0 ? null : folder.http(), http);
         var scripts = new RespScripts(store, security, config.maintenance().programTime());
         node.runPrograms(scripts);
         this.respBackend = new RespBackend(new RespNode(store, store, store, loop), scripts);
         respBackend.node().setExports(new Exports(loop, store::watchTables));
-        this.resp = config.endpoints().resp().stream()
-                .map(endpoint -> new RespServer(respBackend, BuildVersion.number(),
-                        endpoint.config()))
-                .toList();
-        resp.forEach(server -> server.secure(security, tls));
+        for (var endpoint : config.endpoints().resp()) {
+            var resp = new RespServer(respBackend, BuildVersion.number(), endpoint.config());
+            resp.secure(security, tls);
+            frontEnds.add(resp.protocol(), endpoint.address(), resp);
+        }
+        var host = new FrontEnd.Host(store, loop, security, tls);
         for (var port : config.endpoints().frontEnds())
-            frontEnds.put(port,
-                    port.factory().apply(new FrontEnd.Host(store, loop, security, tls)));
+            frontEnds.add(port.protocol(), port.address(), port.factory().apply(host));
+        var ports = frontEnds.ports();
         var descriptors = ClientDescriptors.ofProcess();
         var memory = new SharedMemory(config.memory().clientBytes());
-        ports().values().forEach(port -> port.share(descriptors, memory));
+        ports.values().forEach(port -> port.share(descriptors, memory));
         node.waitForClientsIf(memory::areClientsBehind);
-        this.metrics = new Metrics(node, loop, BuildVersion.number(), ports(),
+        this.metrics = new Metrics(node, loop, BuildVersion.number(), ports,
                 new Metrics.Storage(config.dir(), config.dir().resolve(Tables.FOLDER),
                         () -> folder.storage() instanceof RocksStorage tables
                                 ? tables.statistics()
                                 : null,
                         config.memory().shares()));
         http.serveMetrics(metrics::render, config.security().openMetrics());
-        var reports = new LoadReports(metrics.history(), respBackend.node(), ports());
+        var reports = new LoadReports(metrics.history(), respBackend.node(), ports);
         http.serveLoad(reports::load, reports::activity);
         Supplier<List<String>> returned = () -> transport.returnedNodes()
                 .warnings(System.nanoTime());
@@ -170,16 +166,6 @@ public final class Server implements AutoCloseable {
         metrics.countRedisCommands(respBackend.node().statistics());
         http.allowBrowsers(config.endpoints().browsers());
         http.reportMemory(config.memory().shares());
-    }
-
-    /// Returns the ports for clients by the name of their protocol in the metrics.
-    private Map<String, ClientPort<?>> ports() {
-        var ports = new LinkedHashMap<String, ClientPort<?>>();
-        ports.put("http", http.clientPort());
-        for (var server : resp)
-            ports.put(server.protocol(), server.port());
-        frontEnds.forEach((port, frontEnd) -> ports.put(port.protocol(), frontEnd.clientPort()));
-        return ports;
     }
 
     /// Starts a node from its data folder. Returns when the node takes part in the cluster and
@@ -250,7 +236,7 @@ public final class Server implements AutoCloseable {
                 : RecoveryAdvice.afterHalt(why);
         if (advice != null) log.error("{}", advice);
         if (why instanceof RemovedException) {
-            drain();
+            frontEnds.forEach(FrontEnd::drain);
             var _ = loop.schedule(() -> onHalt.accept(why), LAST_REPLIES_MAX.toMillis(),
                     TimeUnit.MILLISECONDS);
         } else {
@@ -291,7 +277,7 @@ public final class Server implements AutoCloseable {
             metrics.start(loops::longestTurnNanos);
             node.onEvent(securityTasks::onEvent);
             securityTasks.start(loop, config.security().certificate() != null);
-            node.onLeaving(() -> resp.forEach(RespServer::dismissClients));
+            node.onLeaving(() -> frontEnds.forEach(FrontEnd::onLeaving));
         });
         loop.execute(() -> node.start(() -> started.complete(null)));
         try {
@@ -314,15 +300,9 @@ public final class Server implements AutoCloseable {
         loop.execute(() -> backups.start(store));
         writeTablesOwner(folder);
         securityTasks.writeAccess();
-        if (folder.http().port() != 0) http.bind(folder.http(), loops.serverChannels());
         warnAboutUnderscores(config);
-        var sockets = loops.openSocketLoops(resp.isEmpty() ? 0 : socketLoopCount());
-        for (int i = 0; i < resp.size(); i++) {
-            resp.get(i).bind(config.endpoints().resp().get(i).address(), loops.serverChannels(),
-                    sockets);
-        }
-        for (var each : frontEnds.entrySet())
-            each.getValue().bind(each.getKey().address(), loops.serverChannels());
+        frontEnds.bind(
+                loops.openSockets(config.endpoints().resp().isEmpty() ? 0 : socketLoopCount()));
         new AnnouncedPorts(store, config.endpoints().frontEndAddresses(folder.self().peer()))
                 .start(loop);
     }
@@ -435,7 +415,7 @@ public final class Server implements AutoCloseable {
     /// Makes `/readyz` report that the node is stopping, although it still serves. Called before
     /// [#close].
     public void reportStopping() {
-        loop.execute(http::reportStopping);
+        loop.execute(() -> frontEnds.forEach(FrontEnd::onStopping));
     }
 
     /// Transfers leadership, accepts no more requests, answers the pending ones, and stops. Called
@@ -449,7 +429,7 @@ public final class Server implements AutoCloseable {
         await(handedOver, TRANSFER_MAX.plus(CLOSE_MAX));
         var quiet = new CompletableFuture<Void>();
         loop.execute(() -> {
-            drain();
+            frontEnds.forEach(FrontEnd::drain);
             node.awaitWritesAnswered(PENDING_CALLS_MAX, () -> quiet.complete(null));
         });
         await(quiet, PENDING_CALLS_MAX.plus(CLOSE_MAX));
@@ -457,12 +437,6 @@ public final class Server implements AutoCloseable {
         loop.execute(() -> node.saveBeforeStop(() -> saved.complete(null)));
         saved.completeOnTimeout(null, SAVE_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
         shutDown();
-    }
-
-    private void drain() {
-        http.drain();
-        resp.forEach(RespServer::retire);
-        frontEnds.values().forEach(FrontEnd::drain);
     }
 
     private void shutDown() {
@@ -474,14 +448,8 @@ public final class Server implements AutoCloseable {
             lastWrites.set(backups.finalUpload());
             // The node closes first, because it answers the pending requests on these connections.
             node.close(() -> ended.complete(null));
-            http.close();
             respBackend.node().close();
-            resp.forEach(RespServer::close);
-            frontEnds.values().forEach(FrontEnd::close);
-            var _ = CompletableFuture
-                    .allOf(ports().values().stream().map(port -> port.closed(LAST_REPLIES_MAX))
-                            .toArray(CompletableFuture[]::new))
-                    .thenRun(() -> sent.complete(null));
+            var _ = frontEnds.close(LAST_REPLIES_MAX).thenRun(() -> sent.complete(null));
         });
         await(ended, CLOSE_MAX);
         await(sent, CLOSE_MAX);

@@ -103,7 +103,7 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
         try {
             node = new WaitingNode(config, new Member(new NodeId(id), first.name(), false,
                     addresses.peer(), addresses.http()), first);
-            node.http.bind(Objects.requireNonNull(config.http()), node.loops.serverChannels());
+            node.http.bind(Objects.requireNonNull(config.http()), node.loops.openSockets(0));
             return node;
         } catch (IOException failed) {
             if (node != null) node.close();

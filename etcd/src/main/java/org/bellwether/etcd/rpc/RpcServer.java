@@ -4,10 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.ServerChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
@@ -78,9 +76,9 @@ public final class RpcServer implements FrontEnd {
     }
 
     @Override
-    public void bind(Address address, ChannelFactory<? extends ServerChannel> channels)
-            throws IOException {
-        port.bind(address, new ServerBootstrap().group(host.loop()).channelFactory(channels)
+    public Address bind(Address address, Sockets sockets) throws IOException {
+        var bound = port.bind(address, new ServerBootstrap().group(host.loop())
+                .channelFactory(sockets.channels())
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -89,6 +87,7 @@ public final class RpcServer implements FrontEnd {
                 }));
         periodicCheck = host.loop().scheduleAtFixedRate(this::checkConnections, CHECK_MILLIS,
                 CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        return bound;
     }
 
     private void accept(Channel channel) {

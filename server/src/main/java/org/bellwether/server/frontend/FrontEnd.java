@@ -8,28 +8,40 @@ import java.util.function.Function;
 import org.bellwether.api.Address;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.server.connections.ClientPort;
+import org.bellwether.server.connections.SocketLoops;
 import org.bellwether.server.security.ClusterSecurity;
 import org.bellwether.server.tls.NodeTls;
 import org.jspecify.annotations.Nullable;
 
-/// The server of a protocol from another module. All methods except [#bind] are called on the node's loop.
+/// The server of one protocol on one port: Redis, HTTP or etcd. It parses requests, checks permissions,
+/// calls the [KeyValueStore] and writes replies. All methods except [#bind] are called on the node's loop.
 public interface FrontEnd {
     /// The parts of a node that a front end uses.
     record Host(KeyValueStore store, EventLoop loop, ClusterSecurity security, NodeTls tls) {}
 
-    /// Where a front end listens, and how it is made.
+    /// Where an optional front end listens, and how it is made.
     ///
     /// @param protocol   its name in metrics and in `/v1/cluster`, such as `etcd`
     /// @param advertised the address that clients are told; null for `address`
     record Port(String protocol, Address address, @Nullable Address advertised,
             Function<Host, FrontEnd> factory) {}
 
+    /// @param loops may serve the sockets of a front end that parses requests off the node's loop
+    record Sockets(ChannelFactory<? extends ServerChannel> channels, SocketLoops loops) {}
+
     ClientPort<?> clientPort();
 
     /// Opens the port; returns when clients can connect.
     ///
+    /// @return the address with the real port, if port 0 was given
     /// @throws IOException if the port cannot be opened; the message names it
-    void bind(Address address, ChannelFactory<? extends ServerChannel> channels) throws IOException;
+    Address bind(Address address, Sockets sockets) throws IOException;
+
+    /// The node will stop soon, and still serves.
+    default void onStopping() {}
+
+    /// The node leaves its cluster.
+    default void onLeaving() {}
 
     /// Accepts no more requests. Those that have arrived are still answered.
     void drain();

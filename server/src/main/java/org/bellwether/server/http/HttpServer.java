@@ -2,10 +2,8 @@ package org.bellwether.server.http;
 
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
-import io.netty.channel.ServerChannel;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
@@ -34,6 +32,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Member;
 import org.bellwether.server.connections.ClientPort;
 import org.bellwether.server.connections.WriteQueue;
+import org.bellwether.server.frontend.FrontEnd;
 import org.bellwether.server.http.exchange.ConnectionLogin;
 import org.bellwether.server.http.exchange.JsonObject;
 import org.bellwether.server.http.exchange.ProblemResponse;
@@ -77,7 +76,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It runs on the event loop of the node, so a request passes from its socket to the log and back without a
 /// change of threads.
-public final class HttpServer implements AutoCloseable {
+public final class HttpServer implements FrontEnd {
     private static final AsciiString KV_REVISION = AsciiString.cached("KV-Revision");
     private static final AsciiString KV_APPLIED = AsciiString.cached("KV-Applied");
     private static final AsciiString KV_ROLE = AsciiString.cached("KV-Role");
@@ -240,13 +239,10 @@ public final class HttpServer implements AutoCloseable {
         return server;
     }
 
-    /// Opens the port. Called off the loop; returns when clients can connect.
-    ///
-    /// @return the address with the real port, if port 0 was given
-    /// @throws IOException if the port cannot be opened; the message names it
-    public Address bind(Address address, ChannelFactory<? extends ServerChannel> channels)
-            throws IOException {
-        var bound = port.bind(address, new ServerBootstrap().group(loop).channelFactory(channels)
+    @Override
+    public Address bind(Address address, Sockets sockets) throws IOException {
+        var bound = port.bind(address, new ServerBootstrap().group(loop)
+                .channelFactory(sockets.channels())
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
@@ -341,6 +337,7 @@ public final class HttpServer implements AutoCloseable {
         return limits;
     }
 
+    @Override
     public ClientPort<?> clientPort() {
         return port;
     }
@@ -374,12 +371,13 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /// Makes `/readyz` report that the node is stopping, so that load balancers send clients
-    /// elsewhere. Requests are still served. Called on the loop.
-    public void reportStopping() {
+    /// elsewhere.
+    @Override
+    public void onStopping() {
         clusterRoutes.reportStopping();
     }
 
-    /// Stops accepting requests. Requests that arrived before are still answered. Called on the loop.
+    @Override
     public void drain() {
         port.stopListening();
         var stopping = ProblemResponse.notReady("the node is stopping; nothing was done");
@@ -387,7 +385,6 @@ public final class HttpServer implements AutoCloseable {
             connection.drain(stopping);
     }
 
-    /// Closes the port and all connections. Called on the loop.
     @Override
     public void close() {
         port.stopListening();

@@ -29,6 +29,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Limits;
 import org.bellwether.server.connections.SocketLoops;
+import org.bellwether.server.frontend.FrontEnd;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -146,7 +147,11 @@ public final class EventLoops implements AutoCloseable {
     /// Starts further loops for the sockets of clients, which end with these.
     ///
     /// @param count 0 leaves the sockets on the only loop
-    public SocketLoops openSocketLoops(int count) {
+    public FrontEnd.Sockets openSockets(int count) {
+        return new FrontEnd.Sockets(serverChannels(), openSocketLoops(count));
+    }
+
+    private SocketLoops openSocketLoops(int count) {
         if (count == 0) return new SocketLoops(next(), next());
         var more = new EventLoops(kind, "sockets", count);
         socketLoops.add(more);

@@ -1,10 +1,8 @@
 package org.bellwether.server.resp;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
-import io.netty.channel.ServerChannel;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -15,7 +13,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.server.connections.ClientPort;
 import org.bellwether.server.connections.KeepAlive;
 import org.bellwether.server.connections.RateLimitedLogger;
-import org.bellwether.server.connections.SocketLoops;
+import org.bellwether.server.frontend.FrontEnd;
 import org.bellwether.server.resp.cluster.ClusterCommands;
 import org.bellwether.server.resp.cluster.Replicas;
 import org.bellwether.server.resp.cluster.SentinelEvents;
@@ -32,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /// Serves Redis clients on one port of a node. Requests, log, state and replies run on the node's own event loop. The
 /// sockets, parsing and the replies to `GET` may be on others.
-public final class RespServer implements AutoCloseable {
+public final class RespServer implements FrontEnd {
     private static final long SECOND_MILLIS = 1_000;
     private static final long LEADER_CHECK_MILLIS = 10;
 
@@ -69,20 +67,16 @@ public final class RespServer implements AutoCloseable {
         tls = nodeTls;
     }
 
-    /// Opens the port. Called off the event loop; returns when the port is bound.
-    ///
-    /// @return the bound address, with the real port if 0 was requested
-    /// @throws IOException if the address cannot be bound; the message names it
-    public Address bind(Address address, ChannelFactory<? extends ServerChannel> channels,
-            SocketLoops sockets) throws IOException {
-        var bootstrap = sockets.newBootstrap().channelFactory(channels)
+    @Override
+    public Address bind(Address address, Sockets sockets) throws IOException {
+        var bootstrap = sockets.loops().newBootstrap().channelFactory(sockets.channels())
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
                         // Idle connections stay open, as in Redis; this finds those whose client is gone.
                         KeepAlive.start(channel);
                         if (tls != null) TlsDetector.addTo(channel, tls, PLAIN_REFUSED);
-                        sockets.addConnection(channel,
+                        sockets.loops().addConnection(channel,
                                 () -> new AheadParser(state.requestLimits(true)),
                                 RespServer.this::newConnection);
                     }
@@ -121,20 +115,19 @@ public final class RespServer implements AutoCloseable {
         }
     }
 
-    /// Ends the connections of a node that is leaving. Pending requests are answered first, and
-    /// subscribers stay connected. Called on the event loop.
-    public void dismissClients() {
+    /// Closes each connection after its pending requests. Subscribers stay connected.
+    @Override
+    public void onLeaving() {
         state.retireClients();
     }
 
-    /// Accepts no more connections, and no more requests except from subscribers. Pending requests are still answered.
-    /// Called on the event loop.
-    public void retire() {
+    /// Subscribers can still send requests.
+    @Override
+    public void drain() {
         state.clientPort().stopListening();
-        dismissClients();
+        state.retireClients();
     }
 
-    /// Accepts no more connections and closes the open ones. Called on the event loop.
     @Override
     public void close() {
         state.clientPort().stopListening();
@@ -152,7 +145,8 @@ public final class RespServer implements AutoCloseable {
         };
     }
 
-    public ClientPort<?> port() {
+    @Override
+    public ClientPort<?> clientPort() {
         return state.clientPort();
     }
 

@@ -157,7 +157,7 @@ final class TestServer implements AutoCloseable {
         var _ = halted.thenAccept(started::completeExceptionally);
         loop.execute(() -> node.start(() -> started.complete(null)));
         started.get(HANG.toSeconds(), TimeUnit.SECONDS);
-        address = http.bind(new Address("127.0.0.1", 0), loops.serverChannels());
+        address = http.bind(new Address("127.0.0.1", 0), loops.openSockets(0));
         if (members == 1) {
             await("a leader that is ready", () -> {
                 var view = store.node().join();
@@ -191,7 +191,7 @@ final class TestServer implements AutoCloseable {
 
     void bindAgain(Address to) throws IOException {
         new HttpServer(node.store(), loops.next(), "test", security).bind(to,
-                loops.serverChannels());
+                loops.openSockets(0));
     }
 
     /// Sets the cluster's users.

@@ -25,6 +25,7 @@ import org.bellwether.api.SecurityRecord;
 import org.bellwether.disk.Folders;
 import org.bellwether.server.connections.ClientSocket;
 import org.bellwether.server.connections.SocketLoops;
+import org.bellwether.server.frontend.FrontEnd;
 import org.bellwether.server.loop.EventLoops;
 import org.bellwether.server.resp.connection.RespBounds;
 import org.bellwether.server.resp.connection.RespConfig;
@@ -122,11 +123,12 @@ public final class FakeNode implements AutoCloseable {
         store.onSecurity = security::apply;
         // Without a certificate, the port takes connections without TLS.
         server.secure(security, tls);
-        address = server.bind(listen, () -> {
-            var channel = loops.serverChannels().newChannel();
+        var sockets = loops.openSockets(setup.socketLoops());
+        address = server.bind(listen, new FrontEnd.Sockets(() -> {
+            var channel = sockets.channels().newChannel();
             listening = channel;
             return channel;
-        }, loops.openSocketLoops(setup.socketLoops()));
+        }, sockets.loops()));
     }
 
     public RespClient connect() throws Exception {
@@ -283,7 +285,7 @@ public final class FakeNode implements AutoCloseable {
     public void close() throws Exception {
         loop.submit(() -> {
             server.close();
-            return server.port().closed(Duration.ZERO);
+            return server.clientPort().closed(Duration.ZERO);
         }).get().get();
         loops.close();
         security.close();

@@ -98,8 +98,7 @@ public final class RealNode implements AutoCloseable {
         var _ = halted.thenAccept(started::completeExceptionally);
         loop.execute(() -> node.start(() -> started.complete(null)));
         started.get(FakeNode.HANG.toSeconds(), TimeUnit.SECONDS);
-        address = server.bind(new Address("127.0.0.1", 0), loops.serverChannels(),
-                loops.openSocketLoops(socketLoops));
+        address = server.bind(new Address("127.0.0.1", 0), loops.openSockets(socketLoops));
         var store = new StoreFutures(node.store(), loop, Runnable::run);
         FakeNode.await("a leader that is ready", () -> {
             var view = store.node().join();
@@ -109,7 +108,7 @@ public final class RealNode implements AutoCloseable {
 
     long refusedWrites() {
         return CompletableFuture
-                .supplyAsync(() -> server.port().refusedWrites().count(), loops.next())
+                .supplyAsync(() -> server.clientPort().refusedWrites().count(), loops.next())
                 .join();
     }
 
