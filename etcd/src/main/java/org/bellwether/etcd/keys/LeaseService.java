@@ -23,6 +23,7 @@ import org.bellwether.etcd.rpc.RpcRoutes;
 import org.bellwether.etcd.store.EtcdNode;
 import org.bellwether.etcd.store.EtcdTerms;
 import org.bellwether.server.connections.RequestStatistics;
+import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.security.Right;
 
 /// etcd's service Lease. It counts in seconds.
@@ -68,7 +69,7 @@ public final class LeaseService {
     private void grant(Rpc rpc, LeaseGrantRequest request) {
         node.tryWrite(rpc, grantOf(request, rpc.store().login().user()), outcome -> {
             if (outcome instanceof Outcome.Refused(Refusal.Conflict _) && request.getID() != 0
-                    && node.store().executesOnLeader())
+                    && Capability.LEASES.isIn(node.store()))
                 throw RpcError.Known.LEASE_EXISTS.error();
             var lease = leaseIn(outcome);
             rpc.answer(responseFor(lease.id()).setTTL(lease.ttlMillis() / 1_000).build());

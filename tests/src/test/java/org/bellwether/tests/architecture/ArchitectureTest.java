@@ -27,6 +27,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.bellwether.api.KeyValueStore;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -201,7 +202,7 @@ class ArchitectureTest {
             module("server.json").outside(JDK, "io.avaje.."),
             module("server.tls").uses("text", "server.security", "api")
                     .outside(JDK, JDK_SECURITY, NETTY, SLF4J, "org.bouncycastle.."),
-            module("server.frontend")
+            module("server.frontend").uses("request")
                     .uses("server.connections", "server.security", "server.tls", "api")
                     .outside(JDK, NETTY),
             module("server.client").uses("server.tls", "api").outside(JDK),
@@ -213,7 +214,7 @@ class ArchitectureTest {
                     .uses("server.http.exchange", "server.client", "server.tls", "server.security",
                             "server.connections", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
-            module("server.http")
+            module("server.http").uses("server.frontend")
                     .uses("server.http.routes", "server.http.exchange", "server.connections",
                             "server.security", "server.tls", "api")
                     .outside(JDK, NETTY),
@@ -246,14 +247,14 @@ class ArchitectureTest {
                     .uses("server.resp.scripts", "server.resp.cluster", "server.resp.table",
                             "server.resp.connection", "server.resp.rights", "server.resp.pubsub",
                             "server.resp.protocol", "server.connections", "server.security",
-                            "redis.key", "redis.dump", "archive.exporting", "request")
+                            "redis.key", "redis.dump", "archive.exporting")
                     .outside(NETTY),
             respPart("server.resp").uses("server.resp.nodes")
                     .uses("server.resp.commands", "server.resp.scripts", "server.resp.cluster",
                             "server.resp.connection", "server.resp.pubsub", "server.resp.protocol",
                             "server.connections", "server.security", "server.tls")
                     .outside(SLF4J, NETTY),
-            module("server.loop").uses("server.connections", "node.loop", "disk", "api").outside(
+            module("server.loop").uses("server.frontend", "server.connections", "node.loop", "disk", "api").outside(
                     JDK,
                     SLF4J,
                     NETTY),
@@ -294,7 +295,7 @@ class ArchitectureTest {
             etcdPart("etcd.rpc").uses("server.frontend", "server.tls")
                     .outside(JDK_SECURITY, "javax.naming..", SLF4J, NETTY),
             etcdPart("etcd.store").uses("etcd.rpc"),
-            etcdPart("etcd.keys").uses("etcd.store", "etcd.rpc"),
+            etcdPart("etcd.keys").uses("server.frontend", "etcd.store", "etcd.rpc"),
             etcdPart("etcd.admin").uses("etcd.keys", "etcd.store", "etcd.rpc", "server.frontend"),
             etcdPart("etcd.importing").uses("etcd.admin", "etcd.store", "etcd.rpc",
                     "archive.importing", "server.tls"),
@@ -391,7 +392,7 @@ class ArchitectureTest {
     /// A part of the front end for Redis clients.
     private static Module respPart(String name) {
         return module(name).uses("redis.command", "redis.toolkit", "redis.glob", "machine.number",
-                "api").outside(JDK);
+                "server.frontend", "api").outside(JDK);
     }
 
     private static Module cliPart(String name) {
@@ -445,6 +446,14 @@ class ArchitectureTest {
                 .resideInAPackage(ROOT + ".machine..").check(OURS);
         noClasses().that().resideInAPackage(ROOT + ".machine..").should().dependOnClassesThat()
                 .resideInAPackage(ROOT + ".raft..").check(OURS);
+    }
+
+    @Test
+    void frontEndsAskForCapabilities_andNotForVersions() {
+        noClasses().that()
+                .resideInAnyPackage(ROOT + ".server.resp..", ROOT + ".server.http..",
+                        ROOT + ".etcd..")
+                .should().callMethod(KeyValueStore.class, "executesOnLeader").check(OURS);
     }
 
     @Test

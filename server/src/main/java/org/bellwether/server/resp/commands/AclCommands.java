@@ -24,6 +24,7 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.ServedCommand;
 import org.bellwether.server.resp.connection.Session;
@@ -344,7 +345,7 @@ final class AclCommands {
         SecuritySettings applyTo(SecuritySettings settings) {
             var server = request.session().server();
             var user = new AclChange(server.commands(), settings, name).apply(rules, hashes);
-            if (user.aclRules().isDetailed() && !server.store().executesOnLeader()) {
+            if (user.aclRules().isDetailed() && !Capability.DETAILED_PERMISSIONS.isIn(server.store())) {
                 throw new IllegalArgumentException(
                         "single commands, and patterns other than a prefix"
                                 + " with a star, need version 5 of the cluster's rules; see `bell upgrade`");

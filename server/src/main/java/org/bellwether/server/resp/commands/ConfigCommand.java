@@ -1,7 +1,7 @@
 package org.bellwether.server.resp.commands;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
 import static org.bellwether.redis.command.CommandFlag.LOADING;
 import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
@@ -27,6 +27,7 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.connections.KeepAlive;
+import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.resp.connection.RespNode;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.ServedCommand;
@@ -143,7 +144,7 @@ final class ConfigCommand {
     private void set(RespRequest request) {
         var node = request.session().server().node();
         var edit = editIn(request.session(), request.arguments());
-        if (edit.values().isEmpty() || !node.store().executesOnLeader()) {
+        if (edit.values().isEmpty() || !Capability.CLUSTER_SETTINGS.isIn(node.store())) {
             setLocally(node, edit);
             request.answer(ReplyWriter::ok);
             return;
@@ -163,7 +164,7 @@ final class ConfigCommand {
         var node = session.server().node();
         var edit = editIn(session, arguments);
         setLocally(node, edit);
-        if (node.store().executesOnLeader()) store(session, edit, _ -> node.dropLocal(edit, () -> {
+        if (Capability.CLUSTER_SETTINGS.isIn(node.store())) store(session, edit, _ -> node.dropLocal(edit, () -> {
         }));
         out.ok();
     }
@@ -177,7 +178,7 @@ final class ConfigCommand {
         edit.values().forEach((setting, value) -> {
             if (setting.word().startsWith("maxmemory")
                     && !value.equals(node.settings().get(setting))) {
-                throw new CommandError(failed(setting.word(), node.store().executesOnLeader()
+                throw new CommandError(failed(setting.word(), Capability.CLUSTER_SETTINGS.isIn(node.store())
                         ? "it cannot be changed inside a transaction"
                         : "this needs version 5 of the cluster's rules; see `bell upgrade`"));
             }

@@ -20,7 +20,7 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.OutcomeErrors;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.request.RulesVersion;
+import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.Multi;
 import org.bellwether.server.resp.connection.RespRequest;
@@ -85,9 +85,8 @@ final class Transaction implements ReplyFormat {
     private static boolean needsProgram(List<RespRequest> queued, KeyValueStore store) {
         if (queued.stream().anyMatch(each -> each.action() instanceof Action.RunsScript))
             return true;
-        return store.executesOnLeader()
-                ? publishesInLog(queued)
-                : queued.stream().anyMatch(Transaction::isNewerRead);
+        return Capability.LOGGED_MESSAGES.isIn(store) && publishesInLog(queued)
+                || queued.stream().anyMatch(each -> isNewerRead(each, store));
     }
 
     /// The log carries the messages of a program, so they arrive in the same order as the writes. A
@@ -97,11 +96,11 @@ final class Transaction implements ReplyFormat {
                 && queued.stream().noneMatch(each -> each.name().endsWith("subscribe"));
     }
 
-    /// Under version 4, the log gets only the writes of a program. So a read works there even if
-    /// the rules of some nodes do not know its options.
-    private static boolean isNewerRead(RespRequest queued) {
+    /// The log gets only the writes of a program. So a read works there even if some nodes do not know
+    /// its options.
+    private static boolean isNewerRead(RespRequest queued, KeyValueStore store) {
         return queued.action() instanceof Action.Reads(HandledCommand read)
-                && read.firstVersion(queued.arguments().allBytes()) > RulesVersion.V4;
+                && !Capability.hasCommand(store, read, queued.arguments().allBytes());
     }
 
     static void execute(RespRequest request, NodeScripts scripts) {

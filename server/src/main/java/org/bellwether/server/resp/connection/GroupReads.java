@@ -14,6 +14,7 @@ import org.bellwether.api.WaitingCall;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.redis.stream.StreamWaits;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.server.frontend.Capability;
 
 /// The writes of a waiting `XREADGROUP`. Its wait itself writes nothing, and ends only by a new entry.
 final class GroupReads {
@@ -33,7 +34,7 @@ final class GroupReads {
         var store = connection.session().server().store();
         var claims = StreamWaits.emptyClaims(request.arguments(), call.awaitedKeys()).stream()
                 .map(claim -> RedisCommands.call(claim, false)).toList();
-        if (!store.executesOnLeader()
+        if (!Capability.ALL_COMMANDS.isIn(store)
                 || claims.equals(lastClaims) && request.startedNanos() - claimedNanos < SEEN_NANOS)
             return;
         lastClaims = claims;

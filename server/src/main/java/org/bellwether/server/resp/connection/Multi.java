@@ -13,6 +13,7 @@ import org.bellwether.api.Watch;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.connections.LongValueQuota.Reservation;
+import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.security.CommandKind;
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +95,7 @@ public final class Multi {
             requireQueueable(request);
             arguments += request.arguments().count() - 1;
             argumentBytes += request.arguments().totalBytes() - request.arguments().raw(0).length;
-            if (server.store().executesOnLeader())
+            if (Capability.LARGE_REQUESTS.isIn(server.store()))
                 requireRoomInLarge(request);
             else
                 requireRoom(request);
@@ -142,7 +143,7 @@ public final class Multi {
 
     /// Whether a transaction is open that may exceed the usual limits.
     boolean mayGrowLarge() {
-        return open && server.store().executesOnLeader();
+        return open && Capability.LARGE_REQUESTS.isIn(server.store());
     }
 
     boolean isLarge() {

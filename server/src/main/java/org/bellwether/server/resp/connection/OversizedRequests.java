@@ -8,6 +8,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandTable;
+import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.resp.protocol.LargeRequests;
 import org.bellwether.server.resp.protocol.Parsed;
 import org.bellwether.server.resp.protocol.RequestParser;
@@ -46,7 +47,7 @@ final class OversizedRequests {
     /// Returns the limit that the request exceeds.
     static Refusal.OverLimit excess(ServedCommand command, Parsed.TooLarge request,
             ServerState server) {
-        if (server.store().executesOnLeader() && mayBeLarge(command)) {
+        if (Capability.LARGE_REQUESTS.isIn(server.store()) && mayBeLarge(command)) {
             var excess = excessOfLarge(command, request, server.store().writeLimits());
             // The limits may have risen while the request arrived.
             if (excess.actual() > excess.limit()) return excess;

@@ -18,6 +18,7 @@ import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.archive.exporting.Exports;
+import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.resp.nodes.Notices;
 import org.bellwether.server.resp.nodes.Questions;
 import org.bellwether.server.resp.pubsub.ClusterSubscriptions;
@@ -88,7 +89,7 @@ public final class RespNode {
     private void onSecond() {
         statistics.onSecond();
         monitors.onSecond();
-        if (awaitsUpgrade && store.executesOnLeader()) storeLocalValues();
+        if (awaitsUpgrade && Capability.CLUSTER_SETTINGS.isIn(store)) storeLocalValues();
         // Lets the node count its keys before the first `INFO` asks.
         if (!ports.isEmpty()) usage();
     }
@@ -135,7 +136,7 @@ public final class RespNode {
 
     /// Changes settings on this node alone. During an upgrade, they become the cluster's at its end.
     public void setLocally(SettingsEdit edit) {
-        awaitsUpgrade |= !store.executesOnLeader() && !edit.values().isEmpty();
+        awaitsUpgrade |= !Capability.CLUSTER_SETTINGS.isIn(store) && !edit.values().isEmpty();
         localValues.putAll(edit.values());
         configure();
     }

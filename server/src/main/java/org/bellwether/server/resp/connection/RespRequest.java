@@ -26,6 +26,7 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.connections.LongValueQuota.Reservation;
 import org.bellwether.server.connections.RequestStatistics.Ending;
 import org.bellwether.server.connections.RequestStatistics.Operation;
+import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.resp.rights.Denial;
 import org.bellwether.server.resp.statistics.Counters;
 import org.bellwether.server.security.Right;
@@ -240,7 +241,7 @@ public final class RespRequest implements ReadCaller {
 
     private Command asOwnWrite(Command command) {
         var tracking = session().tracking();
-        if (!tracking.sparesOwnWrites() || !session().server().store().executesOnLeader()
+        if (!tracking.sparesOwnWrites() || !Capability.LARGE_REQUESTS.isIn(session().server().store())
                 || session().limits().hasLongValue(command))
             return command;
         if (ownWrite == null) {

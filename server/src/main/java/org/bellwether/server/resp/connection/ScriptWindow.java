@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.server.frontend.Capability;
 
 /// Lets clients take turns. The leader runs writes in the order of their arrival, so a pipeline of
 /// slow scripts would delay all other clients until its end. A connection therefore has only as
@@ -49,7 +50,7 @@ public final class ScriptWindow {
     /// An older leader reports no times, and stops a script after about 40 ms.
     private static boolean isLimited(RespRequest request) {
         return request.action() instanceof Action.RunsScript
-                && request.session().server().store().executesOnLeader();
+                && Capability.SCRIPTS_AS_WRITES.isIn(request.session().server().store());
     }
 
     /// Takes the time for which a script has run.

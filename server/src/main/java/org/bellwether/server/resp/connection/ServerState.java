@@ -23,6 +23,7 @@ import org.bellwether.server.connections.RateLimitedLogger;
 import org.bellwether.server.connections.RequestStatistics.Ending;
 import org.bellwether.server.connections.RequestStatistics.Operation;
 import org.bellwether.server.connections.WriteQueue;
+import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.resp.protocol.LargeRequests;
 import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.pubsub.Channels;
@@ -272,7 +273,7 @@ public final class ServerState {
     @SuppressWarnings("ReferenceEquality") // Called for each read from a socket.
     LargeRequests largeRequests() {
         var current = store.writeLimits();
-        if (current != writeLimits && store.executesOnLeader())
+        if (current != writeLimits && Capability.LARGE_REQUESTS.isIn(store))
             largeRequests = OversizedRequests.largeRequests(commands(), current);
         writeLimits = current;
         return largeRequests;

@@ -14,6 +14,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.Session;
@@ -40,13 +41,13 @@ public final class ClientProgram {
     private List<ProgramOutput.CallReply> replies = List.of();
     private int repliesWritten;
     private boolean hasScript;
-    private final boolean executesOnLeader;
+    private final boolean runsAsWrite;
 
     public ClientProgram(Session session, NodeScripts scripts) {
         this.session = session;
         this.store = session.server().store();
         this.scripts = scripts;
-        this.executesOnLeader = store.executesOnLeader();
+        this.runsAsWrite = Capability.SCRIPTS_AS_WRITES.isIn(store);
     }
 
     /// Adds a request if it needs the store. `PUBLISH` does if the log can carry its message.
@@ -59,7 +60,7 @@ public final class ClientProgram {
             calls.add(scriptCall(command, arguments));
             hasScript = true;
         } else if (action instanceof Action.Reads || action instanceof Action.Writes
-                || executesOnLeader && publishes(arguments)) {
+                || Capability.LOGGED_MESSAGES.isIn(store) && publishes(arguments)) {
             calls.add(new ProgramCode.Call(session.database(), arguments, Bytes.EMPTY, null));
         } else {
             if (request.name().equals(ScriptCommands.LOAD)) rememberText(arguments.bytes(2));
@@ -99,7 +100,7 @@ public final class ClientProgram {
     public Bytes encode(List<WatchedKey> watches) {
         var options = new ProgramCode.Options(session.connection().isResp3(),
                 session.allowsFlush(), session.isOnClusterPort(),
-                session.tracking().isTrackingReads(), executesOnLeader);
+                session.tracking().isTrackingReads(), runsAsWrite);
         var user = session.server().security().nameOf(session.login());
         var code = new ProgramCode(options, user, watches, calls).encode();
         calls.replaceAll(call -> new ProgramCode.Call(call.database(), call.arguments().head(2),
@@ -133,7 +134,7 @@ public final class ClientProgram {
             case ProgramOutput.WatchFailed() -> out.nullArray();
             case ProgramOutput.Stopped(var error) -> {
                 report(error.replaceAll("[^ -~]", "?"));
-                out.error(hasScript || executesOnLeader ? error : error + NO_SCRIPT);
+                out.error(hasScript || runsAsWrite ? error : error + NO_SCRIPT);
             }
         }
         return false;

@@ -12,6 +12,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.server.frontend.Capability;
 import org.jspecify.annotations.Nullable;
 
 /// The [LoadedScripts] with changes that are not stored yet. A change that is refused has no effect.
@@ -30,7 +31,7 @@ final class EditedScripts {
 
     EditedScripts(LoadedScripts loaded, KeyValueStore store) {
         this.loaded = loaded;
-        this.isForTables = store.executesOnLeader();
+        this.isForTables = Capability.STORED_SCRIPTS.isIn(store);
         this.bytesMax = store.writeLimits().scriptsBytesMax();
         this.scriptBytes = loaded.scriptBytes();
         this.flushes = loaded.flushes();

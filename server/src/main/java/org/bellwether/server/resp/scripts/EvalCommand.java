@@ -13,6 +13,7 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.Session;
@@ -35,7 +36,7 @@ record EvalCommand(NodeScripts scripts, Source source,
     public boolean onlyReads(Session session, Arguments arguments) {
         var store = session.server().store();
         // Only a write can carry so much.
-        if (arguments.totalBytes() > store.limits().valueBytesMax() && store.executesOnLeader())
+        if (arguments.totalBytes() > store.limits().valueBytesMax() && Capability.LARGE_REQUESTS.isIn(store))
             return false;
         if (isReadOnly) return true;
         var flags = flags(store, arguments);
@@ -45,7 +46,7 @@ record EvalCommand(NodeScripts scripts, Source source,
     @Override
     public boolean mayBecomeWrite(Session session) {
         return source == Source.FUNCTION && !isReadOnly
-                || session.server().store().executesOnLeader();
+                || Capability.SCRIPTS_AS_WRITES.isIn(session.server().store());
     }
 
     private @Nullable Set<ScriptFlag> flags(KeyValueStore store, Arguments arguments) {
@@ -116,7 +117,7 @@ record EvalCommand(NodeScripts scripts, Source source,
     /// A read has the small limits of the event loop, and cannot list keys. The leader runs it
     /// again with the limits of a write, and it stays unable to write there.
     private boolean mustRepeatAsWrite(RespRequest request, Outcome read) {
-        if (ClientProgram.wasStopped(read) && request.session().server().store().executesOnLeader())
+        if (ClientProgram.wasStopped(read) && Capability.SCRIPTS_AS_WRITES.isIn(request.session().server().store()))
             return true;
         return read instanceof Outcome.Applied && (request.followsRepeatedRead()
                 || !onlyReads(request.session(), request.arguments()));

@@ -7,6 +7,7 @@ import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.server.connections.RateLimitedLogger;
+import org.bellwether.server.frontend.Capability;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,7 +83,7 @@ public final class NodeScripts {
     /// its arguments, so a script that is carried often is replicated, as by `SCRIPT LOAD`.
     void onCarried(KeyValueStore store, Script script) {
         carriedBytes += script.text().length();
-        if (carriedBytes < CARRIED_BYTES_MAX || isReplicating || !store.executesOnLeader()) return;
+        if (carriedBytes < CARRIED_BYTES_MAX || isReplicating || !Capability.STORED_SCRIPTS.isIn(store)) return;
         isReplicating = true;
         changes.make(store, edited -> {
             // After `SCRIPT FLUSH`, the script must stay unknown.

@@ -11,6 +11,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -117,7 +118,7 @@ final class ScriptChanges {
 
         /// Whether another node may have moved the scripts to the tables without this change.
         private boolean isOvertaken(Command applied) {
-            return applied instanceof Command.SetScripts && store.executesOnLeader();
+            return applied instanceof Command.SetScripts && Capability.STORED_SCRIPTS.isIn(store);
         }
 
         private @Nullable Command edit(EditedScripts next) {

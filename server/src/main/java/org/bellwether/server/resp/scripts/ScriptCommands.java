@@ -1,7 +1,5 @@
 package org.bellwether.server.resp.scripts;
 
-import org.bellwether.api.Result;
-import org.bellwether.api.Command;
 import static org.bellwether.redis.command.CommandFlag.ALLOW_BUSY;
 import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
 import static org.bellwether.redis.command.CommandFlag.NO_MANDATORY_KEYS;
@@ -11,13 +9,16 @@ import static org.bellwether.redis.command.CommandFlag.STALE;
 
 import java.util.List;
 import java.util.function.Consumer;
+import org.bellwether.api.Command;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.KeyFlag;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.ServedCommand;
@@ -109,7 +110,7 @@ public final class ScriptCommands {
 
     /// An older leader does nothing else while it runs a script.
     private static void kill(RespRequest request) {
-        if (!request.session().server().store().executesOnLeader())
+        if (!Capability.SCRIPTS_AS_WRITES.isIn(request.session().server().store()))
             throw new CommandError(NOT_BUSY);
         request.write(new Command.StopProgram(), (result, out) -> {
             if (result instanceof Result.Absent)
