@@ -3,6 +3,8 @@ package org.bellwether.api;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/// **Internal:** not for applications.
+///
 /// Takes over changes of another store, whose keys keep their revisions and versions. It is the one way
 /// to change leases during an [import][Settings#IMPORT]. The history so far ends.
 ///

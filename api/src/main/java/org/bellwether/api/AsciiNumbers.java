@@ -1,5 +1,7 @@
 package org.bellwether.api;
 
+/// **Internal:** not for applications.
+///
 /// Parses numbers that people and other programs type. The methods of `Integer` and `Long` would also accept the digits of
 /// other scripts, which Redis clients cannot use.
 public final class AsciiNumbers {

@@ -3,6 +3,8 @@ package org.bellwether.api;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+/// **Internal:** not for applications.
+///
 /// A consistent copy of all keys and values, as the bytes of a backup file. Writes continue while it is read.
 ///
 /// *Threads.* Called on the node's event loop, like the store. Close it soon: an open backup keeps all replaced

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
+/// **Internal:** not for applications.
+///
 /// A [WaitingCall] of a command from the enum.
 ///
 /// @deprecated see [RedisCommand]

@@ -3,6 +3,8 @@ package org.bellwether.api;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+/// **Internal:** not for applications.
+///
 /// One node's data at the state of one log entry, to compare it with other nodes, range by range.
 ///
 /// *Threads.* Called on the node's event loop, like the store. The caller closes it; it is also closed if it is not

@@ -3,6 +3,8 @@ package org.bellwether.api;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
+/// **Internal:** not for applications.
+///
 /// The keys as one program sees them, with its own changes. No other write is performed while it
 /// runs. Its changes count only when it has returned, all together.
 ///

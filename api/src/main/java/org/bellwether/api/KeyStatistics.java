@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+/// **Internal:** not for applications.
+///
 /// Figures about the keys of one node. Threads are as in [KeyValueStore].
 public interface KeyStatistics {
     /// The size of the stored data.

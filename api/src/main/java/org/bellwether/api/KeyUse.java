@@ -2,6 +2,8 @@ package org.bellwether.api;
 
 import java.util.List;
 
+/// **Internal:** not for applications.
+///
 /// The keys that a request reads and writes. The rights that it needs follow from this.
 ///
 /// @param read    the keys whose values the response or another key may show

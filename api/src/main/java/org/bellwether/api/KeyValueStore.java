@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
+/// **Internal:** not for applications.
+///
 /// The interface of the store.
 ///
 /// *Threads.* All methods are called on the node's event loop. Every reply comes on that loop, exactly once, possibly

@@ -5,6 +5,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
+/// **Internal:** not for applications.
+///
 /// The keys of one node that start with a prefix, and their values, at one moment, to read them in pages while writes continue.
 /// It contains only the keys of database 0 that have a plain value.
 ///

@@ -3,6 +3,8 @@ package org.bellwether.api;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
+/// **Internal:** not for applications.
+///
 /// The requests for one lock, so that [HeldLock] works over any protocol. Each blocks, and may be
 /// repeated. They are called from several threads.
 public interface LockSteps {

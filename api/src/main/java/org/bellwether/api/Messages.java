@@ -1,5 +1,7 @@
 package org.bellwether.api;
 
+/// **Internal:** not for applications.
+///
 /// Publishes messages to all current subscribers on any node (Redis's `PUBLISH`).
 ///
 /// *Threads.* As in [KeyValueStore]: everything is called on the node's event loop.

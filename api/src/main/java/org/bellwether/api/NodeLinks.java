@@ -3,6 +3,8 @@ package org.bellwether.api;
 import java.util.List;
 import java.util.function.BiConsumer;
 
+/// **Internal:** not for applications.
+///
 /// Carries notices between the front ends of different nodes. Threads are as in [KeyValueStore].
 ///
 /// Notices are not stored. Those to one node arrive in their order, each at most once. Any of them

@@ -3,6 +3,8 @@ package org.bellwether.api;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
+/// **Internal:** not for applications.
+///
 /// Changes a [note][Settings#note] of the cluster if it still has the expected text, and performs
 /// commands in the same write. So a task that outlives leaders and processes can record its progress
 /// together with its work, and a second attempt after [Outcome.Unknown] does nothing twice.

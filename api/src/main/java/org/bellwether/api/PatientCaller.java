@@ -2,6 +2,8 @@ package org.bellwether.api;
 
 import java.util.function.Consumer;
 
+/// **Internal:** not for applications.
+///
 /// A caller of [KeyValueStore#write] whose timeout stands still while the leader is busy with earlier
 /// writes. It suits clients that have chosen no timeout of their own.
 public interface PatientCaller extends Consumer<Outcome> {

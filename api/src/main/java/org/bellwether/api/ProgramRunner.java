@@ -1,5 +1,7 @@
 package org.bellwether.api;
 
+/// **Internal:** not for applications.
+///
 /// Runs the code of a [Command.Program] or a [Read.Program], which the store does not understand itself.
 @FunctionalInterface
 public interface ProgramRunner {

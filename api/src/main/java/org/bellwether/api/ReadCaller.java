@@ -1,9 +1,11 @@
 package org.bellwether.api;
 
-import org.bellwether.api.Refusal.OverLimit.Subject;
 import java.util.function.Consumer;
+import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.jspecify.annotations.Nullable;
 
+/// **Internal:** not for applications.
+///
 /// A caller of [KeyValueStore#read] that can still refuse the result when the read is performed. Other reads were
 /// answered in the meantime, and the value may be large.
 public interface ReadCaller extends Consumer<Outcome> {

@@ -2,6 +2,8 @@ package org.bellwether.api;
 
 import java.util.List;
 
+/// **Internal:** not for applications.
+///
 /// The command of a [StoreCall], without its implementation. The library `bellwether-redis` defines
 /// the commands, and its `RedisCommands.call` makes a call from a name. A node refuses a signature
 /// that differs from its own definition.

@@ -2,6 +2,8 @@ package org.bellwether.api;
 
 import java.util.Objects;
 
+/// **Internal:** not for applications.
+///
 /// A change of the scripts and functions that clients have loaded. From version 5 of the rules on,
 /// the tables hold them as one string of bytes, which only programs that serve clients understand.
 /// Deleting all keys keeps it.

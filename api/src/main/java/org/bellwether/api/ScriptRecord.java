@@ -2,6 +2,8 @@ package org.bellwether.api;
 
 import java.util.Objects;
 
+/// **Internal:** not for applications.
+///
 /// The scripts and functions that clients have loaded, as the log stores them. Only programs that serve clients understand the
 /// content.
 ///

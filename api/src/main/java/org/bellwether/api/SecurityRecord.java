@@ -2,6 +2,8 @@ package org.bellwether.api;
 
 import java.util.Objects;
 
+/// **Internal:** not for applications.
+///
 /// The cluster's security settings as the log stores them, such as its users and the key of its certificate authority.
 /// Only programs that serve clients understand the content.
 ///

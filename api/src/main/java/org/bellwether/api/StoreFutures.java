@@ -8,6 +8,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
+/// **Internal:** not for applications.
+///
 /// Gives other threads access to a [KeyValueStore] in the same process. Each request is passed to the store's event
 /// loop. Every future completes: if the store throws or its loop has ended, with that exception.
 public final class StoreFutures implements KeyValueClient {

@@ -5,6 +5,8 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
+/// **Internal:** not for applications.
+///
 /// The commands into which a node splits a [Command.Put] whose value exceeds [Limits#valueBytesMax]. Callers of the store do
 /// not need them.
 public sealed interface Upload extends Command {

@@ -1,5 +1,7 @@
 package org.bellwether.api;
 
+/// **Internal:** not for applications.
+///
 /// A call of [KeyValueStore#await]. Used only on the node's event loop.
 public interface Wait {
     /// A wait that had its outcome before [KeyValueStore#await] returned.

@@ -1,5 +1,7 @@
 package org.bellwether.api;
 
+/// **Internal:** not for applications.
+///
 /// The arguments of a command that can wait for data, in a [WaitingCall].
 public enum WaitForm {
     /// The command never waits.

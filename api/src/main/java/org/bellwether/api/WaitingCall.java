@@ -9,6 +9,8 @@ import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
+/// **Internal:** not for applications.
+///
 /// A command of Redis that waits for data, for [KeyValueStore#await].
 ///
 /// The state machine validates the arguments. The methods here give some result for invalid ones too.

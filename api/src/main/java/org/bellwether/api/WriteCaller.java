@@ -2,6 +2,8 @@ package org.bellwether.api;
 
 import java.util.function.Consumer;
 
+/// **Internal:** not for applications.
+///
 /// A caller of [KeyValueStore#write] whose writes must keep their order, or whose memory is limited. A write that returns a value
 /// above [Limits#valueBytesMax] takes two steps: the node reads the value, and then writes if the key is unchanged.
 public interface WriteCaller extends Consumer<Outcome> {
