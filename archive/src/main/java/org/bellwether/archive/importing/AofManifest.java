@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.bellwether.redis.toolkit.Words;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +36,10 @@ record AofManifest(Path path, List<Path> files) {
         return nameOf(file).endsWith(SUFFIX);
     }
 
-    /// Whether a file has the name of a base or an increment.
+    /// Whether a file is a base or an increment. The AOF of Redis 6 keeps its name as the first base.
     static boolean isPart(Path file) {
-        return PART.matcher(nameOf(file)).matches();
+        return PART.matcher(nameOf(file)).matches()
+                || Files.exists(file.resolveSibling(nameOf(file) + SUFFIX));
     }
 
     private static String nameOf(Path file) {
@@ -46,13 +48,15 @@ record AofManifest(Path path, List<Path> files) {
 
     /// @param directory that of the AOF, or Redis's data directory above it
     static Path findIn(Path directory) throws IOException {
-        for (var place : List.of(directory, directory.resolve(USUAL_DIRECTORY))) {
-            var found = filesIn(place).stream().filter(AofManifest::isOne)
-                    .filter(file -> !nameOf(file).matches("(temp-|\\.).*")).toList();
-            if (found.size() == 1) return found.getFirst();
-            if (found.size() > 1)
-                throw ImportException.refused("there are several AOFs; name one of " + found);
-        }
+        var found = Stream
+                .concat(filesIn(directory).stream(),
+                        filesIn(directory.resolve(USUAL_DIRECTORY)).stream())
+                .filter(file -> isOne(file) || nameOf(file).endsWith(".rdb") && !isPart(file))
+                .filter(file -> !nameOf(file).matches("(temp-|\\.).*")).toList();
+        // An AOF stays when it is turned off, and an RDB file too.
+        if (found.size() > 1)
+            throw ImportException.refused("any of " + found + " may have the newest data; name one");
+        if (found.size() == 1 && isOne(found.getFirst())) return found.getFirst();
         throw new NoSuchFileException(directory.resolve("*" + SUFFIX).toString());
     }
 

@@ -1,5 +1,6 @@
 package org.bellwether.archive.importing;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.util.HashSet;
@@ -13,6 +14,7 @@ import org.bellwether.archive.resp.SnapshotRequest;
 import org.bellwether.redis.dump.RdbFileReader;
 import org.bellwether.redis.dump.RdbFileReader.RdbKey;
 import org.bellwether.redis.rdb.RdbFormatException;
+import org.bellwether.redis.rdb.RdbReader;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a whole source, and names each key that would not fit. It needs no cluster.
@@ -100,6 +102,17 @@ public final class ImportCheck {
                 var key = new RdbKey(database, name, RdbKey.NEVER);
                 var why = whyUnfit == null ? KeyRules.whyUnfit(key) : whyUnfit;
                 if (why != null) onUnfit(KeyRules.doesNotFit(key, why));
+                else if (write.name().equals("restore")) checkPayload(key, write.payload());
+            }
+        }
+
+        private void checkPayload(RdbKey key, byte[] payload) {
+            if (RdbReader.hasValidFooter(payload, RdbReader.VERSION_MAX)) {
+                RdbFileReader.readPayload(new ByteArrayInputStream(payload)::read, payload.length,
+                        RdbReader.versionOf(payload), key,
+                        rules.checking(new KeyCounter(), ImportCheck.this::onUnfit));
+            } else {
+                onUnfit(KeyRules.doesNotFit(key, "its value is corrupt"));
             }
         }
 

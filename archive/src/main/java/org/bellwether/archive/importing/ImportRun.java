@@ -19,6 +19,8 @@ final class ImportRun implements AutoCloseable {
     final LongAdder spooledBytes = new LongAdder();
     /// Held while a thread replaces keys, because all of them use [KeyCommandMaker#TEMPORARY_KEY].
     final Object replacing = new Object();
+    /// In the order of the shards; empty until the copy is complete.
+    volatile List<ShardFeed> feeds = List.of();
     /// Collects the keys that the source changes; null until a comparison needs them.
     private volatile @Nullable ChangedKeys changed;
 
@@ -55,6 +57,13 @@ final class ImportRun implements AutoCloseable {
         try (var cluster = connect()) {
             return cluster.keyCounts();
         }
+    }
+
+    /// Waits until the cluster has what has arrived from all shards. A source that has failed may never
+    /// send it again.
+    void awaitReceived() {
+        feeds.forEach(ShardFeed::awaitReceived);
+        writer.drain();
     }
 
     void write(ImportedCommand command) {

@@ -129,6 +129,10 @@ public record ImportState(String source, List<Bytes> excluded, String batch, boo
 
     /// Says what the cluster has.
     public String contents() {
+        // Release 0.2.0 notes each shard of a Redis Cluster as soon as that one is copied.
+        if (isComplete && !positions.containsKey(ONLY_SHARD) && positions.values().stream()
+                .anyMatch(at -> at.history().server().equals(SourceHistory.NO_ID)))
+            return "a copy of " + positions.size() + " shards, which may not be all";
         return isComplete
                 ? "a complete copy, without the source's later writes"
                 : "an incomplete copy, which lacks keys";

@@ -25,7 +25,6 @@ public final class LiveImport implements AutoCloseable {
     /// The operator's `--flush` is about the source as it was at the start, and counts once.
     private boolean flushes;
     private ImportRun run;
-    private List<ShardFeed> feeds = List.of();
 
     /// Begins the import, or takes it over from another process. Returns when the copy is complete.
     ///
@@ -66,12 +65,12 @@ public final class LiveImport implements AutoCloseable {
             var found = claim.read();
             FeedbackCheck.require(source, options.cluster());
             var resumed = flushes || found == null ? null : resume(found);
-            feeds = resumed == null ? copy() : resumed;
+            run.feeds = resumed == null ? copy() : resumed;
         } catch (IOException failed) {
             throw ImportException.unavailable("cannot follow " + source.name(), failed);
         }
-        for (int i = 0; i < feeds.size(); i++)
-            feeds.get(i).follow(run.positionOf(source.shards().get(i)));
+        for (int i = 0; i < run.feeds.size(); i++)
+            run.feeds.get(i).follow(run.positionOf(source.shards().get(i)));
         var tasks = run.tasks;
         if (source.shards().getFirst().isOfCluster())
             tasks.start("import-slots", () -> watchSlots(tasks));
@@ -165,7 +164,7 @@ public final class LiveImport implements AutoCloseable {
         while (true) {
             run.tasks.sleep(REPORT);
             reporter.progress("following: %,d %s behind".formatted(
-                    feeds.stream().mapToLong(ShardFeed::lag).sum(), feeds.getFirst().lagUnit()));
+                    run.feeds.stream().mapToLong(ShardFeed::lag).sum(), run.feeds.getFirst().lagUnit()));
         }
     }
 
@@ -175,18 +174,24 @@ public final class LiveImport implements AutoCloseable {
     public void finish(boolean pauses) {
         explained(() -> {
             while (true) {
-                try (var switchover = new Switchover(run, source, feeds)) {
-                    switchover.perform(pauses);
+                try {
+                    switchOver(pauses);
                     return;
                 } catch (SourceLostException lost) {
                     beginAgain(lost, PATIENCE);
-                } catch (IOException failed) {
-                    feeds.forEach(ShardFeed::awaitReceived);
-                    throw ImportException
-                            .unavailable("the import is unfinished, because of the source", failed);
                 }
             }
         });
+    }
+
+    private void switchOver(boolean pauses) {
+        try (var switchover = new Switchover(run, source)) {
+            switchover.perform(pauses);
+        } catch (IOException failed) {
+            run.awaitReceived();
+            throw ImportException.unavailable("the import is unfinished, because of the source",
+                    failed);
+        }
     }
 
     @Override

@@ -227,6 +227,5 @@ final class ReplicaFeed implements ShardFeed {
     public void awaitReceived() {
         long offset = received;
         run.tasks.await(() -> committedOffset() >= offset || commands.isAwaited());
-        run.writer.drain();
     }
 }

@@ -86,6 +86,11 @@ final class ReplicatedCommand {
         return name.equals("set") && words.size() > 2 ? words.get(2).length : 0;
     }
 
+    /// Returns the value of a `RESTORE`.
+    byte[] payload() {
+        return words.get(3);
+    }
+
     /// A module's command is taken to begin with its key.
     List<Bytes> keys() {
         var definition = RedisCommands.ALL.table().find(arguments);

@@ -332,9 +332,4 @@ final class ScanFeed implements ShardFeed {
             shard.requireHistory(server, history());
         } while (!run.tasks.await(RETRY, condition));
     }
-
-    @Override
-    public void awaitReceived() {
-        run.writer.drain();
-    }
 }

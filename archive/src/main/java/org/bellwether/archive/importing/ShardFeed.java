@@ -24,7 +24,6 @@ interface ShardFeed {
     /// Waits until the cluster has all that this server of the shard had before the call.
     void awaitCaughtUp(RespSocket server) throws IOException;
 
-    /// Waits until the cluster has the changes that have arrived, which a source that has failed may
-    /// never send again.
-    void awaitReceived();
+    /// Waits until the writer has been given the changes that have arrived.
+    default void awaitReceived() {}
 }

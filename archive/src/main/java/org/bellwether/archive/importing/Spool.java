@@ -116,10 +116,9 @@ final class Spool implements AutoCloseable {
 
     private synchronized int take(ByteBuffer into) throws IOException {
         try {
-            while (readAt == writeAt && !hasEnded && !isClosed) {
-                isAwaited = true;
+            isAwaited = readAt == writeAt;
+            while (readAt == writeAt && !hasEnded && !isClosed)
                 wait();
-            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new IOException(interrupted);

@@ -45,7 +45,7 @@ final class StreamApplier {
             stream.skipNBytes(start.offset() - firstOffset);
             applyCommands(new RespInput(stream), dropped);
         } catch (EOFException ended) {
-            run.writer.drain();
+            run.awaitReceived();
             throw new SourceLostException(shard + " cannot continue its stream of commands");
         } catch (RespInput.TooLongException tooLong) {
             throw ImportException

@@ -22,16 +22,14 @@ final class Switchover implements AutoCloseable {
 
     private final ImportRun run;
     private final RedisSource source;
-    private final List<ShardFeed> feeds;
     private final List<ShardComparison> shards = new ArrayList<>();
     /// The keys that have changed or differed since they were last compared.
     private final ChangedKeys open;
     private long reportedNanos = System.nanoTime();
 
-    Switchover(ImportRun run, RedisSource source, List<ShardFeed> feeds) {
+    Switchover(ImportRun run, RedisSource source) {
         this.run = run;
         this.source = source;
-        this.feeds = feeds;
         this.open = run.watchChanges();
     }
 
@@ -72,8 +70,8 @@ final class Switchover implements AutoCloseable {
     }
 
     private void awaitCaughtUp() throws IOException {
-        for (int i = 0; i < feeds.size(); i++)
-            feeds.get(i).awaitCaughtUp(shards.get(i).source());
+        for (int i = 0; i < shards.size(); i++)
+            run.feeds.get(i).awaitCaughtUp(shards.get(i).source());
         run.writer.drain();
     }
 

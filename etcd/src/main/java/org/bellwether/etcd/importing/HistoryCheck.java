@@ -16,6 +16,7 @@ final class HistoryCheck implements KeyPairs.Receiver {
     private final long copied;
     private boolean contradicts;
     private boolean sharesKey;
+    private long newestOfSource;
     private @Nullable KeyValue newest;
 
     /// @param copied the revision whose keys the cluster has all; 0 for none. Some may be newer
@@ -28,6 +29,7 @@ final class HistoryCheck implements KeyPairs.Receiver {
         if (copy != null && (newest == null || copy.getModRevision() > newest.getModRevision()))
             newest = copy;
         if (original == null) return;
+        newestOfSource = Math.max(newestOfSource, original.getModRevision());
         boolean isSameKey = copy != null && copy.getCreateRevision() == original.getCreateRevision()
                 && (original.getModRevision() > Math.max(copied, copy.getModRevision())
                         || original.equals(copy));
@@ -35,8 +37,8 @@ final class HistoryCheck implements KeyPairs.Receiver {
         contradicts |= !isSameKey && original.getCreateRevision() <= copied;
     }
 
-    /// Called after all keys. If the source has compacted the last write of the copy, and has none of
-    /// its keys, nothing shows that it is the same.
+    /// Called after all keys. If the source has compacted the copy's last write, it must have one of the
+    /// copy's keys, and one that is as new as that write: a restore from a snapshot would lack that.
     boolean isContinuedBy(GatewayClient source) {
         var last = newest;
         if (contradicts || last == null) return !contradicts;
@@ -49,7 +51,8 @@ final class HistoryCheck implements KeyPairs.Receiver {
                     RangeResponse.getDefaultInstance()).getKvsList().equals(List.of(last));
         } catch (GatewayClient.Declined refused) {
             if (refused.is(RpcError.Known.FUTURE_REVISION)) return false;
-            if (refused.is(RpcError.Known.COMPACTED)) return sharesKey;
+            if (refused.is(RpcError.Known.COMPACTED))
+                return sharesKey && newestOfSource >= last.getModRevision();
             throw refused;
         }
     }

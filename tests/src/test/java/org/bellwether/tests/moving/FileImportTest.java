@@ -189,6 +189,7 @@ class FileImportTest {
         assertRefused(file(gzip(snapshot), Arrays.copyOf(gzip(commands("DEL last")), 5)), "gzip");
         assertRefused(file(commands("SET a 1", "EVAL return 0")), "a script");
         assertRefused(file(commands("JSON.SET doc $ 1")), "the key \"doc\"");
+        assertRefused(file(commands("RESTORE moved 0 payload")), "the key \"moved\"");
         assertRefused(file(commands("SELECT 16", "SET far 1")), "the last database is 15");
         assertRefused(file(rdb("REDIS0010", 250, "aof-base", "1")), "only one part of an AOF");
     }
@@ -226,12 +227,15 @@ class FileImportTest {
                 "file a.1.base.rdb seq 1 type b\r\n");
         assertRefused(base, "only one part");
         assertRefused(later, "only one part");
+        assertRefused(Files.copy(base, aof.resolve("a")), "only one part");
         assertRefused(aof, "the manifest lacks it");
         Files.writeString(manifest,
                 "file a.1.incr.aof seq 1 type i\nfile a.2.incr.aof seq 2 type i",
                 StandardOpenOption.APPEND);
         assertRefused(manifest, "a.1.incr.aof is missing");
-        load(Exit.OK, aof, "--partial");
+        Files.copy(base, aof.resolve("dump.rdb"));
+        assertRefused(aof, "may have the newest data");
+        load(Exit.OK, manifest, "--partial");
         assertEquals(Set.of("first", "last"), node.keys("*"));
     }
 
