@@ -14,6 +14,7 @@ import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.ForwardingStorage;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
+import org.bellwether.storage.View;
 
 /// A state machine on new tables, which reports everything that nodes must agree on.
 final class ObservedMachine implements ChangeFeed.Follower {
@@ -69,6 +70,14 @@ final class ObservedMachine implements ChangeFeed.Follower {
             public void replace(List<Change> changes, CommitMetadata metadata) {}
         });
         return copy.apply(storage.appliedIndex() + 1, payload);
+    }
+
+    Machine machine() {
+        return machine;
+    }
+
+    View view() {
+        return storage.view();
     }
 
     CommitMetadata metadata() {

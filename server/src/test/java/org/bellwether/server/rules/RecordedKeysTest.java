@@ -38,8 +38,7 @@ class RecordedKeysTest {
 
     @BeforeAll
     static void read() throws IOException {
-        recording = Recording.read(Objects.requireNonNull(
-                RecordedKeysTest.class.getResourceAsStream("/rules/version-4.gz")));
+        recording = Recording.read("version-4");
     }
 
     private static List<RequestPart> parts(Recording.Entry entry) {

@@ -2,14 +2,12 @@ package org.bellwether.server.rules;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Command;
@@ -18,7 +16,11 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.Read;
 import org.bellwether.api.Step;
 import org.bellwether.api.Upload;
+import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.Payload;
+import org.bellwether.machine.mutation.JournalReader;
+import org.bellwether.machine.mutation.Mutation;
+import org.bellwether.machine.mutation.PieceReader;
 import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,13 +37,9 @@ class RecordedLogTest {
 
     @BeforeAll
     static void read() throws IOException {
-        for (int version : IntStream.rangeClosed(FIRST_RECORDED_VERSION, RulesVersion.NEWEST)
-                .toArray()) {
-            var file = RecordedLogTest.class
-                    .getResourceAsStream("/rules/version-" + version + ".gz");
-            assertNotNull(file, "version " + version + " of the rules has no recorded log");
-            RECORDINGS.add(Recording.read(file));
-        }
+        for (int version = FIRST_RECORDED_VERSION; version <= RulesVersion.NEWEST; version++)
+            RECORDINGS.add(Recording.read("version-" + version));
+        RECORDINGS.add(Recording.read(CoordinationRecorder.LOG));
     }
 
     @AfterAll
@@ -93,6 +91,23 @@ class RecordedLogTest {
 
         // It needs version 5, whose log has no commands.
         missing.remove(Read.Fetch.class.getName());
+        assertEquals(Set.of(), missing, "these are in no recorded log");
+    }
+
+    @Test
+    void eachMutationOfTheRulesIsRecorded() {
+        var missing = new TreeSet<String>();
+        addKinds(Mutation.class, missing);
+
+        RECORDINGS.stream().flatMap(recording -> recording.entries().stream())
+                .map(Recording.Entry::payload).filter(MutationPayload::isOne)
+                .filter(payload -> MutationPayload.decode(payload) instanceof MutationPayload.Whole)
+                .map(payload -> new PieceReader(payload, MutationPayload.HEADER_BYTES))
+                .map(JournalReader::new).forEach(mutations -> {
+                    while (mutations.remaining() > 0)
+                        missing.remove(kind(mutations.next()));
+                });
+
         assertEquals(Set.of(), missing, "these are in no recorded log");
     }
 

@@ -5,7 +5,6 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +39,10 @@ record Recording(String commit, List<Entry> entries) {
         }
     }
 
-    static Recording read(InputStream file) throws IOException {
+    /// @param name of a file in `resources/rules`, without `.gz`
+    static Recording read(String name) throws IOException {
+        var file = Recording.class.getResourceAsStream("/rules/" + name + ".gz");
+        if (file == null) throw new IOException("there is no recording of " + name);
         try (var in = new DataInputStream(new BufferedInputStream(new GZIPInputStream(file)))) {
             var commit = in.readUTF();
             int count = in.readInt();
