@@ -16,7 +16,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -97,20 +96,8 @@ final class HttpSurface implements AutoCloseable {
         answer.headers().map().keySet().stream().filter(name -> name.startsWith("kv-"))
                 .forEach(name -> lines.add("header " + name));
         if (answer.headers().firstValue("Content-Type").orElse("").endsWith("json"))
-            addFields(route + " ", NodeJson.object(answer.body()));
+            JsonFields.add(route + " ", NodeJson.object(answer.body()), lines);
         return answer.statusCode();
-    }
-
-    private void addFields(String path, Object value) {
-        switch (value) {
-            case Map<?, ?> fields -> fields.forEach((name, field) -> {
-                lines.add(path + name);
-                if (field != null) addFields(path + name + ".", field);
-            });
-            case List<?> list -> list.forEach(each -> addFields(path, each));
-            default -> {
-            }
-        }
     }
 
     private HttpResponse<byte[]> ask(String method, String target) throws Exception {

@@ -1,9 +1,11 @@
 package org.bellwether.tests.released;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -13,6 +15,7 @@ import java.util.TreeSet;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.cli.CommandLineSurface;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The files in `resources/released` list everything that users may rely on, one item a line. To remove or
 /// rename an item breaks a promise (CONTRIBUTING.md, *Promises to users*); a new item needs a new line.
@@ -69,6 +72,26 @@ class ReleasedSurfaceTest {
     @Test
     void redis() throws Exception {
         compare("redis.txt", RedisSurface.lines());
+    }
+
+    @Test
+    void openApi() throws Exception {
+        compare("openapi.txt", OpenApiSurface.lines());
+    }
+
+    @Test
+    void etcd() throws Exception {
+        compare("etcd.txt", EtcdSurface.lines());
+    }
+
+    @Test
+    void answersOfACluster(@TempDir Path dir) throws Exception {
+        try (var cluster = new ClusterSurface(dir)) {
+            assertAll(() -> compare("metrics.txt", cluster.metrics()),
+                    () -> compare("redis-fields.txt", cluster.redisFields()),
+                    () -> compare("http-session-fields.txt",
+                            cluster.httpFields(read("http-session.txt"))));
+        }
     }
 
     private static void compare(String file, SortedSet<String> today) throws IOException {
