@@ -57,8 +57,6 @@ class RollingUpgradeTest {
     /// Needs version 4 of the rules.
     private static final long FAR_DATE = 9_223_372_036_854_770_000L;
 
-    private static OldRelease old;
-
     @TempDir
     Path dir;
 
@@ -68,8 +66,9 @@ class RollingUpgradeTest {
     private final long startMillis = System.currentTimeMillis();
 
     @BeforeAll
-    static void compile(@TempDir Path into) throws Exception {
-        old = OldRelease.compile(OldRelease.FIRST, into);
+    @Timeout(1_800)
+    static void buildReleases() {
+        Stream.of(OldRelease.values()).forEach(OldRelease::jar);
     }
 
     @AfterEach
@@ -80,7 +79,7 @@ class RollingUpgradeTest {
     @ParameterizedTest
     @ValueSource(strings = {"rocksdb", "memory"})
     void upgradeCanBeTakenBackUntilTheOperatorConfirmsIt(String storage) {
-        create(old, "--storage", storage);
+        create(OldRelease.FIRST, "--storage", storage);
 
         restart(1, BellProcess::start);
         Typed.run(Exit.OK, "transfer", "n1", "--node", http(1));
@@ -98,7 +97,7 @@ class RollingUpgradeTest {
         });
 
         for (int node : NODES)
-            restart(node, old::start);
+            restart(node, OldRelease.FIRST::start);
         for (int node : NODES)
             restart(node, BellProcess::start);
         upgrade();
@@ -119,7 +118,7 @@ class RollingUpgradeTest {
         Typed.run(Exit.OK, "verify", "--node", http(1));
 
         stop(3);
-        try (var tooOld = old.start(options(3))) {
+        try (var tooOld = OldRelease.FIRST.start(options(3))) {
             assertNotEquals(Exit.OK, tooOld.awaitExit());
         }
         start(3, BellProcess::start);
@@ -127,9 +126,30 @@ class RollingUpgradeTest {
                 .equals(keys.getLast()));
     }
 
+    /// Each node leads in turn, while one, two and all of them have today's program, and on
+    /// the way back.
+    @ParameterizedTest
+    @ValueSource(strings = {"rocksdb", "memory"})
+    void leasesHistoryAndIdempotencyKeysWorkInAMixedCluster(String storage) {
+        create(OldRelease.V0_2_0, "--storage", storage);
+        var application = new CoordinatingApplication(node -> address(node, 0));
+
+        for (var program : List.<Function<String[], BellProcess>>of(BellProcess::start,
+                OldRelease.V0_2_0::start)) {
+            for (int node : NODES) {
+                restart(node, program);
+                for (int leader : NODES) {
+                    transferTo(leader);
+                    NODES.forEach(application::writeAndCheck);
+                }
+                Typed.run(Exit.OK, "verify", "--node", http(1), "--timeout", "30s");
+            }
+        }
+    }
+
     @Test
     void upgradedClusterBecomesSecureWhileClientsWrite() throws InterruptedException {
-        create(old);
+        create(OldRelease.FIRST);
         var login = new AtomicReference<>(Credentials.NONE);
         var acknowledged = new ConcurrentSkipListSet<String>();
         var writes = new AtomicBoolean(true);
@@ -168,8 +188,8 @@ class RollingUpgradeTest {
     }
 
     @Test
-    void secureClusterKeepsItsScriptsAndWaitingClients(@TempDir Path into) throws Exception {
-        create(OldRelease.compile(OldRelease.VERSION_0_1_0, into));
+    void secureClusterKeepsItsScriptsAndWaitingClients() {
+        create(OldRelease.V0_1_0);
         Typed.run(Exit.OK, "secure", "--node", http(1), "--timeout", "30s");
         var password = addUser();
         var tls = trust();
@@ -178,8 +198,7 @@ class RollingUpgradeTest {
 
         // A new replica of an old leader, and then a new leader of old replicas.
         replace(3, application);
-        application.expectPopsToOutlast(NODES, 2, () -> Await.until("n3 to lead",
-                () -> Typed.run("transfer", "n3", "--node", http(3)).contains("n3 leads")));
+        application.expectPopsToOutlast(NODES, 2, () -> transferTo(3));
         replace(2, application);
         replace(1, application);
         var listKeys = "return redis.call('KEYS', 'app:w*')";
@@ -213,6 +232,12 @@ class RollingUpgradeTest {
         }
         Await.until("three voters", () -> Typed.run("status", "--json", "--node", http(1))
                 .split("\"voter\":true", -1).length == 1 + NODES.size());
+    }
+
+    private void transferTo(int node) {
+        Await.until("n" + node + " to lead",
+                () -> Typed.run("transfer", "n" + node, "--node", http(node))
+                        .contains("n" + node + " leads"));
     }
 
     private void upgrade() {

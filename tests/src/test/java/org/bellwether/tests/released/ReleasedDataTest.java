@@ -1,0 +1,176 @@
+package org.bellwether.tests.released;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.ZipInputStream;
+import org.bellwether.api.Address;
+import org.bellwether.api.Consistency;
+import org.bellwether.cli.Typed;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.client.NodeJson;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.server.Server;
+import org.bellwether.server.config.ServerConfig;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.transport.Ports;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import redis.clients.jedis.Jedis;
+
+/// Opens the data directories and backups that each release has written, upgrades them, and checks
+/// their keys. `src/test/released/store-data` stores those of a release.
+@Timeout(180)
+class ReleasedDataTest {
+    private static final Path DATA = Path.of("src/test/resources/released/data");
+    private static final long YEAR_2100_MILLIS = 4_102_444_800_000L;
+    /// The tables have the first half of the writes, and only the log has the second.
+    private static final List<String> HALVES = List.of("first", "second");
+
+    @TempDir
+    Path dir;
+
+    private final int port = Ports.row(3);
+    private final Address http = new Address("127.0.0.1", port);
+    private final Address peer = new Address("127.0.0.1", port + 1);
+    private final Address resp = new Address("127.0.0.1", port + 2);
+    private final NodeClient client = new NodeClient(List.of(http), Duration.ofSeconds(30));
+
+    @ParameterizedTest
+    @CsvSource({"FIRST, ROCKSDB", "V0_1_0, ROCKSDB", "V0_1_0, MEMORY", "V0_2_0, ROCKSDB",
+            "V0_2_0, MEMORY"})
+    void dataDirectoryIsUpgraded(OldRelease release, StorageKind storage) throws Exception {
+        unzip(DATA.resolve(release.commit, storage.name().toLowerCase(Locale.ROOT) + ".zip"));
+        startAndCheck(release, storage);
+        // The second start reads what this version has written.
+        startAndCheck(release, storage);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void backupIsRestored(OldRelease release) throws Exception {
+        restore(DATA.resolve(release.commit, "backup").toString());
+        startAndCheck(release, StorageKind.ROCKSDB);
+    }
+
+    @Test
+    void encryptedArchiveIsRestoredWithItsLog() throws Exception {
+        unzip(DATA.resolve(OldRelease.V0_2_0.commit, "archive.zip"));
+        var key = Files.setPosixFilePermissions(dir.resolve("archive.key"),
+                PosixFilePermissions.fromString("rw-------"));
+        restore("--from", dir.resolve("archive").toString(), "--key-file", key.toString());
+        startAndCheck(OldRelease.V0_2_0, StorageKind.ROCKSDB);
+    }
+
+    private void restore(String... source) {
+        Typed.run(Exit.OK, Stream.concat(Stream.of("restore", "--dir", dir.resolve("n1").toString(),
+                "--http", http.toString(), "--peer", peer.toString()), Stream.of(source))
+                .toArray(String[]::new));
+    }
+
+    private void startAndCheck(OldRelease release, StorageKind storage) throws StartException {
+        var config = new ServerConfig(dir.resolve("n1"), http, peer, false).withStorage(storage)
+                .withResp(resp, null, Consistency.LINEARIZABLE, null);
+        try (var _ = Server.start(config, Assertions::fail);
+                var redis = new Jedis(resp.host(), resp.port(), Await.TIMEOUT_MILLIS)) {
+            Await.until("the upgrade", () -> Typed.run("upgrade", "--node", http.toString())
+                    .contains("version " + RulesVersion.NEWEST + " of the rules is in effect"));
+            checkStrings(redis);
+            if (release == OldRelease.FIRST) {
+                checkDurations(redis);
+                return;
+            }
+            assertEquals(YEAR_2100_MILLIS, redis.pexpireTime("date"));
+            HALVES.forEach(half -> checkCollectionsAndScripts(redis, half));
+            if (release != OldRelease.V0_1_0) checkLeasesAndHistory();
+        }
+    }
+
+    private static void checkStrings(Jedis redis) {
+        for (int i = 1; i <= 50; i++)
+            assertEquals(String.valueOf(i), redis.get("many:" + i));
+        Map.of("renamed", "value", "date", "v", "clé", "größe", "binary", "a\u0001b", "counter",
+                "42",
+                "padded", "\0\0\0\0\0x")
+                .forEach((key, value) -> assertEquals(value, redis.get(key), key));
+    }
+
+    /// A deadline of the first release counts as a duration, which stands still while no node runs.
+    private static void checkDurations(Jedis redis) {
+        assertEquals("v", redis.get("hour"));
+        // The data was saved at most ten seconds after this key was written.
+        long left = redis.pttl("hour");
+        assertTrue(left > 59 * 60_000 && left <= 60 * 60_000, "left " + left + " ms");
+        assertTrue(redis.pexpireTime("date") >= YEAR_2100_MILLIS);
+    }
+
+    private static void checkCollectionsAndScripts(Jedis redis, String half) {
+        assertEquals(Map.of("a", "1", "b", "2"), redis.hgetAll(half + ":hash"));
+        assertEquals(List.of(-1L, YEAR_2100_MILLIS), redis.hpexpireTime(half + ":hash", "a", "b"));
+        assertEquals(IntStream.rangeClosed(1, 2_000).mapToObj(String::valueOf).toList(),
+                redis.lrange(half + ":list", 0, -1));
+        assertEquals(Set.of("a", "b"), redis.smembers(half + ":set"));
+        assertEquals(List.of(2.5, 1.0), redis.zmscore(half + ":zset", "a", "b"));
+        assertEquals(Map.of("f", "v"),
+                redis.xrange(half + ":stream", "1-1", "1-1").getFirst().getFields());
+        assertEquals(Map.of("reader", 1L),
+                redis.xpending(half + ":stream", "group").getConsumerMessageCount());
+        assertEquals("v", redis.get(half + ":scripted"));
+        assertEquals(half, redis.fcall(half, List.of(), List.of()));
+        redis.select(3);
+        assertEquals("v", redis.get(half + ":other"));
+        redis.select(0);
+    }
+
+    private void checkLeasesAndHistory() {
+        for (var half : HALVES) {
+            var leased = get("/v1/kv/" + half + ":leased");
+            assertEquals("text/csv", leased.get("content_type"));
+            var lease = get("/v1/leases/" + leased.get("lease"));
+            assertEquals(3_600_000, NodeJson.number(lease, "ttl_ms"));
+            assertTrue(String.valueOf(lease.get("keys")).contains(half + ":leased"),
+                    lease::toString);
+        }
+        var newest = get("/v1/kv/config/half");
+        assertEquals("second", newest.get("value"));
+        assertEquals("first",
+                get("/v1/kv/config/half?at=" + NodeJson.number(newest, "create_revision"))
+                        .get("value"));
+    }
+
+    private Map<?, ?> get(String target) {
+        var answer = client.ask(Call.get(target).withHeader("Accept", "application/json"));
+        assertEquals(200, answer.status(), answer::text);
+        return NodeJson.object(answer);
+    }
+
+    private void unzip(Path archive) throws IOException {
+        try (var zip = new ZipInputStream(Files.newInputStream(archive))) {
+            for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                var file = dir.resolve(entry.getName());
+                Files.createDirectories(entry.isDirectory() ? file : file.getParent());
+                if (!entry.isDirectory()) Files.copy(zip, file);
+            }
+        }
+    }
+}
