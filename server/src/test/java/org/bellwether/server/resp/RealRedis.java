@@ -33,9 +33,8 @@ public final class RealRedis implements AutoCloseable {
         }
     }
 
-    /// A condition for JUnit, which skips the tests if Redis is not installed.
     /// Returns the program of Redis 8.8, which the variable `TEST_REDIS_8` names; null without it.
-    /// `micromamba create -p DIR -c conda-forge redis-server=8.8` installs it in `DIR/bin`.
+    /// `.ci/run redis` installs it.
     public static @Nullable String version8() {
         return System.getenv("TEST_REDIS_8");
     }
@@ -44,6 +43,7 @@ public final class RealRedis implements AutoCloseable {
         return version8() != null;
     }
 
+    /// A condition for JUnit, which skips the tests if Redis is not installed.
     public static boolean isInstalled() {
         for (var folder : System.getenv("PATH").split(File.pathSeparator, -1)) {
             if (Files.isExecutable(Path.of(folder, "redis-server"))) return true;

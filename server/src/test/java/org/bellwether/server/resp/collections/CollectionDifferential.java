@@ -1,13 +1,13 @@
 package org.bellwether.server.resp.collections;
 
-import java.nio.file.Files;
-import java.util.concurrent.Callable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
 import org.bellwether.server.resp.FakeNode;
 import org.bellwether.server.resp.RealNode;
@@ -111,6 +112,15 @@ abstract class CollectionDifferential {
 
     <T> T oneOf(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
+    }
+
+    /// Sends a request to Redis alone.
+    Object askRedis(String... request) {
+        try {
+            return theirs.call(request);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     /// Returns a reply with its elements sorted in groups of this size. Other replies than arrays stay as they are.

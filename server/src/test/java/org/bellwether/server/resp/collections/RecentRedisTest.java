@@ -3,6 +3,7 @@ package org.bellwether.server.resp.collections;
 import java.nio.file.Path;
 import java.util.List;
 import org.bellwether.server.resp.collections.DocumentedCommand.Parameter;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -45,6 +46,17 @@ class RecentRedisTest {
         String value(String command, Parameter parameter) {
             var value = super.value(command, parameter);
             return command.matches("lset|lpos|lrem") && value.matches("-?[0-9]{19}") ? "0" : value;
+        }
+
+        /// For `SORT`, an element that is empty or begins with a space is a number in Redis 7.0 and in
+        /// our releases, but not in Redis 8.8. The superclass compares such lists with Redis 7.0.
+        @Override
+        @Nullable
+        List<String> adjusted(List<String> request) {
+            boolean differs = request.getFirst().startsWith("sort") && request.size() > 1
+                    && askRedis("LRANGE", request.get(1), "0", "-1") instanceof List<?> elements
+                    && elements.stream().anyMatch(element -> element.toString().matches("| .*"));
+            return differs ? null : super.adjusted(request);
         }
     }
 

@@ -11,6 +11,9 @@ final class ReleasedReplies {
         var name = request.getFirst().toLowerCase(Locale.ROOT);
         // Texts of errors have changed, and which of several is reported.
         if (isError(theirs)) return isError(ours) || name.matches("bit(count|pos)|[hsz]scan");
+        // Redis 8.8 skips spaces before a cursor.
+        if (name.matches("[hsz]scan") && request.get(2).startsWith(" "))
+            return ours.equals("-ERR invalid cursor");
         return name.equals("object") || withNumbers(theirs).equals(withNumbers(ours));
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.bellwether.server.resp.collections.DocumentedCommand.Parameter;
@@ -24,6 +25,9 @@ class StreamDifferentialTest extends CollectionDifferential {
 
     /// Whether this conversation has tried to set the highest deleted ID of a stream.
     private boolean setsDeletedId;
+    /// Whether it has sent `XIDMPRECORD`. Redis dates such a message by its ID, which is decades
+    /// old here, and forgets it whenever its timer runs next.
+    private boolean recordsOldMessage;
 
     @Override
     boolean includes(DocumentedCommand command) {
@@ -33,6 +37,7 @@ class StreamDifferentialTest extends CollectionDifferential {
     @Override
     List<String> setUp() {
         setsDeletedId = false;
+        recordsOldMessage = false;
         return List.of("XADD k1 1-0 a 1", "XADD k1 1-1 b 2 c 3", "XADD k1 2-0 a 4",
                 "XADD k1 3-1 a 5", "XADD k1 4-0 a 6", "XGROUP CREATE k1 g 0",
                 "XGROUP CREATE k1 h 2", "XREADGROUP GROUP g c COUNT 2 STREAMS k1 >",
@@ -71,6 +76,7 @@ class StreamDifferentialTest extends CollectionDifferential {
     List<String> adjusted(List<String> request) {
         // An empty key would refuse the whole transaction in which these commands are sent.
         if (request.getFirst().startsWith("xread") && request.lastIndexOf("") > 3) return null;
+        recordsOldMessage |= request.getFirst().equals("xidmprecord");
         setsDeletedId |= request.contains("MAXDELETEDID");
         // A node takes the highest deleted ID for that of an entry, and `MINID ~` stops before it.
         // Redis knows whether such an entry existed.
@@ -90,21 +96,22 @@ class StreamDifferentialTest extends CollectionDifferential {
     }
 
     private String info(String key) {
-        try {
-            return theirs.call("XINFO", "STREAM", key).toString();
-        } catch (IOException failed) {
-            throw new IllegalStateException(failed);
-        }
+        return askRedis("XINFO", "STREAM", key).toString();
     }
 
     @Override
     boolean areAlike(List<String> request, Object theirReply, Object ourReply) {
-        return request.getFirst().matches("(?i)xinfo|xpending")
-                && isAlike(theirReply, ourReply, isIdleTimeThird(request));
-    }
-
-    private static boolean isIdleTimeThird(List<String> request) {
-        return request.getFirst().equalsIgnoreCase("xpending");
+        return switch (request.getFirst().toLowerCase(Locale.ROOT)) {
+            case "xinfo" -> isAlike(theirReply, ourReply, false);
+            case "xpending" -> isAlike(theirReply, ourReply, true);
+            case "xreadgroup" -> request.contains("CLAIM") && isAlike(theirReply, ourReply, true);
+            // After the last sequence number, Redis 7.0 gives a wrong reason. Ours is that of 8.8.
+            case "xadd" -> request.stream().anyMatch(word -> word.endsWith("-*"))
+                    && theirReply.equals("-ERR Elements are too large to be stored")
+                    && ourReply.equals("-ERR The ID specified in XADD is equal or smaller than the"
+                            + " target stream top item");
+            default -> false;
+        };
     }
 
     /// Compares replies, except for small differences of times and for the numbers of Redis's nodes.
@@ -117,6 +124,7 @@ class StreamDifferentialTest extends CollectionDifferential {
         for (int i = 0; i < one.size(); i++) {
             var name = i == 0 ? "" : one.get(i - 1).toString();
             if (name.startsWith("radix-tree-")) continue;
+            if (recordsOldMessage && name.matches("[pi]ids-tracked")) continue;
             boolean isSame = one.get(i) instanceof Long their && other.get(i) instanceof Long our
                     && (their > LONG_MILLIS || name.equals("idle")
                             || name.equals("inactive") && their >= 0 && our >= 0
@@ -156,6 +164,7 @@ class StreamDifferentialTest extends CollectionDifferential {
         for (int protocol = 2; protocol <= 3; protocol++) {
             reset(protocol);
             assertSameLines("XADD s 0-* a 1", "XADD s 5-" + LARGEST + " a 1", "XADD s 4-* a 1",
+                    "XADD s 5-* a 1",
                     "XADD s " + FUTURE + "-" + LARGEST + " a 1", "XADD s * a " + "v".repeat(200),
                     "XADD s MAXLEN 1 MINID 1 * a 1", "XADD s LIMIT 0 * a 1", "XADD s MAXLEN ~ 1",
                     "XGROUP CREATE s g 0 ENTRIESREAD 1", "XGROUP SETID s g - ENTRIESREAD -1",
