@@ -49,7 +49,7 @@ class SupplyChainIT {
     /// Entries that the build merges from several jars.
     private static final Pattern MERGED = Pattern
             .compile("META-INF/(MANIFEST\\.MF|NOTICE|services/.*)");
-    private static final Pattern EXACT_VERSION = Pattern.compile("\\d[\\w.-]*(?<!SNAPSHOT)");
+    private static final Pattern EXACT_VERSION = Pattern.compile("v?\\d[\\w.-]*(?<!SNAPSHOT)");
     /// Maven runs these plugins without being asked, in a version that depends on its own.
     private static final List<String> DEFAULT_PLUGINS = List.of("clean", "resources", "compiler",
             "surefire", "jar", "install", "deploy");
