@@ -51,9 +51,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <java.module.name>org.bellwether</java.module.name>
     <javadoc.checks>none</javadoc.checks>
-    <!-- Where tests keep their files. `.ci/run` chooses a folder in memory. -->
-    <tests.tmpdir>${java.io.tmpdir}</tests.tmpdir>
-    <argLine>"-Djava.io.tmpdir=${tests.tmpdir}"</argLine>
+    <!-- Further options for the JVMs of tests. -->
+    <argLine/>
     <!-- The JVMs for the tests of a module. Each needs seconds to warm up, so only large modules,
          for which the rest of the build waits, have more than one. -->
     <tests.forks>1</tests.forks>
@@ -519,13 +518,19 @@
         </plugins>
       </build>
     </profile>
-    <!-- The tests that take long, and more random tests with seeds from the clock. -D options change each number. -->
+    <!-- Adds the tests tagged `long`. `.ci/run PART` selects one part of them. -->
     <profile>
       <id>long</id>
       <properties>
-        <tests.excluded/>
+        <tests.excluded>none</tests.excluded>
         <tests.compiler/>
-        <maven.build.timestamp.format>yyMMddHHmm</maven.build.timestamp.format>
+      </properties>
+    </profile>
+    <!-- The inputs for one round of `.ci/run random`, which sets the seed. -D options change each number. -->
+    <profile>
+      <id>random</id>
+      <properties>
+        <random.seed>1</random.seed>
       </properties>
       <build>
         <pluginManagement>
@@ -535,17 +540,20 @@
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
                 <systemPropertyVariables>
-                  <simulation.seeds>6000</simulation.seeds>
-                  <simulation.seed>${maven.build.timestamp}</simulation.seed>
-                  <cores.seeds>5000</cores.seeds>
-                  <crashed.seeds>30</crashed.seeds>
-                  <crashed.from>${maven.build.timestamp}</crashed.from>
-                  <bellwether.differential.sequences>6000</bellwether.differential.sequences>
-                <bellwether.etcd.conversations>3000</bellwether.etcd.conversations>
-                  <bellwether.differential.seed>${maven.build.timestamp}</bellwether.differential.seed>
+                  <simulation.seeds>600</simulation.seeds>
+                  <simulation.seed>${random.seed}</simulation.seed>
+                  <scripts.seeds>50</scripts.seeds>
+                  <scripts.seed>${random.seed}</scripts.seed>
+                  <bellwether.decoders.seconds>10</bellwether.decoders.seconds>
+                  <cores.seeds>2000</cores.seeds>
+                  <crashed.seeds>6</crashed.seeds>
+                  <crashed.from>${random.seed}</crashed.from>
+                  <bellwether.differential.sequences>500</bellwether.differential.sequences>
+                  <bellwether.etcd.conversations>300</bellwether.etcd.conversations>
+                  <bellwether.differential.seed>${random.seed}</bellwether.differential.seed>
                   <bellwether.fuzz.inputs>100000</bellwether.fuzz.inputs>
-                  <bellwether.fuzz.seed>${maven.build.timestamp}</bellwether.fuzz.seed>
-                  <bellwether.seed>${maven.build.timestamp}</bellwether.seed>
+                  <bellwether.fuzz.seed>${random.seed}</bellwether.fuzz.seed>
+                  <bellwether.seed>${random.seed}</bellwether.seed>
                 </systemPropertyVariables>
               </configuration>
             </plugin>

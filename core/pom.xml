@@ -38,6 +38,8 @@
             </goals>
             <configuration>
               <includes>
+                <include>junit-platform.properties</include>
+                <include>org/bellwether/disk/InMemory.class</include>
                 <include>org/bellwether/disk/OnDisk.class</include>
                 <include>org/bellwether/storage/**</include>
                 <include>org/bellwether/transport/**</include>

@@ -34,8 +34,7 @@
     </dependency>
   </dependencies>
   <properties>
-    <tests.included/>
-    <tests.excluded>convict</tests.excluded>
+    <tests.searches>convict</tests.searches>
   </properties>
   <build>
     <plugins>
@@ -43,7 +42,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <groups>${tests.included}</groups>
+          <excludedGroups>${tests.searches},${tests.excluded}</excludedGroups>
         </configuration>
       </plugin>
     </plugins>
@@ -53,8 +52,8 @@
     <profile>
       <id>convict</id>
       <properties>
-        <tests.included>convict</tests.included>
-        <tests.excluded/>
+        <groups>convict</groups>
+        <tests.searches>none</tests.searches>
         <!-- Thousands of similar runs: C2 pays off. -->
         <tests.compiler/>
       </properties>
