@@ -21,6 +21,7 @@ class PlantedBugsTest {
 
     @ParameterizedTest
     @MethodSource("org.bellwether.simulation.PlantedBug#all")
+    @Tag("long")
     void plantedBugIsFoundAndTheRealCodePasses(PlantedBug bug) {
         long seed = bug.seed();
         var planted = Simulation.run(seed, bug.wiring(), false);

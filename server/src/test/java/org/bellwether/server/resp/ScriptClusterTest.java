@@ -196,6 +196,7 @@ class ScriptClusterTest {
     }
 
     @Test
+    @Tag("long")
     void megabytesOfScriptsAndLibrariesOutlastFlushall_andMoveByDumpAndRestore() throws Exception {
         moveLeadershipTo(WITHOUT_PORT);
         var comment = "\n--" + "x".repeat(Limits.SCRIPTS_BYTES_MAX / 2);

@@ -57,6 +57,7 @@ import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -187,6 +188,7 @@ class CoordinationModelTest {
     }
 
     @Test
+    @Tag("long")
     void aDeleteOfTooManyKeysIsRefused_andWorksInParts() {
         set(Setting.HISTORY, "off");
         int keys = LIMITS.requests().batchCommandsMax() + 1;

@@ -87,6 +87,7 @@ class ShellTest {
     }
 
     @Test
+    @Tag("long")
     void closedOutputIsNoSuccess() {
         expect(Exit.OUTPUT, typed("exec \"$@\" >&-", "get", "key"));
         // The output is lost, but the write is applied.

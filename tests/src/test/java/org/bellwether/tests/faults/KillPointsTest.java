@@ -46,6 +46,17 @@ class KillPointsTest {
         if (!point.isInTheProgram()) throw new AssertionError(point.whyItCannotBeReached());
     }
 
+    /// The one kill of the usual suite.
+    @Test
+    void killDuringAWriteLosesNothing() throws Exception {
+        try (var cluster = cluster();
+                var traffic = new Traffic(cluster, SEED + 4, CLIENTS)) {
+            killAt(cluster, traffic, KillPoint.LEADER_SYNCED_NOT_REPORTED, () -> {
+            });
+            traffic.expectOneStory();
+        }
+    }
+
     @Tag("long")
     @Test
     void killsDuringWritesLoseNothing() throws Exception {

@@ -74,6 +74,7 @@ class LargeRequestsTest {
     }
 
     @Test
+    @Tag("long")
     void nodesOnBothStoragesSurviveTheWorstReads() {
         start(StorageKind.ROCKSDB, StorageKind.MEMORY);
         var data = new StoredData(4, 10_000);

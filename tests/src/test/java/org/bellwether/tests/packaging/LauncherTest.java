@@ -24,6 +24,7 @@ import org.bellwether.cli.terminal.Shell;
 import org.bellwether.server.config.MemoryBudget;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.tests.harness.BellProgram;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +111,7 @@ class LauncherTest {
     @ParameterizedTest
     @ValueSource(strings = {"2G", "3gb", "2 GiB", "4Gi", "1.5g", "2.25\u00a0GB", "\"2g\"", "' 3G '",
             "“2g”", "\u00a02048M\u3000", "2097152kB", "4294967296", "0003g", "1T"})
+    @Tag("long")
     void scriptReadsEverySpellingOfTheProgram(String size, @TempDir Path dir) throws Exception {
         var text = "\uFEFFmemory-limit\u00a0= " + size + "\u00a0# 上 = 9g\r\n# storage = rocksdb\r"
                 + " storage=\"Memory\"\r\n";

@@ -27,6 +27,7 @@ import redis.clients.jedis.exceptions.JedisException;
 /// Clients of single servers, one for each node; after an error they use the next node. Some increment a counter and
 /// some write while the leader is killed. Each write has its own key, because a write with unknown outcome may still be
 /// applied after the next one.
+@Tag("long")
 @Timeout(300)
 class RedisFailoverTest extends OnRedisCluster {
     private static final int WRITERS = 4;
@@ -45,7 +46,6 @@ class RedisFailoverTest extends OnRedisCluster {
     }
 
     @Test
-    @Tag("long")
     void lettuceKeepsAcknowledgedWritesAndCountsOnce() throws Exception {
         var library = io.lettuce.core.RedisClient.create();
         try {
