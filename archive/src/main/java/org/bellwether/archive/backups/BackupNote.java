@@ -14,6 +14,7 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Revision;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.format.ArchiveKey;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,9 @@ public final class BackupNote {
         CHECKED,
         /// All nodes keep the entries after this index.
         LOG_INDEX,
+        /// An index, a space, and the revision there. It counts while that is [#LOG_INDEX], which an
+        /// earlier binary advances without it.
+        LOG_REVISION,
         /// The [time][LogPart#untilMillis] up to which the log is uploaded.
         LOG_TIME,
         /// When the uploader last found that entries or objects are missing.
@@ -181,6 +185,19 @@ public final class BackupNote {
     /// Returns a note whose log goes on after an index, with a new backup as its base.
     BackupNote restartingAfter(long index) {
         return with(Field.LOG_INDEX, index).with(Field.WANTED, index + 1);
+    }
+
+    /// Returns a note in which the archive has the log up to an index with this revision.
+    BackupNote uploadedThrough(long index, Revision revision) {
+        return with(Field.LOG_INDEX, index).with(Field.LOG_REVISION, index + " " + revision);
+    }
+
+    /// Whether the uploader is known to have work: its first upload, or writes up to this revision.
+    boolean awaitsUpload(Revision current) {
+        var index = text(Field.LOG_INDEX) + " ";
+        var noted = text(Field.LOG_REVISION);
+        return number(Field.LOG_TIME) == 0
+                || noted.startsWith(index) && !noted.equals(index + current);
     }
 
     public BackupSchedule schedule() {

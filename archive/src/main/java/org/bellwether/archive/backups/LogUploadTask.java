@@ -99,8 +99,9 @@ final class LogUploadTask extends UploadTask {
     /// Marks the chain as broken, and asks for a backup as the base of a new one.
     private void restart(String why) throws IOException {
         var now = node.current();
-        node.change(note -> note.restartingAfter(now.index()).with(Field.GAP,
-                Math.max(now.millis(), note.number(Field.FULL_TIME) + 1)));
+        node.change(note -> note.restartingAfter(now.index())
+                .uploadedThrough(now.index(), now.revision()).with(Field.GAP,
+                        Math.max(now.millis(), note.number(Field.FULL_TIME) + 1)));
         uploadedIndex = now.index();
         unnoted = null;
         log.warn("the backup chain is broken: {}; a full backup follows", why);
@@ -118,7 +119,7 @@ final class LogUploadTask extends UploadTask {
         if (part == null || now.revision().equals(notedRevision) && unnotedBytes < UNNOTED_BYTES_MAX
                 && !now.note().isSyncing() && now.note().text(Field.LOG_ERROR).isEmpty())
             return;
-        node.change(note -> note.with(Field.LOG_INDEX, part.last()).with(Field.LOG_TIME,
+        node.change(note -> note.uploadedThrough(part.last(), now.revision()).with(Field.LOG_TIME,
                 part.untilMillis()));
         unnoted = null;
         notedRevision = now.revision();

@@ -2,9 +2,7 @@ package org.bellwether.archive.backups;
 
 import java.time.Duration;
 import org.bellwether.api.KeyValueStore;
-import org.bellwether.api.Revision;
 import org.bellwether.archive.backups.BackupNote.Field;
-import org.jspecify.annotations.Nullable;
 
 /// Notes an error when writes wait too long for their upload. Every node does this, because an uploader
 /// that hangs reports nothing. Used on the loop.
@@ -13,10 +11,6 @@ final class OverdueWatch {
     private static final Duration GRACE = Duration.ofMinutes(1);
 
     private final KeyValueStore store;
-    private @Nullable Revision seenRevision;
-    private long seenIndex;
-    /// An entry after this index has changed a key.
-    private long writtenAfterIndex;
     private long uploadedIndex;
     private long waitingSinceNanos;
     private boolean isReporting;
@@ -27,12 +21,8 @@ final class OverdueWatch {
 
     /// Called every second while there is a schedule.
     void check(BackupNote note) {
-        var node = store.node();
-        if (!node.revision().equals(seenRevision)) writtenAfterIndex = seenIndex;
-        seenRevision = node.revision();
-        seenIndex = node.appliedIndex();
         long uploaded = note.number(Field.LOG_INDEX);
-        boolean waits = uploaded <= writtenAfterIndex || note.number(Field.LOG_TIME) == 0;
+        boolean waits = note.awaitsUpload(store.node().revision());
         if (!waits || uploaded != uploadedIndex) waitingSinceNanos = System.nanoTime();
         uploadedIndex = uploaded;
         var waited = Duration.ofNanos(System.nanoTime() - waitingSinceNanos);

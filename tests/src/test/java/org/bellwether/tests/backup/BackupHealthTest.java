@@ -26,11 +26,6 @@ class BackupHealthTest extends SingleNodeFixture {
             Files.delete(object);
     }
 
-    private void awaitHealthy() {
-        Await.until("a new backup", () -> !bell(Exit.OK, "status").contains("warning: the backup"));
-        bell(Exit.OK, "backups");
-    }
-
     @Test
     void brokenChainIsReportedAndReplaced() throws Exception {
         try (var _ = start(1 << 30)) {
@@ -61,6 +56,7 @@ class BackupHealthTest extends SingleNodeFixture {
             Await.within(Duration.ofMinutes(2), () -> "a new backup",
                     () -> restores.listing().newest() != null);
             assertSays(", 1 keys", restore(Exit.OK, ""));
+            awaitHealthy();
         }
     }
 
@@ -114,6 +110,7 @@ class BackupHealthTest extends SingleNodeFixture {
     }
 
     @Test
+    @Tag("long")
     void scheduleContinuesWithAKeyFileThatWasSavedAgain() throws Exception {
         var key = Files.writeString(dir.resolve("key"), "k".repeat(32) + "\r\n", UTF_16);
         try (var _ = start(1 << 30)) {

@@ -91,8 +91,7 @@ class SingleNodeBackupsTest extends SingleNodeFixture {
                 Await.until("the compaction", () -> Files.exists(dir.resolve("n1/log/base")));
 
             Files.move(away, folder);
-            Await.until("the end of the warning",
-                    () -> !bell(Exit.OK, "status").contains("backups fail"));
+            awaitHealthy();
             var after = Restores.now();
             client.incr("count");
             restores.awaitArchived(after);

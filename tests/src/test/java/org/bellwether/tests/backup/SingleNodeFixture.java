@@ -72,6 +72,12 @@ abstract class SingleNodeFixture {
         return folder;
     }
 
+    void awaitHealthy() {
+        Await.until("the end of the warning",
+                () -> !bell(Exit.OK, "status").matches("(?s).*warning: (the )?backup.*"));
+        bell(Exit.OK, "backups");
+    }
+
     void write(String key) {
         try (var client = connect()) {
             client.set(key, "value of " + key);

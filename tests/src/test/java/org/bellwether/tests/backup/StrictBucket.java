@@ -28,7 +28,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import org.bellwether.tests.moving.Contents;
 import org.bellwether.transport.Ports;
 
 /// As much of S3 as backups need, over TLS with a private CA. Its policy demands server-side encryption

@@ -143,8 +143,11 @@ public final class ArchiveListing {
     public List<Span> gaps() {
         var spans = spans();
         var gaps = new ArrayList<Span>();
-        for (int i = 1; i < spans.size(); i++)
-            gaps.add(new Span(spans.get(i - 1).untilMillis(), spans.get(i).fromMillis()));
+        for (int i = 1; i < spans.size(); i++) {
+            long from = spans.get(i - 1).untilMillis();
+            long until = spans.get(i).fromMillis();
+            gaps.add(new Span(from, until));
+        }
         if (!spans.isEmpty() && chainFor(NEWEST) == null)
             gaps.add(new Span(spans.getLast().untilMillis(), end.millis()));
         return gaps;

@@ -89,14 +89,17 @@ public final class ClusterArchive {
         long[] count = {0};
         ObjLongConsumer<String> collect = (name, bytes) -> {
             if (++count[0] > OBJECTS_MAX) return;
-            if (FullBackup.named(name, bytes) instanceof FullBackup backup) {
-                backups.add(backup);
-            } else if (LogPart.named(name, bytes) instanceof LogPart part) {
-                parts.add(part);
-            } else if (FullBackup.markedBy(name) instanceof FullBackup marked) {
+            var backup = FullBackup.named(name, bytes);
+            var part = LogPart.named(name, bytes);
+            var marked = FullBackup.markedBy(name);
+            var marker = ArchiveEnd.named(name);
+            if (backup != null) backups.add(backup);
+            if (part != null) parts.add(part);
+            if (marked != null) {
                 marks.add(marked.name());
                 ends.add(marked.end());
-            } else if (ArchiveEnd.named(name) instanceof ArchiveEnd marker) {
+            }
+            if (marker != null) {
                 ends.add(marker);
                 if (markers.size() < MARKERS_MAX) markers.add(marker);
             }
@@ -210,8 +213,8 @@ public final class ClusterArchive {
     public void deleteUnfinished(long throughIndex) throws IOException {
         store.deleteUnfinished(folder, name -> {
             var part = LogPart.named(name, 0);
-            if (ArchiveEnd.named(name) instanceof ArchiveEnd marker)
-                return marker.index() <= throughIndex;
+            var marker = ArchiveEnd.named(name);
+            if (marker != null) return marker.index() <= throughIndex;
             return part == null ? name.startsWith("full-") : part.last() <= throughIndex;
         });
     }
