@@ -17,6 +17,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.format.ArchiveKey;
+import org.bellwether.archive.backups.format.FullBackup;
 import org.jspecify.annotations.Nullable;
 
 /// The schedule and its progress, as a [note][Settings#note] of the cluster. It is immutable;
@@ -52,6 +53,8 @@ public final class BackupNote {
         FULL_INDEX,
         /// The moment that it holds.
         FULL_TIME,
+        /// Its index, a space, and its stored size. An earlier binary advances [#FULL_INDEX] without it.
+        FULL_BYTES,
         /// When its check ended.
         CHECKED,
         /// All nodes keep the entries after this index.
@@ -61,6 +64,8 @@ public final class BackupNote {
         LOG_REVISION,
         /// The [time][LogPart#untilMillis] up to which the log is uploaded.
         LOG_TIME,
+        /// When a long upload of the log last made progress.
+        LOG_PROGRESS,
         /// When the uploader last found that entries or objects are missing.
         GAP,
         /// A number that rises with each request to upload the log now and check the chain.
@@ -190,6 +195,13 @@ public final class BackupNote {
     /// Returns a note in which the archive has the log up to an index with this revision.
     BackupNote uploadedThrough(long index, Revision revision) {
         return with(Field.LOG_INDEX, index).with(Field.LOG_REVISION, index + " " + revision);
+    }
+
+    /// Whether this is the last checked backup, with another size than it had at its check.
+    boolean isResized(FullBackup backup) {
+        var index = backup.index() + " ";
+        var noted = text(Field.FULL_BYTES);
+        return noted.startsWith(index) && !noted.equals(index + backup.bytes());
     }
 
     /// Whether the uploader is known to have work: its first upload, or writes up to this revision.

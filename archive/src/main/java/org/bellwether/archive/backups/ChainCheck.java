@@ -43,6 +43,7 @@ final class ChainCheck {
         var chain = listing.chainTowards(ArchiveListing.NEWEST);
         if (chain == null || chain.base().index() < note.number(Field.FULL_INDEX))
             return "the last full backup is missing";
+        if (note.isResized(chain.base())) return "the last full backup has changed its size";
         if (chain.lastIndex() < uploadedIndex)
             return "the log after entry " + chain.lastIndex() + " is missing";
         var found = new HashMap<String, Long>();

@@ -86,7 +86,10 @@ final class FullBackupTask extends UploadTask {
             });
             log.info("the backup of {} with {} keys is uploaded and checked",
                     Instant.ofEpochMilli(backup.millis()), backup.keys());
-            return backup;
+            // Only a listing has its size.
+            return archive.list(backup.index()).checked().stream()
+                    .filter(each -> each.name().equals(backup.name())).findAny()
+                    .orElseThrow(() -> new IOException(backup.name() + " is gone after its upload"));
         } finally {
             node.releaseBackup();
         }
@@ -97,6 +100,7 @@ final class FullBackupTask extends UploadTask {
                 ? note.with(Field.STARTED, 0)
                 : note.with(Field.STARTED, 0).with(Field.FULL_INDEX, backup.index())
                         .with(Field.FULL_TIME, backup.millis()).with(Field.CHECKED, nowMillis)
+                        .with(Field.FULL_BYTES, backup.index() + " " + backup.bytes())
                         .with(Field.FULL_ERROR, ""));
     }
 

@@ -21,6 +21,7 @@ final class LogUploadTask extends UploadTask {
     private static final Logger log = LoggerFactory.getLogger(LogUploadTask.class);
     private static final long UNKNOWN = -1;
     private static final long UNNOTED_BYTES_MAX = 1 << 20;
+    private static final long PROGRESS_NANOS = Duration.ofSeconds(30).toNanos();
 
     /// The archive has the log up to here.
     private long uploadedIndex = UNKNOWN;
@@ -30,6 +31,7 @@ final class LogUploadTask extends UploadTask {
     private @Nullable LogPart unnoted;
     private final ChainCheck chain = new ChainCheck();
     private long uploadDueNanos;
+    private long progressNanos;
 
     LogUploadTask(UploaderNode node) {
         super(node, "backups-log", Field.LOG_ERROR, Duration.ofSeconds(30));
@@ -42,7 +44,8 @@ final class LogUploadTask extends UploadTask {
 
     @Override
     BackupNote afterFailure(BackupNote note) {
-        return note.with(Field.SYNC_DONE, note.number(Field.SYNC_WANTED));
+        return note.with(Field.SYNC_DONE, note.number(Field.SYNC_WANTED))
+                .with(Field.LOG_PROGRESS, 0);
     }
 
     @Override
@@ -126,10 +129,18 @@ final class LogUploadTask extends UploadTask {
         unnotedBytes = 0;
     }
 
+    private void noteProgress() throws IOException {
+        long millis = node.current().millis();
+        node.change(note -> note.with(Field.LOG_PROGRESS, millis));
+        progressNanos = System.nanoTime();
+    }
+
     private void add(ClusterArchive archive, LogPart part) throws IOException {
+        progressNanos = System.nanoTime();
         archive.add(part, sink -> node.copy(part, entry -> {
             sink.accept(entry);
             unnotedBytes += LogStore.recordBytes(entry.bytes());
+            if (System.nanoTime() - progressNanos > PROGRESS_NANOS) noteProgress();
         }));
         uploadedIndex = part.last();
         unnoted = part;

@@ -23,8 +23,10 @@ final class UploaderChoice {
                 .toList();
         if (replicas.isEmpty()) return leader;
         int at = replicas.indexOf(current);
+        // An upload can be overdue only because it is long. A successor would begin it again.
+        long activeMillis = Math.max(note.number(Field.CHOSEN), note.number(Field.LOG_PROGRESS));
         boolean hasFailed = !isBusy && !note.error().isEmpty()
-                && nowMillis - note.number(Field.CHOSEN) > FAILING_MAX.toMillis();
+                && nowMillis - activeMillis > FAILING_MAX.toMillis();
         return at >= 0 && !hasFailed ? current : replicas.get((at + 1) % replicas.size());
     }
 

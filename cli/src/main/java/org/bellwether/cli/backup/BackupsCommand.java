@@ -6,8 +6,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.bellwether.archive.backups.store.ArchiveLocation;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
@@ -166,7 +168,9 @@ public final class BackupsCommand implements Runnable {
             var before = BackupsState.of(client);
             var earlier = before.isActive() ? before.schedule() : null;
             boolean worked = before.fields().get("error") == null;
-            if (earlier != null && !NodeJson.text(earlier, "to").equals(fields.get("to")))
+            boolean staysInPlace = earlier != null
+                    && NodeJson.text(earlier, "to").equals(fields.get("to"));
+            if (earlier != null && !staysInPlace)
                 warnIfIncomplete(worked && !waiting.returnsAtOnce ? before.sync(client) : before);
             var accepted = put(fields);
             printSchedule(accepted);
@@ -174,8 +178,14 @@ public final class BackupsCommand implements Runnable {
             var state = waiting.await(accepted);
             var problem = state.problem();
             if (problem != null && state.isActive() && earlier != null && worked)
-                throw goBack(earlier, problem);
+                throw goBack(earlier, problem, staysInPlace && keepsOtherwise(earlier, state));
             state.requireHealthy(Exit.NO);
+        }
+
+        private static boolean keepsOtherwise(Map<?, ?> earlier, BackupsState state) {
+            var current = Objects.requireNonNull(state.schedule());
+            return Stream.of("keep", "keep_daily", "keep_weekly")
+                    .anyMatch(field -> !Objects.equals(earlier.get(field), current.get(field)));
         }
 
         /// The first backup in the new location has these writes, so the command goes on.
@@ -191,7 +201,9 @@ public final class BackupsCommand implements Runnable {
         }
 
         /// A mistake in a new schedule must not stop backups that work.
-        private Failure goBack(Map<?, ?> earlier, String problem) {
+        ///
+        /// @param mayHaveDeleted whether its retention may have deleted backups of the earlier one
+        private Failure goBack(Map<?, ?> earlier, String problem, boolean mayHaveDeleted) {
             var fields = new HashMap<String, String>();
             earlier.forEach((name, value) -> fields.put(name.toString(), String.valueOf(value)));
             try {
@@ -201,7 +213,7 @@ public final class BackupsCommand implements Runnable {
                         + "\nthe failing schedule may still be in effect: "
                         + unanswered.getMessage());
             }
-            return new Failure(Exit.UNAVAILABLE,
+            return new Failure(mayHaveDeleted ? Exit.NO : Exit.UNAVAILABLE,
                     problem + "\nthe earlier schedule is in effect again");
         }
     }
@@ -216,7 +228,11 @@ public final class BackupsCommand implements Runnable {
         public void run() {
             var accepted = BackupsState.of(waiting.nodes.client(), Call.of("POST", PATH));
             System.out.println("a backup is in progress");
-            if (!waiting.returnsAtOnce) waiting.await(accepted).requireHealthy(Exit.UNAVAILABLE);
+            if (waiting.returnsAtOnce) return;
+            var state = waiting.await(accepted);
+            boolean isTaken = !Objects.equals(state.fields().get("last_backup"),
+                    accepted.fields().get("last_backup"));
+            state.requireHealthy(isTaken ? Exit.NO : Exit.UNAVAILABLE);
         }
     }
 

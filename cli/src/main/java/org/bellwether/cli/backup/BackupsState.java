@@ -11,14 +11,13 @@ import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.client.ServerProblem;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.cli.terminal.Printable;
 import org.jspecify.annotations.Nullable;
 
 /// An answer of `/v1/backups`.
 ///
-/// @param fields nodes of earlier versions send neither `health` nor `syncing`
-/// @param isLate whether [#sync] has timed out
-record BackupsState(Map<?, ?> fields, boolean isLate) {
+/// @param fields       nodes of earlier versions send neither `health` nor `syncing`
+/// @param whyUnchecked why [#sync] has no result; null if it has one
+record BackupsState(Map<?, ?> fields, @Nullable String whyUnchecked) {
     static final String PATH = "/v1/backups";
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration SYNC_MAX = Duration.ofSeconds(30);
@@ -28,7 +27,7 @@ record BackupsState(Map<?, ?> fields, boolean isLate) {
     }
 
     static BackupsState of(NodeClient client, Call call) {
-        return new BackupsState(NodeJson.object(client.ask(call.asRepeatable())), false);
+        return new BackupsState(NodeJson.object(client.ask(call.asRepeatable())), null);
     }
 
     /// Makes the uploader upload all writes so far and check the chain, and waits for the result.
@@ -37,21 +36,27 @@ record BackupsState(Map<?, ?> fields, boolean isLate) {
         var state = this;
         if (canSync()) {
             var answer = client.ask(Call.of("POST", PATH + "/sync").asRepeatable());
-            if (answer.status() != 200) return unchecked(ServerProblem.of(answer));
-            state = new BackupsState(NodeJson.object(answer), false);
+            if (answer.status() == 404 || answer.status() == 405) return ofEarlierVersion();
+            if (answer.status() != 200) {
+                return new BackupsState(fields,
+                        "the backups cannot be checked: " + ServerProblem.of(answer));
+            }
+            state = new BackupsState(NodeJson.object(answer), null);
         }
         long deadline = System.nanoTime() + SYNC_MAX.toNanos();
         while (state.is("syncing") && System.nanoTime() - deadline < 0)
             state = poll(client);
-        return state.isActive() && !state.canSync()
-                ? state.unchecked("a node runs an earlier version")
-                : new BackupsState(state.fields, state.is("syncing"));
+        if (state.isActive() && !state.canSync()) return state.ofEarlierVersion();
+        return !state.is("syncing")
+                ? state
+                : new BackupsState(state.fields, "the uploader has not uploaded the last writes"
+                        + " within " + SYNC_MAX.toSeconds() + " s");
     }
 
-    private BackupsState unchecked(String why) {
+    private BackupsState ofEarlierVersion() {
         System.err.println(
                 "bell: warning: the backups were not checked just now, and may lack the writes since "
-                        + uploadedUntil() + ": " + Printable.line(why));
+                        + uploadedUntil() + ": a node runs an earlier version, or the uploader has not started");
         return this;
     }
 
@@ -97,10 +102,7 @@ record BackupsState(Map<?, ?> fields, boolean isLate) {
         if (!isActive()) return BackupHealth.STOPPED.warning();
         if (fields.get("error") instanceof String error) return "backups fail on " + error;
         if (fields.get("last_backup") == null) return BackupHealth.STARTING.warning();
-        return isLate
-                ? "the uploader has not uploaded the last writes within " + SYNC_MAX.toSeconds()
-                        + " s"
-                : null;
+        return whyUnchecked;
     }
 
     /// @param exitCode for a schedule that is in effect, and fails

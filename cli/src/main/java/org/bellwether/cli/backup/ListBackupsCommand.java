@@ -42,7 +42,22 @@ final class ListBackupsCommand implements Runnable {
     @Override
     public void run() {
         var key = readKey();
-        var location = ArchiveOptions.locationOf(from == null ? scheduledLocation() : from);
+        if (from != null) {
+            list(from, "", key);
+            return;
+        }
+        var state = BackupsState.of(nodes.client());
+        var schedule = state.schedule();
+        if (schedule == null) {
+            throw new Failure(Exit.NO,
+                    "no backups are scheduled; --from names where earlier ones are");
+        }
+        list(NodeJson.text(schedule, "to"), NodeJson.text(state.fields(), "cluster_id"), key);
+    }
+
+    /// @param wanted the ID of the cluster that must have backups there; empty for any
+    private void list(String place, String wanted, @Nullable ArchiveKey key) {
+        var location = ArchiveOptions.locationOf(place);
         try (var store = location.open()) {
             var problems = new ArrayList<String>();
             boolean isEmpty = true;
@@ -50,7 +65,7 @@ final class ListBackupsCommand implements Runnable {
                 var archive = new ClusterArchive(store, cluster, key);
                 var listing = archive.list();
                 if (listing.end().index() == 0) continue;
-                isEmpty = false;
+                if (wanted.isEmpty() || wanted.equals(cluster.toString())) isEmpty = false;
                 System.out.println("cluster " + cluster);
                 print(listing);
                 var unreadable = verifies ? verify(archive, listing) : Set.<String>of();
@@ -62,7 +77,7 @@ final class ListBackupsCommand implements Runnable {
                 else if (!unreadable.isEmpty())
                     problems.add("cluster " + cluster + " has unreadable objects");
             }
-            if (isEmpty) problems.add(location + " has no backups");
+            if (isEmpty) problems.add(location + " has no backups" + (wanted.isEmpty() ? "" : " of this cluster"));
             if (!problems.isEmpty()) throw new Failure(Exit.NO, String.join("\n", problems));
         } catch (IOException failed) {
             throw new Failure(Exit.UNAVAILABLE, String.valueOf(failed.getMessage()));
@@ -95,12 +110,6 @@ final class ListBackupsCommand implements Runnable {
         System.out.println(
                 "verified: %d objects, %d unreadable".formatted(objects.size(), unreadable.size()));
         return unreadable;
-    }
-
-    private String scheduledLocation() {
-        var schedule = BackupsState.of(nodes.client()).schedule();
-        if (schedule != null) return NodeJson.text(schedule, "to");
-        throw new Failure(Exit.NO, "no backups are scheduled; --from names where earlier ones are");
     }
 
     private static void print(ArchiveListing listing) {

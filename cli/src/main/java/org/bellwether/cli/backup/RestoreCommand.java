@@ -128,7 +128,7 @@ public final class RestoreCommand implements Runnable {
                     .formatted(dir, restored.revision(), restored.keys()));
             if (restored.founding().security().version() > 0)
                 System.out.println("it has the users and the certificate authority of the backup");
-            if (restored.isHeld()) System.out.println(archive.adviceOnHold());
+            if (restored.isHeld()) System.out.println(restored.adviceOnHold());
             System.out.println(NextStep.start(dir, owner,
                     (storage == StorageKind.MEMORY ? " --storage memory" : "")
                             + (insecure ? " --insecure --http " + http + " --peer " + peer : "")));

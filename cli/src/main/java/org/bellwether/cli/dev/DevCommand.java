@@ -131,7 +131,7 @@ public final class DevCommand implements Runnable {
         ArchiveOptions.warnAboutDefects(point);
         folder.replaceWithRestored();
         folder.createLayout(layout, restored.founding().cluster());
-        if (restored.isHeld()) System.out.println(archive.adviceOnHold());
+        if (restored.isHeld()) System.out.println(restored.adviceOnHold());
     }
 
     private DevLayout layout(DevFolder folder, @Nullable RestorePoint point) throws StartException {

@@ -113,12 +113,4 @@ public final class ArchiveOptions {
                     "bell: warning: " + defect + "; the restore is complete without that object");
         }
     }
-
-    /// Says how to end the hold on a restored cluster.
-    public String adviceOnHold() {
-        return (holdsExpiry
-                ? ""
-                : "the backup was taken during an import or a hold, so imported keys may be missing\n")
-                + "no key expires, and writes are refused, until: bell import cancel";
-    }
 }

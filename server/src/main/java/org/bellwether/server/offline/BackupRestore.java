@@ -57,8 +57,21 @@ public final class BackupRestore {
     /// The result of a restore.
     ///
     /// @param founding the membership of the new cluster
-    /// @param isHeld   whether it refuses writes, as during an import
-    public record Restored(Membership founding, long revision, long keys, boolean isHeld) {}
+    /// @param hold     its [note of an import][Settings#IMPORT]
+    public record Restored(Membership founding, long revision, long keys, String hold) {
+        /// Whether the cluster refuses writes, as during an import.
+        public boolean isHeld() {
+            return !hold.isEmpty();
+        }
+
+        /// Says how to end the hold.
+        public String adviceOnHold() {
+            return (hold.equals(HELD)
+                    ? ""
+                    : "the backup was taken during an import, so imported keys may be missing\n")
+                    + "no key expires, and writes are refused, until: bell import cancel";
+        }
+    }
 
     /// Like [#restore(RestoreSource, ServerConfig, NewCluster, LongConsumer)], from a file.
     public static Restored restore(Path file, ServerConfig config, NewCluster as,
@@ -232,7 +245,7 @@ public final class BackupRestore {
             FoundedTables.raiseRules(storage);
             replay.configure(
                     settings -> settings.withNote(BackupNote.NAME, "").withNote(Settings.IMPORT,
-                            as.holdsExpiry() ? HELD : settings.note(Settings.IMPORT)));
+                            as.holdsExpiry() && !settings.isImporting() ? HELD : settings.note(Settings.IMPORT)));
         } catch (IllegalStateException | IllegalArgumentException unfit) {
             throw new IOException(
                     "entry " + (storage.appliedIndex() + 1) + " cannot be applied: "
@@ -247,6 +260,6 @@ public final class BackupRestore {
         var mark = storage.metadata();
         var catalog = Catalog.read(mark.version(), storage::get);
         return new Restored(founding, mark.revision().number(), catalog.allKeys(mark.keys()),
-                catalog.settings().isImporting());
+                catalog.settings().note(Settings.IMPORT));
     }
 }

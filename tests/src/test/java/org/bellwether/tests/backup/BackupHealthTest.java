@@ -2,12 +2,14 @@ package org.bellwether.tests.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.tests.harness.Await;
@@ -37,13 +39,42 @@ class BackupHealthTest extends SingleNodeFixture {
                 bell(Exit.OK, "backups");
                 delete(lost);
                 if (lost.isEmpty()) Files.write(objects("log-.*").getLast(), new byte[5]);
-                assertSays("last gap",
-                        Typed.run("backups", "--node", Restores.address(port).toString()));
+                assertFindsGap();
                 awaitHealthy();
                 assertSays(", " + keys + " keys", restore(Exit.OK, ""));
             }
             assertFalse(http("GET", "/metrics").contains(NO_GAP));
         }
+    }
+
+    /// The command must fail, unless the new backup is complete before it looks.
+    private void assertFindsGap() throws IOException, InterruptedException {
+        long before = numberIn(http("GET", "/v1/backups"), "last_gap");
+        var said = Typed.run("backups", "--json", "--node", Restores.address(port).toString());
+        long gap = numberIn(said, "last_gap");
+        assertTrue(gap > before, said);
+        assertTrue(said.contains("backups fail on") || numberIn(said, "checked") >= gap, said);
+    }
+
+    private static long numberIn(String json, String field) {
+        var found = Pattern.compile("\"" + field + "\": ?([0-9]+)").matcher(json);
+        return found.find() ? Long.parseLong(found.group(1)) : 0;
+    }
+
+    @Test
+    @Tag("long")
+    void backupThatWasTruncatedDuringAStopIsReplaced() throws Exception {
+        try (var _ = start(1 << 30)) {
+            write("key");
+            schedule(RARELY);
+        }
+        Files.write(objects("full-[\\d-]+").getLast(), new byte[5]);
+        try (var _ = start(1 << 30)) {
+            Await.until("the check", () -> Typed
+                    .run("backups", "--node", Restores.address(port).toString()).contains("last gap"));
+            awaitHealthy();
+        }
+        assertSays(", 1 keys", restore(Exit.OK, ""));
     }
 
     @Test
