@@ -23,6 +23,8 @@ import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.api.NodeId;
 import org.bellwether.cli.client.NodeJson;
+import org.bellwether.server.connections.SocketLoops;
+import org.bellwether.server.frontend.FrontEnd;
 import org.bellwether.server.http.HttpServer;
 import org.bellwether.server.http.exchange.JsonObject;
 import org.bellwether.server.http.exchange.Routes;
@@ -54,7 +56,9 @@ final class HttpSurface implements AutoCloseable {
             return true;
         }, false);
         http.serveLoad(_ -> new JsonObject(), JsonObject::new);
-        server = http.bind(new Address("127.0.0.1", 0), NioServerSocketChannel::new);
+        server = http.bind(new Address("127.0.0.1", 0),
+                new FrontEnd.Sockets(NioServerSocketChannel::new,
+                        new SocketLoops(loops.next(), loops)));
     }
 
     /// @param requests requests that must succeed; together they show all fields
