@@ -19,7 +19,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.server.loop.EventLoops;
 import org.bellwether.server.loop.NettyLoop;
-import org.bellwether.server.resp.protocol.Parsed;
+import org.bellwether.server.resp.protocol.ParseResult;
 import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.protocol.RequestParser;
 import org.bellwether.server.resp.protocol.RespWriter;
@@ -134,9 +134,9 @@ public final class BenchFront {
             var arrived = (ByteBuf) message;
             try {
                 var in = ByteBuffer.wrap(ByteBufUtil.getBytes(arrived));
-                for (var next = parser.next(in); next != Parsed.Incomplete.INSTANCE; next = parser
+                for (var next = parser.next(in); next != ParseResult.Incomplete.INSTANCE; next = parser
                         .next(in)) {
-                    if (!(next instanceof Parsed.Request request)) {
+                    if (!(next instanceof ParseResult.Request request)) {
                         var _ = from.close();
                         return;
                     }

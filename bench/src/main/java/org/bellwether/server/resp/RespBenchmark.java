@@ -12,7 +12,7 @@ import org.bellwether.redis.command.CommandTable;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.server.resp.commands.AllCommands;
 import org.bellwether.server.resp.connection.ServedCommand;
-import org.bellwether.server.resp.protocol.Parsed;
+import org.bellwether.server.resp.protocol.ParseResult;
 import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.protocol.RequestParser;
 import org.bellwether.server.resp.protocol.RespWriter;
@@ -71,7 +71,7 @@ public class RespBenchmark {
     private void parse(ByteBuf arrived, Blackhole hole) {
         arrived.readerIndex(0).readBytes(incoming.clear().limit(arrived.writerIndex()));
         var in = incoming.flip();
-        while (parser.next(in) instanceof Parsed.Request request)
+        while (parser.next(in) instanceof ParseResult.Request request)
             hole.consume(request.arguments());
     }
 

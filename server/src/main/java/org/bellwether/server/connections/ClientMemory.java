@@ -17,7 +17,7 @@ public final class ClientMemory {
 
     private final long bytesMax;
     private final Iterable<? extends Client> clients;
-    private final ReadOnTurns turns = new ReadOnTurns();
+    private final ReadPermit turns = new ReadPermit();
     private SharedMemory shared = new SharedMemory(Long.MAX_VALUE);
     private long bytes;
     private long recountedNanos = System.nanoTime();
@@ -127,7 +127,7 @@ public final class ClientMemory {
     }
 
     /// Whether a connection may read more requests although its client does not read the replies. If
-    /// memory is scarce, such connections [take turns][ReadOnTurns].
+    /// memory is scarce, such connections [take turns][ReadPermit].
     boolean mayReadOn(Client client) {
         // Each connection can receive megabytes in one turn of the event loop, before the usual recount.
         client.recount();

@@ -6,7 +6,7 @@ import org.bellwether.api.KeyStatistics;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Setting;
 import org.bellwether.server.resp.statistics.ClientStatistics;
-import org.bellwether.server.resp.statistics.CommandFigures;
+import org.bellwether.server.resp.statistics.CommandCounters;
 
 /// Copies the figures that `INFO` shows too. Used on the event loop.
 final class RedisSampler {
@@ -39,7 +39,7 @@ final class RedisSampler {
         if (keys != null) sample(samples, keys);
     }
 
-    private static void sample(Samples samples, String command, CommandFigures figures) {
+    private static void sample(Samples samples, String command, CommandCounters figures) {
         var name = "bellwether_redis_commands_total";
         var help = "Commands of Redis clients.";
         samples.counter(name, help, figures.calls() - figures.failed(), "command", command,

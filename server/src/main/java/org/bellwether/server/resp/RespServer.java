@@ -15,12 +15,12 @@ import org.bellwether.server.connections.KeepAlive;
 import org.bellwether.server.connections.RateLimitedLogger;
 import org.bellwether.server.frontend.FrontEnd;
 import org.bellwether.server.resp.cluster.ClusterCommands;
-import org.bellwether.server.resp.cluster.Replicas;
+import org.bellwether.server.resp.cluster.ReplicationView;
 import org.bellwether.server.resp.cluster.SentinelEvents;
 import org.bellwether.server.resp.connection.RespBounds;
 import org.bellwether.server.resp.connection.RespConfig;
 import org.bellwether.server.resp.connection.RespConnection;
-import org.bellwether.server.resp.connection.ServerState;
+import org.bellwether.server.resp.connection.RespPortState;
 import org.bellwether.server.resp.protocol.AheadParser;
 import org.bellwether.server.security.ClusterSecurity;
 import org.bellwether.server.tls.NodeTls;
@@ -38,7 +38,7 @@ public final class RespServer implements FrontEnd {
             .getBytes(StandardCharsets.US_ASCII);
 
     private final EventLoop loop;
-    private final ServerState state;
+    private final RespPortState state;
     private final SentinelEvents sentinelEvents;
     private final RateLimitedLogger failureLog = new RateLimitedLogger(
             LoggerFactory.getLogger(RespServer.class));
@@ -52,7 +52,7 @@ public final class RespServer implements FrontEnd {
 
     RespServer(RespBackend backend, String version, RespConfig config, RespBounds bounds) {
         this.loop = backend.node().loop();
-        this.state = new ServerState(backend.node(), new ServerState.Setup(version, config, bounds,
+        this.state = new RespPortState(backend.node(), new RespPortState.Setup(version, config, bounds,
                 backend.scripts().newTable(), ClusterCommands::redirection));
         backend.node().addPort(state);
         state.clientPort().requireLoginIf(
@@ -104,7 +104,7 @@ public final class RespServer implements FrontEnd {
         try {
             var node = state.store().node();
             boolean forCluster = state.config().cluster();
-            var leader = Replicas.leader(node, forCluster);
+            var leader = ReplicationView.leader(node, forCluster);
             if (leader != null) state.setLastLeader(leader.id());
             state.trackedKeys().checkFreshness(node, Limits.RESP_COPIES_PATIENCE);
             // Redis Cluster clients learn of a new leader from the reply to their next request.
@@ -150,7 +150,7 @@ public final class RespServer implements FrontEnd {
         return state.clientPort();
     }
 
-    ServerState state() {
+    RespPortState state() {
         return state;
     }
 }

@@ -1,8 +1,8 @@
 package org.bellwether.server.connections;
 
-import static org.bellwether.server.connections.ReadOnTurns.PROGRESS_BYTES;
-import static org.bellwether.server.connections.ReadOnTurns.STANDSTILL_NANOS_MAX;
-import static org.bellwether.server.connections.ReadOnTurns.TURN_NANOS_MAX;
+import static org.bellwether.server.connections.ReadPermit.PROGRESS_BYTES;
+import static org.bellwether.server.connections.ReadPermit.STANDSTILL_NANOS_MAX;
+import static org.bellwether.server.connections.ReadPermit.TURN_NANOS_MAX;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ReadOnTurnsTest {
     private static final int START_BYTES = 1 << 20;
 
-    private final ReadOnTurns turns = new ReadOnTurns();
+    private final ReadPermit turns = new ReadPermit();
     private final Connection first = new Connection();
     private final Connection second = new Connection();
 

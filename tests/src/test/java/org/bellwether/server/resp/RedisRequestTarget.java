@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bellwether.api.Limits;
-import org.bellwether.server.resp.protocol.Parsed;
+import org.bellwether.server.resp.protocol.ParseResult;
 import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.protocol.RequestParser;
 import org.bellwether.tests.fuzz.FuzzTarget;
@@ -69,13 +69,13 @@ public final class RedisRequestTarget implements FuzzTarget {
     private static boolean feed(RequestParser parser, ByteBuffer piece, List<Object> results) {
         while (true) {
             switch (parser.next(piece)) {
-                case Parsed.Incomplete _ -> {
+                case ParseResult.Incomplete _ -> {
                     assertFalse(piece.hasRemaining());
                     return true;
                 }
-                case Parsed.Request(var arguments) -> results.add(arguments.allBytes());
-                case Parsed.TooLarge large -> results.add(large.bytes());
-                case Parsed.ProtocolError _, Parsed.CrossProtocol _ -> {
+                case ParseResult.Request(var arguments) -> results.add(arguments.allBytes());
+                case ParseResult.TooLarge large -> results.add(large.bytes());
+                case ParseResult.ProtocolError _, ParseResult.CrossProtocol _ -> {
                     return false;
                 }
             }

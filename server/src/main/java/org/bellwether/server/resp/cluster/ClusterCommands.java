@@ -68,7 +68,7 @@ public final class ClusterCommands {
                         .needs(Permission.ADMIN).exclusive(ClusterCommands::failover)
                         .since("3.0.0", "Transfers leadership to this node."),
                 subcommand("myshardid", 2, (session, _, out) -> out.bulkString(
-                        Replicas.redisId(session.server().store().cluster().id().uuid())))
+                        ReplicationView.redisId(session.server().store().cluster().id().uuid())))
                         .tips(NONDETERMINISTIC).since("7.2.0", "Returns the ID of the only shard."),
                 subcommand("getkeysinslot", 4).needs(Permission.KEYS)
                         .exclusive(ClusterCommands::getKeysInSlot)
@@ -133,12 +133,12 @@ public final class ClusterCommands {
             throw new CommandError("ERR This instance has cluster support disabled");
     }
 
-    private static Replicas nodes(Session session) {
-        return Replicas.asSeenBy(session.server());
+    private static ReplicationView nodes(Session session) {
+        return ReplicationView.asSeenBy(session.server());
     }
 
     private static String id(Member member) {
-        return Replicas.redisId(member.id());
+        return ReplicationView.redisId(member.id());
     }
 
     private static void slots(Session session, Arguments arguments, ReplyWriter out) {
@@ -181,12 +181,12 @@ public final class ClusterCommands {
         }
         out.bulkString("nodes");
         out.array(others.size() + (latest == null ? 0 : 1));
-        long offset = Replicas.offset(nodes.node().appliedIndex());
+        long offset = ReplicationView.offset(nodes.node().appliedIndex());
         if (latest != null)
             shardNode(latest, nodes.address(latest), "master", offset, nodes.leader() != null, out);
         for (var peer : others) {
             shardNode(peer.member(), nodes.address(peer), "replica",
-                    Replicas.offset(peer.appliedIndex()), isUp(nodes, peer), out);
+                    ReplicationView.offset(peer.appliedIndex()), isUp(nodes, peer), out);
         }
     }
 
@@ -209,7 +209,7 @@ public final class ClusterCommands {
         out.bulkString(value);
     }
 
-    private static boolean isUp(Replicas nodes, ClusterView.Peer peer) {
+    private static boolean isUp(ReplicationView nodes, ClusterView.Peer peer) {
         return peer.member().id().equals(nodes.node().self().id()) || nodes.isOnline(peer);
     }
 
@@ -223,7 +223,7 @@ public final class ClusterCommands {
         out.verbatim(text.toString());
     }
 
-    private static String line(Replicas nodes, ClusterView.Peer peer) {
+    private static String line(ReplicationView nodes, ClusterView.Peer peer) {
         var member = peer.member();
         var address = nodes.address(peer);
         var latest = nodes.latestLeader();

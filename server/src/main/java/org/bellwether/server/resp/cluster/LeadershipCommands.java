@@ -48,8 +48,8 @@ public final class LeadershipCommands {
     }
 
     private static void role(Session session, Arguments arguments, ReplyWriter out) {
-        var nodes = Replicas.asSeenBy(session.server());
-        long offset = Replicas.offset(nodes.node().appliedIndex());
+        var nodes = ReplicationView.asSeenBy(session.server());
+        long offset = ReplicationView.offset(nodes.node().appliedIndex());
         if (nodes.isMaster()) {
             var replicas = nodes.replicas();
             out.array(3);
@@ -60,7 +60,7 @@ public final class LeadershipCommands {
                 out.array(3);
                 out.bulkString(nodes.address(peer).host());
                 out.bulkString(nodes.address(peer).port());
-                out.bulkString(Replicas.offset(peer.appliedIndex()));
+                out.bulkString(ReplicationView.offset(peer.appliedIndex()));
             }
             return;
         }
@@ -110,7 +110,7 @@ public final class LeadershipCommands {
     }
 
     private static NodeId nodeAt(RespRequest request, String host, String port) {
-        var nodes = Replicas.asSeenBy(request.session().server());
+        var nodes = ReplicationView.asSeenBy(request.session().server());
         for (var peer : nodes.cluster().members()) {
             var address = nodes.addressOrNull(peer.member());
             if (address != null && address.host().equals(host)

@@ -58,7 +58,7 @@ public final class SentinelCommands {
 
     private static void masterAddress(Session session, Arguments arguments, ReplyWriter out) {
         session.server().addMasterName(masterName(arguments));
-        var nodes = Replicas.asSeenBy(session.server());
+        var nodes = ReplicationView.asSeenBy(session.server());
         var address = nodes.addressOrNull(nodes.master());
         if (address == null) {
             out.nullArray();
@@ -72,7 +72,7 @@ public final class SentinelCommands {
     private static void master(Session session, Arguments arguments, ReplyWriter out) {
         var name = masterName(arguments);
         session.server().addMasterName(name);
-        write(master(Replicas.asSeenBy(session.server()), name), out);
+        write(master(ReplicationView.asSeenBy(session.server()), name), out);
     }
 
     private static String masterName(Arguments arguments) {
@@ -81,14 +81,14 @@ public final class SentinelCommands {
 
     private static void masters(Session session, Arguments arguments, ReplyWriter out) {
         var names = session.server().knownMasterNames();
-        var nodes = Replicas.asSeenBy(session.server());
+        var nodes = ReplicationView.asSeenBy(session.server());
         out.array(names.size());
         for (var name : names)
             write(master(nodes, name), out);
     }
 
     private static void replicas(Session session, Arguments arguments, ReplyWriter out) {
-        var nodes = Replicas.asSeenBy(session.server());
+        var nodes = ReplicationView.asSeenBy(session.server());
         var others = nodes.without(nodes.master());
         out.array(others.size());
         for (var peer : others)
@@ -97,14 +97,14 @@ public final class SentinelCommands {
 
     /// Lists the other nodes that have an address for Redis clients.
     private static void sentinels(Session session, Arguments arguments, ReplyWriter out) {
-        var nodes = Replicas.asSeenBy(session.server());
+        var nodes = ReplicationView.asSeenBy(session.server());
         var others = nodes.cluster().members().stream()
                 .filter(peer -> !peer.member().id().equals(nodes.node().self().id())
                         && nodes.addressOrNull(peer.member()) != null)
                 .toList();
         out.array(others.size());
         for (var peer : others) {
-            var fields = fields(Replicas.redisId(peer.member().id()), nodes.address(peer),
+            var fields = fields(ReplicationView.redisId(peer.member().id()), nodes.address(peer),
                     peer.member());
             fields.addAll(List.of("flags", flags("sentinel", nodes.isOnline(peer)),
                     "last-ok-ping-reply", millisSinceHeard(peer), "last-ping-reply",
@@ -116,7 +116,7 @@ public final class SentinelCommands {
     private static void quorum(Session session, Arguments arguments, ReplyWriter out) {
         int voters = 0;
         int online = 0;
-        var nodes = Replicas.asSeenBy(session.server());
+        var nodes = ReplicationView.asSeenBy(session.server());
         for (var peer : nodes.cluster().members()) {
             if (!peer.member().voter()) continue;
             voters++;
@@ -132,7 +132,7 @@ public final class SentinelCommands {
     }
 
     private static void myId(Session session, Arguments arguments, ReplyWriter out) {
-        out.bulkString(Replicas.redisId(session.server().store().node().self().id()));
+        out.bulkString(ReplicationView.redisId(session.server().store().node().self().id()));
     }
 
     private static void failover(RespRequest request) {
@@ -141,7 +141,7 @@ public final class SentinelCommands {
 
     // The properties of one node: a list of alternating names and values.
 
-    private static List<String> master(Replicas nodes, String name) {
+    private static List<String> master(ReplicationView nodes, String name) {
         var master = nodes.master();
         var address = nodes.addressOrNull(master);
         var fields = fields(name, address == null ? UNKNOWN : address, master);
@@ -158,7 +158,7 @@ public final class SentinelCommands {
         return fields;
     }
 
-    private static List<String> replica(Replicas nodes, ClusterView.Peer peer) {
+    private static List<String> replica(ReplicationView nodes, ClusterView.Peer peer) {
         var address = nodes.address(peer);
         var fields = fields(address.toString(), address, peer.member());
         var known = nodes.addressOrNull(nodes.master());
@@ -171,7 +171,7 @@ public final class SentinelCommands {
                 "master-link-status", online && nodes.leader() != null ? "ok" : "err",
                 "master-host", master.host(), "master-port", Integer.toString(master.port()),
                 "slave-priority", "100",
-                "slave-repl-offset", Long.toString(Replicas.offset(peer.appliedIndex())),
+                "slave-repl-offset", Long.toString(ReplicationView.offset(peer.appliedIndex())),
                 "replica-announced", "1"));
         return fields;
     }
@@ -179,7 +179,7 @@ public final class SentinelCommands {
     private static List<String> fields(String name, Address address, Member member) {
         return new ArrayList<>(List.of("name", name, "ip", address.host(),
                 "port", Integer.toString(address.port()),
-                "runid", Replicas.redisId(member.id())));
+                "runid", ReplicationView.redisId(member.id())));
     }
 
     /// Clients ignore nodes with the flag `s_down`.

@@ -9,7 +9,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.NodeView;
-import org.bellwether.server.resp.connection.ServerState;
+import org.bellwether.server.resp.connection.RespPortState;
 import org.jspecify.annotations.Nullable;
 
 /// Publishes the events of a Redis Sentinel to the clients of this node, for example `+switch-master` when a new leader is
@@ -19,14 +19,14 @@ public final class SentinelEvents {
     /// Replicas are checked less often than the leader, because a view of the cluster is expensive.
     private static final int CHECKS_PER_REPLICA_CHECK = 10;
 
-    private final ServerState server;
+    private final RespPortState server;
     /// Whether each replica was online at the last check.
     private final Map<NodeId, Boolean> replicas = new LinkedHashMap<>();
     private @Nullable Address master;
     private boolean wasLeader;
     private int checks;
 
-    public SentinelEvents(ServerState server) {
+    public SentinelEvents(RespPortState server) {
         this.server = server;
     }
 
@@ -34,7 +34,7 @@ public final class SentinelEvents {
     public void check(NodeView node) {
         if (wasLeader && !node.leads()) server.dismissClients();
         wasLeader = node.leads();
-        var leader = Replicas.leader(node, false);
+        var leader = ReplicationView.leader(node, false);
         if (leader == null || node.leads() && node.notReady() != null) return;
         var address = Objects.requireNonNull(leader.resp().standalone());
         // Before this node has seen a leader, it tells clients its own address.
@@ -51,10 +51,10 @@ public final class SentinelEvents {
         } else if (++checks % CHECKS_PER_REPLICA_CHECK != 0) {
             return;
         }
-        checkReplicas(Replicas.asSeenBy(server), address, isNews);
+        checkReplicas(ReplicationView.asSeenBy(server), address, isNews);
     }
 
-    private void checkReplicas(Replicas nodes, Address leader, boolean publishes) {
+    private void checkReplicas(ReplicationView nodes, Address leader, boolean publishes) {
         for (var peer : nodes.others()) {
             boolean online = nodes.isOnline(peer);
             var before = replicas.put(peer.member().id(), online);

@@ -29,9 +29,9 @@ import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.connections.KeepAlive;
 import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.resp.connection.RespNode;
+import org.bellwether.server.resp.connection.RespPortState;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.ServedCommand;
-import org.bellwether.server.resp.connection.ServerState;
 import org.bellwether.server.resp.connection.Session;
 import org.bellwether.server.resp.rights.Permission;
 import org.bellwether.server.resp.scripts.NodeScripts;
@@ -81,7 +81,7 @@ final class ConfigCommand {
                 .needs(Permission.ADMIN);
     }
 
-    private Map<String, String> all(ServerState server) {
+    private Map<String, String> all(RespPortState server) {
         var all = new TreeMap<>(ENCODING_LIMITS);
         all.put("appendfsync", "always");
         all.put("appendonly", "yes");

@@ -16,7 +16,7 @@ import org.bellwether.redis.key.DatabaseNumbers;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
-import org.bellwether.server.resp.cluster.Replicas;
+import org.bellwether.server.resp.cluster.ReplicationView;
 import org.bellwether.server.resp.connection.CommandContext;
 import org.bellwether.server.resp.connection.RespConfig;
 import org.bellwether.server.resp.connection.RespRequest;
@@ -217,7 +217,7 @@ final class ConnectionCommands {
         out.bulkString("mode");
         out.bulkString(session.mode());
         out.bulkString("role");
-        out.bulkString(Replicas.asSeenBy(session.server()).isMaster() ? "master" : "replica");
+        out.bulkString(ReplicationView.asSeenBy(session.server()).isMaster() ? "master" : "replica");
         out.bulkString("modules");
         out.array(0);
     }

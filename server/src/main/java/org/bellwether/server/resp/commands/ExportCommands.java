@@ -28,7 +28,7 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.redis.toolkit.Words;
-import org.bellwether.server.resp.cluster.Replicas;
+import org.bellwether.server.resp.cluster.ReplicationView;
 import org.bellwether.server.resp.connection.ClientLine;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.ServedCommand;
@@ -143,7 +143,7 @@ final class ExportCommands {
     }
 
     private static String clusterOf(Session session) {
-        return Replicas.redisId(Replicas.asSeenBy(session.server()).cluster().id().uuid());
+        return ReplicationView.redisId(ReplicationView.asSeenBy(session.server()).cluster().id().uuid());
     }
 
     private static Export.Request requestOf(Session session, boolean isPartial) {

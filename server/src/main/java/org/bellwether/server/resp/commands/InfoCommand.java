@@ -22,18 +22,18 @@ import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandPlan;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.server.connections.ProcessUsage;
-import org.bellwether.server.resp.cluster.Replicas;
+import org.bellwether.server.resp.cluster.ReplicationView;
 import org.bellwether.server.resp.connection.RespConfig;
 import org.bellwether.server.resp.connection.RespConnection;
+import org.bellwether.server.resp.connection.RespPortState;
 import org.bellwether.server.resp.connection.ScriptContext;
 import org.bellwether.server.resp.connection.ServedCommand;
-import org.bellwether.server.resp.connection.ServerState;
 import org.bellwether.server.resp.connection.Session;
 import org.bellwether.server.resp.pubsub.ShardChannels;
 import org.bellwether.server.resp.rights.Permission;
 import org.bellwether.server.resp.scripts.NodeScripts;
 import org.bellwether.server.resp.statistics.ClientStatistics;
-import org.bellwether.server.resp.statistics.CommandFigures;
+import org.bellwether.server.resp.statistics.CommandCounters;
 import org.bellwether.server.resp.table.CommandRow.Group;
 import org.bellwether.server.security.Access;
 import org.bellwether.server.security.Right;
@@ -53,7 +53,7 @@ final class InfoCommand {
     /// Reading the state of the process, and formatting all sections.
     private static final int SCRIPT_STEPS = 20_000;
 
-    private final ServerState server;
+    private final RespPortState server;
     private final NodeScripts scripts;
     private final String mode;
     /// Whether the client may read all keys, and so may know how many there are and how they are used.
@@ -65,7 +65,7 @@ final class InfoCommand {
     /// Null if the system does not tell.
     private final @Nullable ProcessUsage process = ProcessUsage.read();
 
-    private InfoCommand(ServerState server, NodeScripts scripts, String mode, long[] keyCounts,
+    private InfoCommand(RespPortState server, NodeScripts scripts, String mode, long[] keyCounts,
             Access access) {
         this.scripts = scripts;
         this.server = server;
@@ -183,7 +183,7 @@ final class InfoCommand {
                 + System.getProperty("os.arch"));
         line("arch_bits", 64);
         line("process_id", ProcessHandle.current().pid());
-        line("run_id", Replicas.redisId(server.store().node().self().id()));
+        line("run_id", ReplicationView.redisId(server.store().node().self().id()));
         line("tcp_port", server.port());
         line("server_time_usec", 1_000 * System.currentTimeMillis());
         line("uptime_in_seconds", server.uptimeSeconds());
@@ -297,13 +297,13 @@ final class InfoCommand {
         return server.node().statistics();
     }
 
-    private void commandStats(String command, CommandFigures its) {
+    private void commandStats(String command, CommandCounters its) {
         line("cmdstat_" + command, "calls=" + its.calls() + ",usec=" + its.micros()
                 + ",usec_per_call=" + decimal((double) its.micros() / Math.max(1, its.calls()))
                 + ",rejected_calls=" + its.rejected() + ",failed_calls=" + its.failed());
     }
 
-    private void latencyStats(String command, CommandFigures its) {
+    private void latencyStats(String command, CommandCounters its) {
         if (its.calls() == 0) return;
         line("latency_percentiles_usec_" + command, PERCENTILES.stream()
                 .map(each -> "p" + each + "=" + its.percentileMicros(Double.parseDouble(each))
@@ -332,8 +332,8 @@ final class InfoCommand {
     }
 
     private void replication() {
-        var nodes = Replicas.asSeenBy(server);
-        long offset = Replicas.offset(nodes.node().appliedIndex());
+        var nodes = ReplicationView.asSeenBy(server);
+        long offset = ReplicationView.offset(nodes.node().appliedIndex());
         if (nodes.isMaster()) {
             leading(nodes, offset);
         } else {
@@ -350,26 +350,26 @@ final class InfoCommand {
                     isCurrent && export.isCaughtUp() ? 1 : 0));
         }
         line("master_failover_state", "no-failover");
-        line("master_replid", Replicas.redisId(nodes.cluster().id().uuid()));
-        line("master_replid2", Replicas.padId(""));
+        line("master_replid", ReplicationView.redisId(nodes.cluster().id().uuid()));
+        line("master_replid2", ReplicationView.padId(""));
         line("master_repl_offset", offset);
         line("second_repl_offset", -1);
     }
 
-    private void leading(Replicas nodes, long offset) {
+    private void leading(ReplicationView nodes, long offset) {
         line("role", "master");
         var replicas = nodes.replicas();
         line("connected_slaves", replicas.size());
         for (int i = 0; i < replicas.size(); i++) {
             var peer = replicas.get(i);
             var address = nodes.address(peer);
-            long applied = Math.min(offset, Replicas.offset(peer.appliedIndex()));
+            long applied = Math.min(offset, ReplicationView.offset(peer.appliedIndex()));
             line("slave" + i, "ip=" + address.host() + ",port=" + address.port()
                     + ",state=online,offset=" + applied + ",lag=0");
         }
     }
 
-    private void following(Replicas nodes, long offset) {
+    private void following(ReplicationView nodes, long offset) {
         line("role", "slave");
         var leader = nodes.leaderAddress();
         if (leader != null) {

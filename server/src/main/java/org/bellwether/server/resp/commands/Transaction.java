@@ -22,7 +22,7 @@ import org.bellwether.redis.toolkit.ReplyFormat;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.resp.connection.Action;
-import org.bellwether.server.resp.connection.Multi;
+import org.bellwether.server.resp.connection.QueuedTransaction;
 import org.bellwether.server.resp.connection.RespRequest;
 import org.bellwether.server.resp.connection.Session;
 import org.bellwether.server.resp.connection.WatchedKey;
@@ -143,7 +143,7 @@ final class Transaction implements ReplyFormat {
         } catch (CommandError refused) {
             // Redis would perform the command, so the others must not run without it.
             var limit = refused.limit();
-            if (limit != null) throw new CommandError(Multi.abortedBy(refused.reply()), limit);
+            if (limit != null) throw new CommandError(QueuedTransaction.abortedBy(refused.reply()), limit);
             return new Part.Refused(refused.reply());
         }
     }

@@ -34,12 +34,12 @@ final class GetBatches {
     /// For the requests of one read from a socket.
     private static final int VALUE_BYTES_MAX = 64 * 1024;
 
-    private final ServerState server;
+    private final RespPortState server;
     private final AnsweredRequests answered;
     private final ServedCommand get;
     private Map<Consistency, List<Gets>> waiting = new HashMap<>();
 
-    GetBatches(ServerState server, AnsweredRequests answered) {
+    GetBatches(RespPortState server, AnsweredRequests answered) {
         this.server = server;
         this.answered = answered;
         this.get = Objects.requireNonNull(

@@ -10,7 +10,7 @@ import org.bellwether.redis.command.CommandFlag;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.server.frontend.Capability;
 import org.bellwether.server.resp.protocol.LargeRequests;
-import org.bellwether.server.resp.protocol.Parsed;
+import org.bellwether.server.resp.protocol.ParseResult;
 import org.bellwether.server.resp.protocol.RequestParser;
 import org.bellwether.server.security.CommandKind;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +45,8 @@ final class OversizedRequests {
     }
 
     /// Returns the limit that the request exceeds.
-    static Refusal.OverLimit excess(ServedCommand command, Parsed.TooLarge request,
-            ServerState server) {
+    static Refusal.OverLimit excess(ServedCommand command, ParseResult.TooLarge request,
+            RespPortState server) {
         if (Capability.LARGE_REQUESTS.isIn(server.store()) && mayBeLarge(command)) {
             var excess = excessOfLarge(command, request, server.store().writeLimits());
             // The limits may have risen while the request arrived.
@@ -55,7 +55,7 @@ final class OversizedRequests {
         return excessOfUsual(command, request, server.store().limits());
     }
 
-    private static Refusal.OverLimit excessOfLarge(ServedCommand command, Parsed.TooLarge request,
+    private static Refusal.OverLimit excessOfLarge(ServedCommand command, ParseResult.TooLarge request,
             Limits limits) {
         int length = request.longArgumentBytes();
         if (request.count() - 1 > limits.argumentsMax()) {
@@ -77,7 +77,7 @@ final class OversizedRequests {
                 && command.rights().kind() != CommandKind.RESTORE;
     }
 
-    private static Refusal.OverLimit excessOfUsual(ServedCommand command, Parsed.TooLarge request,
+    private static Refusal.OverLimit excessOfUsual(ServedCommand command, ParseResult.TooLarge request,
             Limits limits) {
         int length = request.longArgumentBytes();
         if (request.longArgument() >= 0) {

@@ -14,7 +14,7 @@ final class ReplySender {
     /// After a larger write has left, the memory of the connection is counted again.
     private static final int RECOUNTED_BYTES = 64 * 1024;
 
-    private final ServerState server;
+    private final RespPortState server;
     private final Session session;
     private final RespConnection connection;
     private final RespWriter out;

@@ -11,7 +11,7 @@ import org.bellwether.server.resp.protocol.RespWriter;
 /// Starts the requests of one connection. Each is refused, redirected, queued for a transaction, answered at once, or passed
 /// to its command.
 final class RequestDispatcher {
-    private final ServerState server;
+    private final RespPortState server;
     private final Session session;
     private final PendingRequests pending;
     private final MessageOrder order;
@@ -96,14 +96,14 @@ final class RequestDispatcher {
 
     private void refuse(RespRequest request, String error) {
         answer(request, request.isExec()
-                ? Multi.aborted(error)
+                ? QueuedTransaction.aborted(error)
                 : (_, _, reply) -> reply.error(error));
     }
 
     /// Sends a Redis Cluster client to another node if that node must serve the request.
     ///
     /// @return whether the request is answered by that
-    private boolean redirect(RespRequest request, Multi multi) {
+    private boolean redirect(RespRequest request, QueuedTransaction multi) {
         boolean executes = multi.isOpen() && request.isExec();
         var error = server.redirection().errorFor(session,
                 executes ? multi.queued() : List.of(request));

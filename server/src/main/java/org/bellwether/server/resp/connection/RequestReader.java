@@ -9,7 +9,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Consistency;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.server.connections.LongValueQuota.Reservation;
-import org.bellwether.server.resp.protocol.Parsed;
+import org.bellwether.server.resp.protocol.ParseResult;
 import org.bellwether.server.resp.protocol.ReceivedBytes;
 import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.protocol.RequestParser;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestReader {
     static final int TOGETHER_MAX = 32;
 
-    private final ServerState server;
+    private final RespPortState server;
     private final RespConnection connection;
     private final RequestParser parser;
     /// Received bytes that are not parsed yet. They stay here only behind a password that is being checked, or
@@ -38,7 +38,7 @@ final class RequestReader {
     /// For the request that has arrived in part, if it is large or has a long value.
     private @Nullable Reservation reservation;
 
-    RequestReader(ServerState server, RespConnection connection) {
+    RequestReader(RespPortState server, RespConnection connection) {
         this.server = server;
         this.connection = connection;
         this.parser = new RequestParser(RequestLimits.beforeAuth());
@@ -144,24 +144,24 @@ final class RequestReader {
     /// Takes the next request from those that the socket's loop has parsed, or else parses it.
     ///
     /// @param incoming ends at the reader index of the received bytes
-    private Parsed next(ReceivedBytes received, ByteBuffer incoming) {
+    private ParseResult next(ReceivedBytes received, ByteBuffer incoming) {
         var whole = received.requestAt(received.bytes().readerIndex() - incoming.remaining());
         if (whole == null || whole.end() - whole.start() > incoming.remaining()
                 || parser.isUnderway() || !connection.session().isAuthenticated())
             return parser.next(incoming);
         incoming.position(incoming.position() + whole.end() - whole.start());
-        return new Parsed.Request(whole.arguments());
+        return new ParseResult.Request(whole.arguments());
     }
 
     private void read(ReceivedBytes received, ByteBuffer bytes) {
         var together = new ArrayList<RespRequest>();
-        Parsed parsed;
+        ParseResult parsed;
         boolean continues;
         do {
             parsed = next(received, bytes);
-            continues = parsed instanceof Parsed.Request(var arguments)
+            continues = parsed instanceof ParseResult.Request(var arguments)
                     ? add(arguments, together)
-                    : parsed instanceof Parsed.TooLarge request && refuse(request, together);
+                    : parsed instanceof ParseResult.TooLarge request && refuse(request, together);
         } while (continues && bytes.hasRemaining());
         if (reservation != null && !together.isEmpty()) {
             together.getFirst().setReservation(reservation, together.getFirst().bytes());
@@ -190,7 +190,7 @@ final class RequestReader {
         };
     }
 
-    private boolean refuse(Parsed.TooLarge request, List<RespRequest> together) {
+    private boolean refuse(ParseResult.TooLarge request, List<RespRequest> together) {
         var table = server.commands();
         var command = table.find(request.names());
         together.add(command == null

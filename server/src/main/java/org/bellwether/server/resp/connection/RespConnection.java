@@ -16,7 +16,7 @@ import org.bellwether.server.connections.ClientWrites;
 import org.bellwether.server.connections.GracefulClose;
 import org.bellwether.server.connections.LongValueQuota;
 import org.bellwether.server.connections.UnreadReplies;
-import org.bellwether.server.resp.protocol.Parsed;
+import org.bellwether.server.resp.protocol.ParseResult;
 import org.bellwether.server.resp.protocol.ReceivedBytes;
 import org.bellwether.server.resp.protocol.RequestLimits;
 import org.bellwether.server.resp.protocol.RespWriter;
@@ -43,7 +43,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     /// A client whose reads did not suit [GetBatches] probably sends more of that kind.
     private static final int BATCHES_SKIPPED = 64;
 
-    private final ServerState server;
+    private final RespPortState server;
     private final RequestReader reader;
     private final PendingRequests pending;
     private final ClientQuota quota;
@@ -75,7 +75,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private final UnreadReplies unreadReplies;
     private final ConnectionTimeouts timeouts;
 
-    public RespConnection(ServerState server) {
+    public RespConnection(RespPortState server) {
         this.server = server;
         this.reader = new RequestReader(server, this);
         this.pending = new PendingRequests(server.bounds(), server.memory());
@@ -185,16 +185,16 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     }
 
     /// Handles the result of parsing that follows the last request.
-    void onParsed(Parsed parsed) {
+    void onParsed(ParseResult parsed) {
         switch (parsed) {
-            case Parsed.Incomplete _, Parsed.Request _, Parsed.TooLarge _ -> {
+            case ParseResult.Incomplete _, ParseResult.Request _, ParseResult.TooLarge _ -> {
             }
-            case Parsed.ProtocolError(var reply) -> {
+            case ParseResult.ProtocolError(var reply) -> {
                 ending = true;
                 gracefulClose.expectInput();
                 sender().setFinalError(reply);
             }
-            case Parsed.CrossProtocol(var name) -> {
+            case ParseResult.CrossProtocol(var name) -> {
                 server.onCrossProtocol(channel(), name);
                 close();
             }

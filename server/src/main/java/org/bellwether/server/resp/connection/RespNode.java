@@ -19,8 +19,8 @@ import org.bellwether.api.Settings;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.archive.exporting.Exports;
 import org.bellwether.server.frontend.Capability;
-import org.bellwether.server.resp.nodes.Notices;
-import org.bellwether.server.resp.nodes.Questions;
+import org.bellwether.server.resp.nodes.NodeNotices;
+import org.bellwether.server.resp.nodes.NodeQueries;
 import org.bellwether.server.resp.pubsub.ClusterSubscriptions;
 import org.bellwether.server.resp.pubsub.Monitors;
 import org.bellwether.server.resp.statistics.ClientStatistics;
@@ -39,10 +39,10 @@ public final class RespNode {
     private final Messages messages;
     private final ChangeFeed feed;
     private final EventLoop loop;
-    private final List<ServerState> ports = new ArrayList<>();
+    private final List<RespPortState> ports = new ArrayList<>();
     private final ClientStatistics statistics = new ClientStatistics();
-    private final Notices notices;
-    private final Questions questions;
+    private final NodeNotices notices;
+    private final NodeQueries questions;
     private final ClusterSubscriptions subscriptions;
     private final Monitors monitors;
     private final ClientPause pause;
@@ -62,8 +62,8 @@ public final class RespNode {
         this.messages = messages;
         this.feed = feed;
         this.loop = loop;
-        this.notices = new Notices(messages.links());
-        this.questions = new Questions(notices, loop);
+        this.notices = new NodeNotices(messages.links());
+        this.questions = new NodeQueries(notices, loop);
         this.subscriptions = new ClusterSubscriptions(notices, loop,
                 Runtime.getRuntime().maxMemory() / REMOTE_NAMES_SHARE);
         this.monitors = new Monitors(notices, loop);
@@ -108,7 +108,7 @@ public final class RespNode {
         return exports;
     }
 
-    public void addPort(ServerState port) {
+    public void addPort(RespPortState port) {
         ports.add(port);
     }
 
@@ -181,7 +181,7 @@ public final class RespNode {
         return ports.stream().flatMap(port -> port.connections().stream()).toList();
     }
 
-    public List<ServerState> ports() {
+    public List<RespPortState> ports() {
         return ports;
     }
 
@@ -205,7 +205,7 @@ public final class RespNode {
         return statistics;
     }
 
-    public Questions questions() {
+    public NodeQueries questions() {
         return questions;
     }
 

@@ -142,7 +142,7 @@ public final class RespRequest implements ReadCaller {
         this.connection = connection;
         this.arguments = arguments;
         this.command = null;
-        this.action = new Action.Immediate(isExec ? Multi.aborted(refusal) : answer);
+        this.action = new Action.Immediate(isExec ? QueuedTransaction.aborted(refusal) : answer);
         this.isCacheable = false;
         this.keyCount = 1;
         this.bytes = bytes(arguments);

@@ -34,5 +34,5 @@ public interface ScriptContext extends CommandContext {
 
     /// Returns a Redis port of this node, which belongs to the event loop; null if it has none.
     @Nullable
-    ServerState port();
+    RespPortState port();
 }

@@ -29,12 +29,12 @@ public final class Session implements CommandContext {
     private static final Set<String> OF_SENTINEL = Set.of("ping", "info", "role", "subscribe",
             "unsubscribe", "psubscribe", "punsubscribe");
 
-    private final ServerState server;
+    private final RespPortState server;
     private final RespConnection connection;
     private final long id;
     private final long openedNanos = System.nanoTime();
 
-    private final Multi multi;
+    private final QueuedTransaction multi;
     private final Subscriptions subscriptions;
     private final Tracking tracking;
 
@@ -70,7 +70,7 @@ public final class Session implements CommandContext {
     /// The revision that this node had applied at the last check.
     private Revision applied = Revision.NONE;
 
-    Session(ServerState server, RespConnection connection, long id) {
+    Session(RespPortState server, RespConnection connection, long id) {
         this.server = server;
         this.connection = connection;
         this.id = id;
@@ -79,12 +79,12 @@ public final class Session implements CommandContext {
                 server.store().limits().channelBytesMax(), server.memory().bytesMax() / 2);
         this.tracking = new Tracking(connection, server.trackedKeys(),
                 server.store().limits().keyBytesMax());
-        this.multi = new Multi(server);
+        this.multi = new QueuedTransaction(server);
         this.login = firstLogin();
         this.access = login.access().ofRedis();
     }
 
-    public ServerState server() {
+    public RespPortState server() {
         return server;
     }
 
@@ -380,7 +380,7 @@ public final class Session implements CommandContext {
         return tracking;
     }
 
-    public Multi multi() {
+    public QueuedTransaction multi() {
         return multi;
     }
 

@@ -40,7 +40,7 @@ public final class AheadParser extends ChannelInboundHandlerAdapter {
         while (in.hasRemaining()) {
             boolean isAtStart = !parser.isUnderway();
             int start = bytes.readerIndex() + in.position();
-            if (parser.next(in) instanceof Parsed.Request(var request) && isAtStart
+            if (parser.next(in) instanceof ParseResult.Request(var request) && isAtStart
                     && arguments < ARGUMENTS_MAX) {
                 arguments += request.count();
                 requests.add(new ReceivedBytes.Whole(start, bytes.readerIndex() + in.position(),

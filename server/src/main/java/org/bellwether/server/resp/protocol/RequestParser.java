@@ -45,7 +45,7 @@ public final class RequestParser {
     private RequestLimits limits;
     private @Nullable LargeRequests large;
     /// The result when no bytes are left: `Incomplete`, or the error after which parsing has stopped.
-    private Parsed last = Parsed.Incomplete.INSTANCE;
+    private ParseResult last = ParseResult.Incomplete.INSTANCE;
 
     /// The rest of the read buffer during a call.
     private int at;
@@ -96,12 +96,12 @@ public final class RequestParser {
     /// discards all bytes and returns the same again.
     ///
     /// @param in a buffer that is backed by an array
-    public Parsed next(ByteBuffer in) {
+    public ParseResult next(ByteBuffer in) {
         byte[] bytes = in.array();
         at = in.arrayOffset() + in.position();
         end = in.arrayOffset() + in.limit();
         if (hasStopped()) at = end;
-        Parsed parsed = null;
+        ParseResult parsed = null;
         while (parsed == null && at < end)
             parsed = argumentsAnnounced > 0 ? resume(bytes) : start(bytes);
         in.position(at - in.arrayOffset());
@@ -109,7 +109,7 @@ public final class RequestParser {
     }
 
     private boolean hasStopped() {
-        return last != Parsed.Incomplete.INSTANCE;
+        return last != ParseResult.Incomplete.INSTANCE;
     }
 
     /// Whether a request has arrived in part.
@@ -144,7 +144,7 @@ public final class RequestParser {
         };
     }
 
-    private @Nullable Parsed start(byte[] bytes) {
+    private @Nullable ParseResult start(byte[] bytes) {
         if (headerBytes == 0 && (lineBytes > 0 || bytes[at] != '*')) return inline(bytes);
         long count = header(bytes);
         if (count == INCOMPLETE) return null;
@@ -160,7 +160,7 @@ public final class RequestParser {
         return arguments(bytes, new byte[Math.min(argumentsAnnounced, INITIAL_ARGUMENTS)][], EMPTY);
     }
 
-    private @Nullable Parsed resume(byte[] bytes) {
+    private @Nullable ParseResult resume(byte[] bytes) {
         var all = arguments;
         var part = argument;
         if (skips) return skip(bytes);
@@ -207,7 +207,7 @@ public final class RequestParser {
     /// of G1 takes about as long as parsing an argument.
     ///
     /// @param part the bytes of the current argument that have arrived
-    private @Nullable Parsed arguments(byte[] bytes, byte[][] all, byte[] part) {
+    private @Nullable ParseResult arguments(byte[] bytes, byte[][] all, byte[] part) {
         while (at < end) {
             if (length < 0) {
                 var error = beginArgument(bytes, all);
@@ -239,7 +239,7 @@ public final class RequestParser {
         return null;
     }
 
-    private @Nullable Parsed beginArgument(byte[] bytes, byte[][] all) {
+    private @Nullable ParseResult beginArgument(byte[] bytes, byte[][] all) {
         if (headerBytes == 0 && bytes[at] != '$')
             return fail("expected '$', got '" + (char) (bytes[at] & 0xff) + "'");
         long announced = header(bytes);
@@ -281,13 +281,13 @@ public final class RequestParser {
     }
 
     /// Drops the arguments that have arrived, except the command's name, and skips the others.
-    private @Nullable Parsed skip(byte[] bytes, byte[][] all) {
+    private @Nullable ParseResult skip(byte[] bytes, byte[][] all) {
         arguments = Arrays.copyOf(all, Math.min(argumentsComplete, NAMES));
         return skip(bytes);
     }
 
     /// Skips the rest of a request that exceeds a limit.
-    private @Nullable Parsed skip(byte[] bytes) {
+    private @Nullable ParseResult skip(byte[] bytes) {
         while (at < end) {
             if (length < 0) {
                 var error = beginArgument(bytes, NO_ARGUMENTS);
@@ -308,9 +308,9 @@ public final class RequestParser {
         return null;
     }
 
-    private Parsed tooLarge() {
+    private ParseResult tooLarge() {
         var names = arguments.length == 0 ? new byte[][]{EMPTY} : arguments;
-        var parsed = new Parsed.TooLarge(Arguments.of(names), longArgument, longArgumentBytes,
+        var parsed = new ParseResult.TooLarge(Arguments.of(names), longArgument, longArgumentBytes,
                 argumentsAnnounced, bytesAnnounced);
         arguments = NO_ARGUMENTS;
         argumentsAnnounced = 0;
@@ -340,7 +340,7 @@ public final class RequestParser {
         return larger;
     }
 
-    private @Nullable Parsed inline(byte[] bytes) {
+    private @Nullable ParseResult inline(byte[] bytes) {
         int from = at;
         while (at < end && bytes[at] != '\n')
             at++;
@@ -360,7 +360,7 @@ public final class RequestParser {
         return inline(whole, length);
     }
 
-    private @Nullable Parsed inline(byte[] whole, int length) {
+    private @Nullable ParseResult inline(byte[] whole, int length) {
         boolean carriageReturn = length > 0 && whole[length - 1] == '\r';
         var split = InlineCommand.split(whole, carriageReturn ? length - 1 : length);
         if (split == null) return fail("unbalanced quotes in request");
@@ -368,25 +368,25 @@ public final class RequestParser {
         return split.isEmpty() ? null : request(split.toArray(NO_ARGUMENTS));
     }
 
-    private Parsed request(byte[][] array) {
+    private ParseResult request(byte[][] array) {
         var request = Arguments.of(array);
         if (request.is(0, "post") || request.is(0, "host:")) {
-            return stop(new Parsed.CrossProtocol(new String(array[0], ISO_8859_1)));
+            return stop(new ParseResult.CrossProtocol(new String(array[0], ISO_8859_1)));
         }
-        return new Parsed.Request(request);
+        return new ParseResult.Request(request);
     }
 
-    private Parsed tooManyArguments(long count) {
+    private ParseResult tooManyArguments(long count) {
         return fail(limits.unauthenticated() && count <= Integer.MAX_VALUE
                 ? "unauthenticated multibulk length"
                 : "invalid multibulk length");
     }
 
-    private Parsed fail(String why) {
-        return stop(new Parsed.ProtocolError("ERR Protocol error: " + why));
+    private ParseResult fail(String why) {
+        return stop(new ParseResult.ProtocolError("ERR Protocol error: " + why));
     }
 
-    private Parsed stop(Parsed error) {
+    private ParseResult stop(ParseResult error) {
         last = error;
         at = end;
         argumentsComplete = 0;

@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.bellwether.api.NodeId;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.redis.glob.Glob;
-import org.bellwether.server.resp.nodes.Notices;
-import org.bellwether.server.resp.nodes.Notices.Topic;
+import org.bellwether.server.resp.nodes.NodeNotices;
+import org.bellwether.server.resp.nodes.NodeNotices.Topic;
 import org.bellwether.server.resp.pubsub.SubscriberCounts.Name;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ public final class ClusterSubscriptions {
     /// Memory of a name of another node, beside its bytes.
     private static final int NAME_BYTES = 256;
 
-    private final Notices notices;
+    private final NodeNotices notices;
     private final Executor loop;
     private final long remoteBytesMax;
     private final SubscriberCounts counts = new SubscriberCounts();
@@ -66,7 +66,7 @@ public final class ClusterSubscriptions {
     }
 
     /// @param remoteBytesMax further names of other nodes are not counted
-    public ClusterSubscriptions(Notices notices, Executor loop, long remoteBytesMax) {
+    public ClusterSubscriptions(NodeNotices notices, Executor loop, long remoteBytesMax) {
         this.notices = notices;
         this.loop = loop;
         this.remoteBytesMax = remoteBytesMax;

@@ -1,9 +1,9 @@
 package org.bellwether.server.resp.pubsub;
 
-import java.util.concurrent.Executor;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.time.Instant;
 import java.util.HexFormat;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import java.util.concurrent.Executor;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,8 +14,8 @@ import java.util.Set;
 import org.bellwether.api.NodeId;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.redis.toolkit.Arguments;
-import org.bellwether.server.resp.nodes.Notices;
-import org.bellwether.server.resp.nodes.Notices.Topic;
+import org.bellwether.server.resp.nodes.NodeNotices;
+import org.bellwether.server.resp.nodes.NodeNotices.Topic;
 import org.bellwether.server.resp.statistics.ShownArguments;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,7 @@ public final class Monitors {
     private static final int ARGUMENT_BYTES_MAX = 1024;
     private static final int NOTICE_BYTES = 256 * 1024;
 
-    private final Notices notices;
+    private final NodeNotices notices;
     private final Executor loop;
     private final Set<PushConnection> clients = new LinkedHashSet<>();
     /// When each node with a monitoring client has last said so.
@@ -36,7 +36,7 @@ public final class Monitors {
     /// Volatile, because a long script reads it on another thread.
     private volatile boolean isActive;
 
-    public Monitors(Notices notices, Executor loop) {
+    public Monitors(NodeNotices notices, Executor loop) {
         this.notices = notices;
         this.loop = loop;
         notices.on(Topic.MONITORED, (_, in) -> {

@@ -23,9 +23,9 @@ import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.server.resp.connection.Action;
 import org.bellwether.server.resp.connection.Cursors;
+import org.bellwether.server.resp.connection.RespPortState;
 import org.bellwether.server.resp.connection.ScriptContext;
 import org.bellwether.server.resp.connection.ServedCommand;
-import org.bellwether.server.resp.connection.ServerState;
 import org.bellwether.server.resp.connection.WatchedKey;
 import org.bellwether.server.resp.rights.Denial;
 import org.bellwether.server.security.Access;
@@ -385,7 +385,7 @@ final class ProgramRun implements ScriptContext {
     }
 
     @Override
-    public @Nullable ServerState port() {
+    public @Nullable RespPortState port() {
         for (var port : host.ports())
             if (port.config().cluster() == isOnClusterPort()) return port;
         return host.ports().isEmpty() ? null : host.ports().getFirst();

@@ -5,8 +5,8 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.server.resp.connection.Cursors;
 import org.bellwether.server.resp.connection.RespNode;
+import org.bellwether.server.resp.connection.RespPortState;
 import org.bellwether.server.resp.connection.ServedCommand;
-import org.bellwether.server.resp.connection.ServerState;
 import org.bellwether.server.security.ClusterSecurity;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record ScriptHost(KeyValueStore store, ClusterSecurity security,
         CommandTable<ServedCommand> commands,
         @Nullable RespNode node, Cursors cursors) {
-    List<ServerState> ports() {
+    List<RespPortState> ports() {
         return node == null ? List.of() : node.ports();
     }
 

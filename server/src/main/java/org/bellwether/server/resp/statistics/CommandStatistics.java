@@ -1,12 +1,12 @@
 package org.bellwether.server.resp.statistics;
 
-import java.util.regex.Pattern;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /// Counts the calls of each command, and the error replies of each kind.
 public final class CommandStatistics {
@@ -17,7 +17,7 @@ public final class CommandStatistics {
     private static final Set<String> REJECTIONS = Set.of("NOAUTH", "NOPERM", "OOM", "MOVED",
             "LOADING");
 
-    private final Map<String, CommandFigures> commands = new HashMap<>();
+    private final Map<String, CommandCounters> commands = new HashMap<>();
     private final SortedMap<String, Long> errors = new TreeMap<>();
     private String lastCode = "";
 
@@ -48,12 +48,12 @@ public final class CommandStatistics {
         figuresOf(command).addRejected();
     }
 
-    private CommandFigures figuresOf(String command) {
-        return commands.computeIfAbsent(command, _ -> new CommandFigures());
+    private CommandCounters figuresOf(String command) {
+        return commands.computeIfAbsent(command, _ -> new CommandCounters());
     }
 
     /// Returns the commands that were requested, by name.
-    public SortedMap<String, CommandFigures> commands() {
+    public SortedMap<String, CommandCounters> commands() {
         return new TreeMap<>(commands);
     }
 

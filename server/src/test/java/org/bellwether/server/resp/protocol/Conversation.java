@@ -1,7 +1,7 @@
 package org.bellwether.server.resp.protocol;
 
-import org.bellwether.redis.toolkit.Arguments;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import org.bellwether.redis.toolkit.Arguments;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -40,20 +40,20 @@ public final class Conversation {
     private Conversation say(ByteBuffer bytes) {
         while (true) {
             switch (parser.next(bytes)) {
-                case Parsed.Incomplete _ -> {
+                case ParseResult.Incomplete _ -> {
                     if (bytes.hasRemaining()) throw new AssertionError("bytes are left");
                     return this;
                 }
-                case Parsed.Request(var arguments) -> heard.add(text(arguments));
-                case Parsed.TooLarge large -> heard.add("%s: argument %d of %d bytes; %d, %d bytes"
+                case ParseResult.Request(var arguments) -> heard.add(text(arguments));
+                case ParseResult.TooLarge large -> heard.add("%s: argument %d of %d bytes; %d, %d bytes"
                         .formatted(text(large.names()), large.longArgument(),
                                 large.longArgumentBytes(), large.count(), large.bytes()));
-                case Parsed.ProtocolError(var reply) -> {
+                case ParseResult.ProtocolError(var reply) -> {
                     refused = true;
                     heard.add("-" + reply);
                     return this;
                 }
-                case Parsed.CrossProtocol(var name) -> {
+                case ParseResult.CrossProtocol(var name) -> {
                     refused = true;
                     heard.add("!" + name);
                     return this;

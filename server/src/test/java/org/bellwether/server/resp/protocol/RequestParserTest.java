@@ -213,9 +213,9 @@ class RequestParserTest {
         var parser = new RequestParser(RequestLimits.beforeAuth());
         var in = ByteBuffer
                 .wrap(("AUTH secret\r\n*11\r\n" + "$1\r\nx\r\n".repeat(11)).getBytes(ISO_8859_1));
-        assertInstanceOf(Parsed.Request.class, parser.next(in));
+        assertInstanceOf(ParseResult.Request.class, parser.next(in));
         parser.setLimits(RequestLimits.of(Limits.DEFAULT));
-        assertInstanceOf(Parsed.Request.class, parser.next(in));
+        assertInstanceOf(ParseResult.Request.class, parser.next(in));
     }
 
     @Test

@@ -7,7 +7,7 @@ import org.bellwether.api.ClusterView;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.NodeView;
-import org.bellwether.server.resp.connection.ServerState;
+import org.bellwether.server.resp.connection.RespPortState;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster as Redis clients see it: a master and its replicas, with the addresses for these clients. Nodes without
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param forCluster whether the addresses are those for Redis Cluster clients
 /// @param lastLeader the last leader that this node saw
 /// @param allMasters whether followers say that they are masters
-public record Replicas(NodeView node, ClusterView cluster, boolean forCluster,
+public record ReplicationView(NodeView node, ClusterView cluster, boolean forCluster,
         @Nullable NodeId lastLeader, boolean allMasters) {
     private static final int ID_CHARS = 40;
     /// Longer than the heartbeat interval: a replica that is silent for longer is offline.
@@ -24,8 +24,8 @@ public record Replicas(NodeView node, ClusterView cluster, boolean forCluster,
     /// The usual time until a new leader is elected, also if the old one only hangs.
     private static final Duration ELECTION = Duration.ofSeconds(4);
 
-    public static Replicas asSeenBy(ServerState server) {
-        return new Replicas(server.store().node(), server.store().cluster(),
+    public static ReplicationView asSeenBy(RespPortState server) {
+        return new ReplicationView(server.store().node(), server.store().cluster(),
                 server.config().cluster(), server.lastLeader(),
                 server.config().roles().allMasters());
     }

@@ -1,6 +1,5 @@
 package org.bellwether.server.resp.nodes;
 
-import org.slf4j.LoggerFactory;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,12 +11,13 @@ import org.bellwether.api.NodeLinks;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.server.connections.RateLimitedLogger;
+import org.slf4j.LoggerFactory;
 
 /// Sends notices to the Redis front ends of other nodes, and passes theirs on by topic. It also knows
 /// which nodes are worth waiting for.
-public final class Notices {
+public final class NodeNotices {
     private final RateLimitedLogger log = new RateLimitedLogger(
-            LoggerFactory.getLogger(Notices.class));
+            LoggerFactory.getLogger(NodeNotices.class));
     private final NodeLinks links;
     private final Map<Topic, BiConsumer<NodeId, FieldReader>> receivers = new EnumMap<>(
             Topic.class);
@@ -39,7 +39,7 @@ public final class Notices {
         }
     }
 
-    public Notices(NodeLinks links) {
+    public NodeNotices(NodeLinks links) {
         this.links = links;
     }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A turn lasts until the connection has released the memory that it took in this turn. Otherwise the pipelines of slow
 /// clients would add up. A client that stops, or that takes too long, loses its turn.
-final class ReadOnTurns {
+final class ReadPermit {
     static final long STANDSTILL_NANOS_MAX = 1_000_000_000L;
     static final long TURN_NANOS_MAX = 5_000_000_000L;
     /// A connection makes progress when its memory grows or shrinks by this much.

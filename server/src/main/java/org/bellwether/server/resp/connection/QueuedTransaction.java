@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The commands that a connection has queued since `MULTI`, and the keys that it watches. Watching needs no state in the
 /// store: the revision of each key is remembered here, and compared when the transaction is applied.
-public final class Multi {
+public final class QueuedTransaction {
     /// A transaction leaves this fraction of the memory for clients to the others.
     private static final int SPARED_SHARE = 8;
 
-    private final ServerState server;
+    private final RespPortState server;
     /// The usual limits, which watched keys have under all rules.
     private final Limits limits;
     private final Map<DatabaseKey, Revision> watched = new LinkedHashMap<>();
@@ -42,7 +42,7 @@ public final class Multi {
 
     private record DatabaseKey(int database, Bytes key) {}
 
-    Multi(ServerState server) {
+    QueuedTransaction(RespPortState server) {
         this.server = server;
         this.limits = server.store().limits();
     }

@@ -4,7 +4,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The calls of one command. Durations are those that the client sees, with the wait for other nodes.
-public final class CommandFigures {
+public final class CommandCounters {
     /// Each doubling of the duration is divided into 2 to the power of this many buckets.
     private static final int FINE_BITS = 3;
     private static final int BUCKETS = 40 << FINE_BITS;

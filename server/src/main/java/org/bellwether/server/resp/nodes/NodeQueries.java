@@ -1,7 +1,5 @@
 package org.bellwether.server.resp.nodes;
 
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,17 +9,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.NodeId;
-import org.bellwether.server.resp.nodes.Notices.Topic;
+import org.bellwether.server.resp.nodes.NodeNotices.Topic;
 
 /// Asks all other nodes, and collects the answers of those that give one in time.
-public final class Questions {
+public final class NodeQueries {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private final Notices notices;
+    private final NodeNotices notices;
     private final ScheduledExecutorService loop;
     private final Map<Long, Round> rounds = new HashMap<>();
     /// Random, so that an answer to an earlier process of this node fits no question.
@@ -31,7 +31,7 @@ public final class Questions {
     private record Round(Set<NodeId> awaited, List<Bytes> answers, Consumer<List<Bytes>> done,
             ScheduledFuture<?> timer) {}
 
-    public Questions(Notices notices, ScheduledExecutorService loop) {
+    public NodeQueries(NodeNotices notices, ScheduledExecutorService loop) {
         this.notices = notices;
         this.loop = loop;
         notices.on(Topic.QUESTION, (from, in) -> notices.send(from,

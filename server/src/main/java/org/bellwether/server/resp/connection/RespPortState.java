@@ -38,9 +38,9 @@ import org.slf4j.LoggerFactory;
 
 /// State that all connections of one Redis port share. Used only on the node's event loop, except
 /// for [#setPort].
-public final class ServerState {
+public final class RespPortState {
     private static final Duration SECURE_LOGIN_MAX = Duration.ofSeconds(10);
-    private static final Logger log = LoggerFactory.getLogger(ServerState.class);
+    private static final Logger log = LoggerFactory.getLogger(RespPortState.class);
     /// The most that Netty reads at once.
     private static final int INCOMING_BYTES = 64 * 1024;
     private static final int ANSWERED_TOGETHER_MAX = 8;
@@ -92,7 +92,7 @@ public final class ServerState {
         String errorFor(Session session, List<RespRequest> requests);
     }
 
-    public ServerState(RespNode node, Setup setup) {
+    public RespPortState(RespNode node, Setup setup) {
         this.node = node;
         this.store = node.store();
         this.feed = node.feed();
