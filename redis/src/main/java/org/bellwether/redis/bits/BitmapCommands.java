@@ -158,7 +158,7 @@ public final class BitmapCommands {
     private static BitSet neededSources(Invocation call, Operator operator) {
         var needed = new BitSet();
         needed.set(operator.singlesOutFirst() ? 4 : 3, call.count());
-        if (!call.hasNewRules()) return needed;
+        if (!call.isV5OrLater()) return needed;
         int significant = operator == Operator.ONE ? 2 : 1;
         for (var repeats : needed.stream().boxed().collect(groupingBy(call::key)).values()) {
             repeats.stream().skip(operator == Operator.XOR ? repeats.size() % 2 : significant)
@@ -170,7 +170,7 @@ public final class BitmapCommands {
     private static Operator operator(Invocation call) {
         for (var operator : Operator.values())
             if (call.is(1, operator.name().toLowerCase(Locale.ROOT))
-                    && (operator.compareTo(Operator.NOT) <= 0 || call.hasNewRules()))
+                    && (operator.compareTo(Operator.NOT) <= 0 || call.isV5OrLater()))
                 return operator;
         throw CommandError.syntax();
     }

@@ -78,7 +78,7 @@ public final class ElementScan {
     private void parseOptions() {
         byte[] match = null;
         for (int i = 3; i < call.count(); i += 2) {
-            if (call.isNewOption(i, "novalues") || call.isNewOption(i, "noscores")) {
+            if (call.isOptionSinceV5(i, "novalues") || call.isOptionSinceV5(i, "noscores")) {
                 requireType(i--);
                 hasValues = false;
                 continue;

@@ -53,13 +53,13 @@ public final class Invocation extends CommandScope implements Arguments {
 
     /// Whether the rules are those of version 5 or later. Under version 4 each node performs the
     /// call, so it must do exactly what it did in that release, even in a read.
-    public boolean hasNewRules() {
+    public boolean isV5OrLater() {
         return rulesVersion() >= RulesVersion.V5;
     }
 
     /// Like [#is], for an option that version 4 of the rules does not know.
-    public boolean isNewOption(int index, String word) {
-        return is(index, word) && hasNewRules();
+    public boolean isOptionSinceV5(int index, String word) {
+        return is(index, word) && isV5OrLater();
     }
 
     /// Returns an argument that names a key.
@@ -71,7 +71,7 @@ public final class Invocation extends CommandScope implements Arguments {
     ///
     /// @throws RefusalException if no argument could be this long
     public void checkElement(byte[] element) {
-        var tooLong = hasNewRules()
+        var tooLong = isV5OrLater()
                 ? Limits.checkString(element.length)
                 : limits().checkValue(element.length);
         if (tooLong != null) throw new RefusalException(tooLong);

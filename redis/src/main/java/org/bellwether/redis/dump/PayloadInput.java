@@ -22,7 +22,7 @@ final class PayloadInput extends ValueInput {
     PayloadInput(Invocation call, byte[] payload) {
         call.work().add(payload.length / STEP_BYTES);
         if (!RdbReader.hasValidFooter(payload,
-                call.hasNewRules() ? RdbReader.VERSION_MAX : OLD_VERSION_MAX))
+                call.isV5OrLater() ? RdbReader.VERSION_MAX : OLD_VERSION_MAX))
             throw new CommandError(RdbReader.INVALID_FOOTER);
         super(new RdbReader(payload, (length, isCompressed) -> {
             StringValue.checkLength(length);

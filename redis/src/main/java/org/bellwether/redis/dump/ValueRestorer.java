@@ -51,7 +51,7 @@ final class ValueRestorer {
     /// @throws RdbFormatException if the payload is damaged
     void restore(PayloadInput in, int version) {
         var type = DumpType.of(in.fields.readByte(), version);
-        require(call.hasNewRules()
+        require(call.isV5OrLater()
                 || type.code < DumpType.STREAM_4.code && !type.isOfReleaseCandidate());
         new ValueReader(in, this::add).read(type);
         if (streamEnd != null) {
@@ -104,7 +104,7 @@ final class ValueRestorer {
     /// in a payload, so they may take far more memory than it.
     private void checkSize(List<byte[]> entry) {
         long bytes = Words.bytesOf(entry);
-        int bytesMax = call.hasNewRules()
+        int bytesMax = call.isV5OrLater()
                 ? Limits.WRITE_BYTES_MAX
                 : call.limits().batchBytesMax();
         if (bytes > bytesMax)

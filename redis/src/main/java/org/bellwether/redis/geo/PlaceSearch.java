@@ -136,7 +136,7 @@ final class PlaceSearch {
         }
         if (!isGeoSearch) throw CommandError.syntax();
         if (polygon != null) throw CommandError.syntax();
-        if (call.isNewOption(at, "bypolygon") && left >= 1 && area == null && center == null
+        if (call.isOptionSinceV5(at, "bypolygon") && left >= 1 && area == null && center == null
                 && !isAroundMember) {
             polygon = Polygon.parse(call, at + 1);
             center = polygon.middle();

@@ -75,7 +75,7 @@ final class ListSearches {
         }
         long wanted = count == 0 || count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count);
         var start = count < 0 ? ListEnd.RIGHT : ListEnd.LEFT;
-        long removed = call.hasNewRules()
+        long removed = call.isV5OrLater()
                 ? removeWithNotes(call, list, start, wanted)
                 : searchAndRemove(call, list, start, wanted);
         if (removed > 0) call.keys().announce(call.key(1), "lrem");

@@ -17,7 +17,7 @@ enum GroupReferences {
     /// Returns null if the argument is none of the words.
     static @Nullable GroupReferences at(Invocation call, int index) {
         for (var each : values())
-            if (call.isNewOption(index, each.name().toLowerCase(Locale.ROOT))) return each;
+            if (call.isOptionSinceV5(index, each.name().toLowerCase(Locale.ROOT))) return each;
         return null;
     }
 

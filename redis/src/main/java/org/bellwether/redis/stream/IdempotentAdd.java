@@ -24,9 +24,9 @@ final class IdempotentAdd {
 
     /// Like [Trimming#parse].
     int parse(int index) {
-        int values = call.isNewOption(index, "idmp")
+        int values = call.isOptionSinceV5(index, "idmp")
                 ? 2
-                : call.isNewOption(index, "idmpauto") ? 1 : 0;
+                : call.isOptionSinceV5(index, "idmpauto") ? 1 : 0;
         if (values == 0 || index + values >= call.count()) return index;
         if (optionAt != 0)
             throw new CommandError("ERR syntax error, IDMP/IDMPAUTO specified multiple times");

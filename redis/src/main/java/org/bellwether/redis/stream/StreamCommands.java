@@ -223,7 +223,7 @@ public final class StreamCommands {
         }
         var stream = StoredStream.find(call, call.key(1));
         if (stream == null) throw StreamArguments.noSuchKey();
-        if (stream.hasNewRules() && stream.maxDeletedId().isAfter(id))
+        if (stream.isV5OrLater() && stream.maxDeletedId().isAfter(id))
             throw new CommandError(
                     "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id");
         if (stream.lastEntryId().isAfter(id)) throw tooSmall("ID", "target stream top item");

@@ -100,7 +100,7 @@ public record StreamContent(List<Entry> entries, StreamId lastId, StreamId maxDe
                     consumer.activeMillis(), pendingOf(group, consumer)));
         }
         var released = new TreeMap<StreamId, Pending>();
-        if (group.stream().hasNewRules())
+        if (group.stream().isV5OrLater())
             pendingOf(group, ConsumerGroup.RELEASED).forEach(each -> released.put(each.id, each));
         return new Group(group.name(), group.lastId(), group.entriesRead(), consumers, released);
     }

@@ -59,10 +59,10 @@ public final class StreamInfoCommands {
         var consumers = group.consumers();
         reply.array(consumers.size());
         for (var consumer : consumers) {
-            beginMap(call.hasNewRules() ? 4 : 3, consumer.name());
+            beginMap(call.isV5OrLater() ? 4 : 3, consumer.name());
             field("pending", group.pendingOf(consumer).size());
             field("idle", Math.max(0, call.nowMillis() - consumer.seenMillis()));
-            if (!call.hasNewRules()) continue;
+            if (!call.isV5OrLater()) continue;
             field("inactive", consumer.activeMillis() < 0
                     ? -1
                     : Math.max(0, call.nowMillis() - consumer.activeMillis()));
@@ -93,7 +93,7 @@ public final class StreamInfoCommands {
     }
 
     private void summary() {
-        reply.map(call.hasNewRules() ? 16 : 10);
+        reply.map(call.isV5OrLater() ? 16 : 10);
         counters();
         field("groups", stream.groupCount());
         entry("first-entry", 0);
@@ -101,7 +101,7 @@ public final class StreamInfoCommands {
     }
 
     private void full(long countMax) {
-        reply.map(call.hasNewRules() ? 15 : 9);
+        reply.map(call.isV5OrLater() ? 15 : 9);
         counters();
         reply.bulkString("entries");
         EntryReplies.entries(call, stream, new Span(0, stream.length()).first(countMax));
@@ -109,16 +109,16 @@ public final class StreamInfoCommands {
         reply.bulkString("groups");
         reply.array(groups.size());
         for (var group : groups) {
-            beginMap(call.hasNewRules() ? 8 : 7, group.name());
+            beginMap(call.isV5OrLater() ? 8 : 7, group.name());
             position(group);
             pending(group, null, countMax);
             var consumers = group.consumers();
             reply.bulkString("consumers");
             reply.array(consumers.size());
             for (var consumer : consumers) {
-                beginMap(call.hasNewRules() ? 5 : 4, consumer.name());
+                beginMap(call.isV5OrLater() ? 5 : 4, consumer.name());
                 field("seen-time", consumer.seenMillis());
-                if (call.hasNewRules()) field("active-time", consumer.activeMillis());
+                if (call.isV5OrLater()) field("active-time", consumer.activeMillis());
                 pending(group, consumer, countMax);
             }
         }
@@ -133,7 +133,7 @@ public final class StreamInfoCommands {
         field("max-deleted-entry-id", stream.maxDeletedId());
         field("entries-added", stream.entriesAdded());
         field("recorded-first-entry-id", stream.firstEntryId());
-        if (!call.hasNewRules()) return;
+        if (!call.isV5OrLater()) return;
         var messages = new KnownMessages(stream);
         field("idmp-duration", messages.setting(MessageNumber.SECONDS));
         field("idmp-maxsize", messages.setting(MessageNumber.SIZE_MAX));
@@ -163,7 +163,7 @@ public final class StreamInfoCommands {
         var all = group.pendingOf(consumer);
         var shown = all.first(countMax);
         field("pel-count", all.size());
-        if (consumer == null && call.hasNewRules())
+        if (consumer == null && call.isV5OrLater())
             field("nacked-count", group.pendingOf(ConsumerGroup.RELEASED).size());
         reply.bulkString("pending");
         reply.array(shown.size());

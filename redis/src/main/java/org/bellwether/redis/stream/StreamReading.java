@@ -80,7 +80,7 @@ final class StreamReading {
                 requireGroupCommand("GROUP");
                 groupAt = i + 1;
                 i += 2;
-            } else if (call.isNewOption(i, "claim") && left > 0) {
+            } else if (call.isOptionSinceV5(i, "claim") && left > 0) {
                 requireGroupCommand("CLAIM");
                 claimIdleMillis = call.integer(++i, Long.MIN_VALUE, Long.MAX_VALUE,
                         "ERR min-idle-time is not an integer or out of range");
@@ -119,7 +119,7 @@ final class StreamReading {
             if (isForGroup ? readForGroup(source) : readAfter(source)) found++;
         }
         if (isForGroup && blocks && found > 0) seeOnOtherStreams(sources);
-        if (isForGroup && !hasDelivered && call.hasNewRules()) call.keepContents();
+        if (isForGroup && !hasDelivered && call.isV5OrLater()) call.keepContents();
         if (found == 0) {
             if (!blocks) reply.nullArray();
         } else if (reply.isResp3()) {
@@ -135,7 +135,7 @@ final class StreamReading {
     private void seeOnOtherStreams(List<Source> sources) {
         if (sources.size() == 1) return;
         for (var source : sources) {
-            if (source.stream.hasNewRules())
+            if (source.stream.isV5OrLater())
                 group(source.stream, source.keyAt).see(call.raw(groupAt + 1),
                         call.key(source.keyAt));
         }
@@ -151,7 +151,7 @@ final class StreamReading {
 
     /// Returns the ID after which to read; null for `$`, which no entry follows yet.
     private @Nullable StreamId position(int index, @Nullable StoredStream stream) {
-        if (call.isNewOption(index, "+")) {
+        if (call.isOptionSinceV5(index, "+")) {
             if (!isForGroup) return stream == null ? null : stream.lastEntryId().previous();
             throw new CommandError("ERR The + ID is meaningless in the context of XREADGROUP: you"
                     + " want to read the history of this consumer by specifying a proper ID, or"
@@ -193,7 +193,7 @@ final class StreamReading {
         // Read again, because a command can name one key twice.
         var group = group(source.stream, source.keyAt);
         // The node of a waiting client reports that it has asked.
-        if (source.stream.hasNewRules() && (!blocks || !source.after.equals(StreamId.MAX)))
+        if (source.stream.isV5OrLater() && (!blocks || !source.after.equals(StreamId.MAX)))
             group.see(call.raw(groupAt + 1), call.key(source.keyAt));
         if (!source.after.equals(StreamId.MAX)) {
             // As in Redis, this ends `CLAIM` for the later keys too.
@@ -230,7 +230,7 @@ final class StreamReading {
 
     private void deliver(ConsumerGroup group, Source source, List<Delivery> idle, Span indexes) {
         // As in Redis, only an entry that becomes pending makes its consumer active.
-        var consumer = !needsAcknowledgement && idle.isEmpty() && call.hasNewRules()
+        var consumer = !needsAcknowledgement && idle.isEmpty() && call.isV5OrLater()
                 ? group.see(call.raw(groupAt + 1), call.key(source.keyAt))
                 : group.touch(call.raw(groupAt + 1), call.key(source.keyAt));
         int mark = call.reply().pendingBytes();
@@ -267,7 +267,7 @@ final class StreamReading {
     private void deliverAgain(ConsumerGroup group, Source source) {
         var consumer = group.consumer(call.raw(groupAt + 1));
         var pending = consumer == null ? null : group.firstDelivery(consumer, source.after.next());
-        if (!source.stream.hasNewRules() && (consumer == null || pending != null))
+        if (!source.stream.isV5OrLater() && (consumer == null || pending != null))
             group.touch(call.raw(groupAt + 1), call.key(source.keyAt));
         int mark = call.reply().pendingBytes();
         long count = 0;

@@ -132,7 +132,7 @@ final class Combination {
         if (call.is(at, "sum")) return Aggregate.SUM;
         if (call.is(at, "min")) return Aggregate.MIN;
         if (call.is(at, "max")) return Aggregate.MAX;
-        if (call.isNewOption(at, "count"))
+        if (call.isOptionSinceV5(at, "count"))
             return Aggregate.COUNT;
         throw CommandError.syntax();
     }
