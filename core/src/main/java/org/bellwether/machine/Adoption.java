@@ -15,7 +15,7 @@ import org.bellwether.machine.tree.Work;
 import org.jspecify.annotations.Nullable;
 
 /// Executes an [Adopt] on the leader. A refusal leaves changes behind, which the caller takes back.
-record Adoption(ChangedKeyspace keyspace, EntryExecution execution, Work work) {
+record Adoption(ChangedKeyspace keyspace, CommandExecutor execution, Work work) {
     /// A key with its rows of traits and its lease.
     private static final int KEY_STEPS = 100;
 

@@ -25,7 +25,7 @@ final class CommandEntry implements RunningEntry {
     private final int nextVersion;
     private final boolean isTick;
     private final TurnBudget budget;
-    private final EntryExecution execution;
+    private final CommandExecutor execution;
     private @Nullable FinishedEntry finished;
 
     /// Begins the next entry by removing the keys that it names as expired.
@@ -45,7 +45,7 @@ final class CommandEntry implements RunningEntry {
         outcomes = new ArrayList<>(commands.size());
         keyspace = new ChangedKeyspace(rows, start.catalog(), commands.size(), now,
                 new ChangeNotifier(start.isFollowed(), now));
-        execution = new EntryExecution(keyspace, start.calls(), start.limits(), budget);
+        execution = new CommandExecutor(keyspace, start.calls(), start.limits(), budget);
         execution.removeDue(entry.expiredKeys());
     }
 

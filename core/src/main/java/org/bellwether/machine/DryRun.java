@@ -32,7 +32,7 @@ public final class DryRun {
     private static final Step NOTHING = new Read.Count(List.of(Bytes.utf8("-")));
 
     private final ChangedKeyspace keyspace;
-    private final EntryExecution execution;
+    private final CommandExecutor execution;
     private final CallTable calls;
     private final Limits limits;
     /// For the reads of programs. They allow the empty key if the rules do.
@@ -55,7 +55,7 @@ public final class DryRun {
             UsedKeys usedKeys) {
         this.usedKeys = usedKeys;
         this.keyspace = keyspace;
-        this.execution = new EntryExecution(keyspace, calls, limits, budget);
+        this.execution = new CommandExecutor(keyspace, calls, limits, budget);
         this.calls = calls;
         this.limits = limits;
         this.readLimits = readLimits;

@@ -48,7 +48,7 @@ public final class OpenEntry {
     private final long commandBytesMax;
     private final Heap heap;
     private final ChangedKeyspace keyspace;
-    private final EntryExecution execution;
+    private final CommandExecutor execution;
     private final Work work;
     private long lastStart;
     private long rowWritesBefore;
@@ -105,7 +105,7 @@ public final class OpenEntry {
         var calls = CallRunner.forLeader(start.calls(), start.limits(), limits, journal,
                 host.budget());
         this.commandBytesMax = Math.max(heap.heldBytesMax(), limits.rowBytesMax());
-        this.execution = new EntryExecution(keyspace, calls, journal, limits.bytesMax());
+        this.execution = new CommandExecutor(keyspace, calls, journal, limits.bytesMax());
     }
 
     private ChangedKeyspace newKeyspace(RowReader rows) {
@@ -120,7 +120,7 @@ public final class OpenEntry {
         begin();
         journal.beginWrite(limits.bytesMax(), limits.rowsMax());
         journal.limitElements(heap.elementBytesMax(), heap.addedBytesMax());
-        var write = new WholeWrite(this, execution, keyspace, limits, host, work);
+        var write = new AtomicWrite(this, execution, keyspace, limits, host, work);
         try {
             var outcome = write.perform(command, runner);
             if (write.isDiscarded()) takeBack();

@@ -34,7 +34,7 @@ final class TxnExecution {
     private static final int PORTION_KEYS = 1_000;
 
     private final ChangedKeyspace keyspace;
-    private final EntryExecution execution;
+    private final CommandExecutor execution;
     private final WriteHost host;
     private final Work work;
     private final int keysMax;
@@ -46,7 +46,7 @@ final class TxnExecution {
     private record Path(boolean succeeded, List<Txn.Op> operations, Deque<Path> nested) {}
 
     /// @param keysMax that one operation may delete
-    TxnExecution(ChangedKeyspace keyspace, EntryExecution execution, WriteHost host, Work work,
+    TxnExecution(ChangedKeyspace keyspace, CommandExecutor execution, WriteHost host, Work work,
             int keysMax) {
         this.keyspace = keyspace;
         this.execution = execution;

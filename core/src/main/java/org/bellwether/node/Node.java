@@ -41,7 +41,7 @@ import org.bellwether.node.waits.Waits;
 import org.bellwether.node.watches.Watches;
 import org.bellwether.node.writes.GracefulShutdown;
 import org.bellwether.node.writes.LeaderReads;
-import org.bellwether.node.writes.LongWrites;
+import org.bellwether.node.writes.LongValueWrites;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
@@ -80,7 +80,7 @@ public final class Node {
     private final StateMaintenance maintenance;
     private final ClusterMonitor cluster;
     private final Writes writes;
-    private final LongWrites longWrites;
+    private final LongValueWrites longValues;
     private final Reads reads;
     private final Waits waits;
     private final TermChanges terms;
@@ -133,7 +133,7 @@ public final class Node {
         this.writes = new Writes(settings, platform, local, transport, replaceable.writeOrder(),
                 context, events, cluster, replaceable.slicing(), new ReadsOfWrites(),
                 replaceable.safeguards());
-        this.longWrites = new LongWrites(limits, loop, platform.random(), local, this::store,
+        this.longValues = new LongValueWrites(limits, loop, platform.random(), local, this::store,
                 writes);
         this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),
                 context, maintenance::scan, maintenance::readLong,
@@ -151,7 +151,7 @@ public final class Node {
                         limits, platform::firstRequestId));
         this.delays = new WriteDelays(settings, loop, context, heaps, nanos -> {
             writes.postpone(nanos);
-            longWrites.postpone(nanos);
+            longValues.postpone(nanos);
             waits.postpone(nanos);
         });
         this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
@@ -160,7 +160,7 @@ public final class Node {
         local.machine().onMessage(broadcast::deliver);
         var views = new NodeViews(settings, loop, local, cluster, reads, time, events,
                 () -> driver == null ? null : driver.core(), this::whyNotReady);
-        this.store = new NodeStore(context, deadlines, local, longWrites, shutdown, reads, waits,
+        this.store = new NodeStore(context, deadlines, local, longValues, shutdown, reads, waits,
                 broadcast, maintenance, views, delays);
     }
 
@@ -263,7 +263,7 @@ public final class Node {
             terms.close(outcome);
             writes.close(why);
             waits.close(why);
-            longWrites.close(outcome);
+            longValues.close(outcome);
             maintenance.close(outcome);
         }
     }
@@ -532,7 +532,7 @@ public final class Node {
         }
         assembler.onHeartbeat(now);
         writes.onHeartbeat(raft(), now);
-        longWrites.onHeartbeat(now);
+        longValues.onHeartbeat(now);
         reads.expire(now);
         terms.onHeartbeat(raft(), now);
         maintenance.onHeartbeat(raft(), now);

@@ -45,7 +45,7 @@ import org.bellwether.node.state.CommittedLog;
 import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.GracefulShutdown;
-import org.bellwether.node.writes.LongWrites;
+import org.bellwether.node.writes.LongValueWrites;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Storage;
@@ -60,7 +60,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final Deadlines deadlines;
     private final Machine machine;
     private final Storage storage;
-    private final LongWrites longWrites;
+    private final LongValueWrites longValues;
     private final GracefulShutdown shutdown;
     private final Reads reads;
     private final Waits waits;
@@ -69,7 +69,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final NodeViews views;
     private final WriteDelays delays;
 
-    NodeStore(NodeContext context, Deadlines deadlines, LocalState state, LongWrites longWrites,
+    NodeStore(NodeContext context, Deadlines deadlines, LocalState state, LongValueWrites longValues,
             GracefulShutdown shutdown, Reads reads, Waits waits, Broadcast broadcast,
             StateMaintenance maintenance, NodeViews views, WriteDelays delays) {
         this.context = context;
@@ -77,7 +77,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
         this.deadlines = deadlines;
         this.machine = state.machine();
         this.storage = state.storage();
-        this.longWrites = longWrites;
+        this.longValues = longValues;
         this.shutdown = shutdown;
         this.reads = reads;
         this.waits = waits;
@@ -98,7 +98,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public void write(Command command, Ack ack, Duration timeout,
             Consumer<? super Outcome> reply) {
-        var refusal = longWrites.refusal(command, ack);
+        var refusal = longValues.refusal(command, ack);
         if (refusal != null) {
             reply.accept(new Outcome.Refused(refusal));
         } else if (isRunning() && shutdown.isRequestedBy(command)) {
@@ -106,7 +106,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
         } else if (!isRunning() || shutdown.isLeaving()) {
             reply.accept(context.notReady());
         } else {
-            longWrites.add(command, ack, deadlines.nanosAfter(timeout), reply);
+            longValues.add(command, ack, deadlines.nanosAfter(timeout), reply);
         }
     }
 

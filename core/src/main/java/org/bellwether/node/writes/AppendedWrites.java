@@ -23,7 +23,7 @@ final class AppendedWrites {
     private final Deque<Batch> batches = new ArrayDeque<>();
     /// Applied writes with [Ack#ALL].
     private final Deque<AppliedWrite> awaitingAllVoters = new ArrayDeque<>();
-    private final LeaderOnlyWrites leaderOnly;
+    private final LeaderAckedWrites leaderAcked;
     /// Writes with [Ack#LEADER] in `batches`. They are acknowledged when this node's disk has them.
     private int leaderAcksPending;
     private long leaderAckedThrough;
@@ -43,8 +43,8 @@ final class AppendedWrites {
         }
     }
 
-    AppendedWrites(LeaderOnlyWrites leaderOnly) {
-        this.leaderOnly = leaderOnly;
+    AppendedWrites(LeaderAckedWrites leaderAcked) {
+        this.leaderAcked = leaderAcked;
     }
 
     /// Whether an entry with callers is not applied yet.
@@ -93,7 +93,7 @@ final class AppendedWrites {
                     answered++;
                 }
             }
-            leaderOnly.accepted(batch.at, answered);
+            leaderAcked.accepted(batch.at, answered);
         }
     }
 

@@ -6,12 +6,12 @@ import org.bellwether.log.LogStore;
 import org.bellwether.machine.Payload;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingWrite;
-import org.bellwether.node.writes.v4.CommandEntries;
+import org.bellwether.node.writes.v4.CommandEntryMaker;
 import org.jspecify.annotations.Nullable;
 
 /// Admits the writes of one turn while the leader has no space for more data: those that only remove, as long as they fit into
 /// the reserved part of the log.
-final class ReservedSpace implements CommandEntries.Reserve {
+final class ReservedSpace implements CommandEntryMaker.Reserve {
     static final Outcome NO_DATA = new Outcome.Refused(new Refusal.StorageFull(
             "the leader has no space for more data, on its disk or in memory; deletes and reads"
                     + " still work"));

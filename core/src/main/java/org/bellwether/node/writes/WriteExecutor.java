@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// Executes the waiting writes on the leader, each once and in their order, and appends their
 /// mutations (ADR 21). It lives for one term.
 ///
-/// A write runs on the loop. If that takes too long, it starts again as a [LongExecution]. If its
+/// A write runs on the loop. If that takes too long, it starts again as a [OffLoopWrite]. If its
 /// mutations are too large for an entry, they become a [PiecedEntry]. Later writes wait meanwhile;
 /// heartbeats and reads go on.
 final class WriteExecutor {
@@ -63,7 +63,7 @@ final class WriteExecutor {
     private final SpaceCheck space;
     private final LeaseClock leases;
     private final DeferredEntries deferred = new DeferredEntries();
-    private @Nullable LongExecution running;
+    private @Nullable OffLoopWrite running;
     private @Nullable PiecedEntry pieces;
     /// Long programs come in series, as in a batch job. A try on the loop would be wasted for each.
     private boolean expectsLong;
@@ -331,7 +331,7 @@ final class WriteExecutor {
 
     private void start(PendingWrite write) {
         busySinceNanos = loop.nanoTime();
-        var execution = new LongExecution(write, log.layers(), parts.slicing, busySinceNanos);
+        var execution = new OffLoopWrite(write, log.layers(), parts.slicing, busySinceNanos);
         execution.start(machine.open(log.layers(), leading.stamp(), limits(), execution),
                 machine.calls(), context.programRunner());
         running = execution;
@@ -352,8 +352,8 @@ final class WriteExecutor {
         else if (pieces != null) proceed(core, pieces);
     }
 
-    private void proceed(Raft core, LongExecution execution) {
-        LongExecution.Done done;
+    private void proceed(Raft core, OffLoopWrite execution) {
+        OffLoopWrite.Done done;
         try {
             done = execution.runSlice();
         } catch (TurnOverException outdated) {
@@ -370,7 +370,7 @@ final class WriteExecutor {
         }
     }
 
-    private void checkTime(LongExecution execution) {
+    private void checkTime(OffLoopWrite execution) {
         boolean isProgram = execution.write.isProgram;
         long millisMax = isProgram
                 ? parts.settings.maintenance().programTime().toMillis()
@@ -381,7 +381,7 @@ final class WriteExecutor {
                 new Refusal.OverLimit(isProgram ? "script" : "write", millis, millisMax, "ms")));
     }
 
-    private void stop(LongExecution execution, Outcome outcome) {
+    private void stop(OffLoopWrite execution, Outcome outcome) {
         execution.cancel();
         running = null;
         // The outcome shows nothing of the layers.
@@ -398,7 +398,7 @@ final class WriteExecutor {
         return true;
     }
 
-    private void finish(Raft core, LongExecution execution, LongExecution.Done done) {
+    private void finish(Raft core, OffLoopWrite execution, OffLoopWrite.Done done) {
         if (pendingBytes() > 0 && space.isTight(done.entry(), parts.appended.work())) return;
         running = null;
         execution.cancel();

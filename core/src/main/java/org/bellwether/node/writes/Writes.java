@@ -35,7 +35,7 @@ import org.bellwether.node.membership.Leadership;
 import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
-import org.bellwether.node.writes.v4.CommandEntries;
+import org.bellwether.node.writes.v4.CommandEntryMaker;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
@@ -68,13 +68,13 @@ public final class Writes {
     private final NodeContext context;
     private final ClusterMonitor cluster;
     private final Inbox inbox;
-    private final LeaderOnlyWrites leaderOnly;
+    private final LeaderAckedWrites leaderAcked;
     private final AppendedWrites appended;
     private final ForwardedWrites forwarded;
     private final WriteOrder order;
     private final UnchangedWrites unchanged;
     private final LeaderReads reads;
-    private final CommandEntries commandEntries;
+    private final CommandEntryMaker commandEntries;
     private final WriteExecutor.Parts executorParts;
     /// Null unless this node leads under version 5 of the rules.
     private @Nullable WriteExecutor executor;
@@ -96,12 +96,12 @@ public final class Writes {
         this.context = context;
         this.cluster = cluster;
         this.inbox = new Inbox(limits);
-        this.leaderOnly = new LeaderOnlyWrites(events);
-        this.appended = new AppendedWrites(leaderOnly);
+        this.leaderAcked = new LeaderAckedWrites(events);
+        this.appended = new AppendedWrites(leaderAcked);
         this.order = order;
         this.reads = reads;
         this.unchanged = new UnchangedWrites(context, storage, reads, safeguards);
-        this.commandEntries = new CommandEntries(state, limits, context);
+        this.commandEntries = new CommandEntryMaker(state, limits, context);
         this.executorParts = new WriteExecutor.Parts(settings, slicing, loop, state, context, inbox,
                 appended, unchanged, safeguards);
         machine.onLease(id -> {
@@ -143,7 +143,7 @@ public final class Writes {
     }
 
     public void start(Recovered recovered) {
-        leaderOnly.recover(self, recovered);
+        leaderAcked.recover(self, recovered);
     }
 
     /// Adds a write of a client of this node.
@@ -341,7 +341,7 @@ public final class Writes {
         for (var entry : entries)
             appended.appended(new Position(core.term(), ++index), entry.callers());
         context.handle(new Event.Propose(
-                entries.stream().map(CommandEntries.Planned::payload).toList()));
+                entries.stream().map(CommandEntryMaker.Planned::payload).toList()));
     }
 
     /// Appends a [marker][Payload#isMarker], unless a long write is under way.
@@ -439,7 +439,7 @@ public final class Writes {
 
     /// An entry of any kind was applied.
     public void applied(Position at) {
-        leaderOnly.applied(at);
+        leaderAcked.applied(at);
         unchanged.applied(at);
     }
 
@@ -458,7 +458,7 @@ public final class Writes {
 
     /// A snapshot replaced the entries up to this position.
     public void snapshotInstalled(Position at) {
-        leaderOnly.snapshotInstalled(at);
+        leaderAcked.snapshotInstalled(at);
         dropLayers();
     }
 

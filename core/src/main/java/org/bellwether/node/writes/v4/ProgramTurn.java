@@ -36,7 +36,7 @@ final class ProgramTurn {
     private final ProgramRunner runner;
     private final AppendTurn turn;
     private final Stamp stamp;
-    private final CommandEntries.@Nullable Reserve reserve;
+    private final CommandEntryMaker.@Nullable Reserve reserve;
     /// The writes to append, in order.
     private final List<PendingWrite> accepted = new ArrayList<>();
     /// Programs that are not appended, and their outcomes.
@@ -50,7 +50,7 @@ final class ProgramTurn {
     /// @param stamp   of all entries of this turn
     /// @param reserve null if there is space for any write
     ProgramTurn(Machine machine, ProgramRunner runner, AppendTurn turn, Stamp stamp,
-            CommandEntries.@Nullable Reserve reserve) {
+            CommandEntryMaker.@Nullable Reserve reserve) {
         this.machine = machine;
         this.runner = runner;
         this.turn = turn;

@@ -17,7 +17,7 @@ import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
 /// One write that the leader executes off the loop, in an entry of its own.
-final class LongExecution implements WriteHost {
+final class OffLoopWrite implements WriteHost {
     final PendingWrite write;
     private final Layers layers;
     private final LongWork<Done> thread;
@@ -29,7 +29,7 @@ final class LongExecution implements WriteHost {
 
     record Done(OpenEntry entry, Outcome outcome) {}
 
-    LongExecution(PendingWrite write, Layers layers, Slicing slicing, long nowNanos) {
+    OffLoopWrite(PendingWrite write, Layers layers, Slicing slicing, long nowNanos) {
         this.write = write;
         this.layers = layers;
         this.thread = new LongWork<>(layers, slicing);

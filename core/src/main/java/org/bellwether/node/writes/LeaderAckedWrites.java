@@ -16,7 +16,7 @@ import org.bellwether.raft.Position;
 ///
 /// A truncated entry is not necessarily lost: another node may still have it, become leader and commit it. It is
 /// lost once an entry of another term is *applied* in its place, or before it.
-final class LeaderOnlyWrites {
+final class LeaderAckedWrites {
     private final EventLog events;
     private final Deque<AcknowledgedEntry> entries = new ArrayDeque<>();
 
@@ -24,7 +24,7 @@ final class LeaderOnlyWrites {
     ///               is unknown
     private record AcknowledgedEntry(Position at, int writes) {}
 
-    LeaderOnlyWrites(EventLog events) {
+    LeaderAckedWrites(EventLog events) {
         this.events = events;
     }
 

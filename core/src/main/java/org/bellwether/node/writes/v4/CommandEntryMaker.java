@@ -19,7 +19,7 @@ import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the entries of one turn of the leader's loop.
-public final class CommandEntries {
+public final class CommandEntryMaker {
     private final Machine machine;
     private final Storage storage;
     private final NodeContext context;
@@ -37,7 +37,7 @@ public final class CommandEntries {
     /// The payload of an entry, and its callers in the order of its commands.
     public record Planned(byte[] payload, List<PendingWrite> callers) {}
 
-    public CommandEntries(LocalState state, Limits limits, NodeContext context) {
+    public CommandEntryMaker(LocalState state, Limits limits, NodeContext context) {
         this.machine = state.machine();
         this.storage = state.storage();
         this.context = context;

@@ -1,6 +1,5 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.api.PatientCaller;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,6 +11,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// A write that returns the key's value, such as `GETDEL`. The state machine refuses it if that value is long, because every
 /// node would have to assemble it on its loop. This node then reads the value, and writes on the condition that the key is
 /// unchanged; otherwise it reads again.
-final class ReturningWrite implements PatientCaller {
+final class ReadThenWrite implements PatientCaller {
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.FULL,
             "the long value could not be read and changed in time");
 
@@ -43,7 +43,7 @@ final class ReturningWrite implements PatientCaller {
             Consumer<? super Outcome> reply) {}
 
     /// Creates the receiver of the write's first outcome.
-    ReturningWrite(KeyValueStore store, Loop loop, Request request) {
+    ReadThenWrite(KeyValueStore store, Loop loop, Request request) {
         this.store = store;
         this.loop = loop;
         this.request = request;

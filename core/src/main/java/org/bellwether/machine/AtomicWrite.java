@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One write while the leader executes it: a command, a transaction or a program. If any part exceeds
 /// a limit, the whole write ends with a [WorkLimitException], and its [OpenEntry] takes it back.
-final class WholeWrite implements Draft {
+final class AtomicWrite implements Draft {
     /// The objects of a step.
     private static final int STEP_STEPS = 20;
     /// Sending a message to the subscribers, and the memory that it takes until then.
@@ -39,7 +39,7 @@ final class WholeWrite implements Draft {
     private static final Outcome IMPORTING = new Outcome.Refused(Refusal.IMPORTING);
 
     private final OpenEntry entry;
-    private final EntryExecution execution;
+    private final CommandExecutor execution;
     private final ChangedKeyspace keyspace;
     private final WriteLimits limits;
     private final WriteHost host;
@@ -54,7 +54,7 @@ final class WholeWrite implements Draft {
     /// What has ended a program. Its runner may have caught or wrapped it.
     private @Nullable RuntimeException interruption;
 
-    WholeWrite(OpenEntry entry, EntryExecution execution, ChangedKeyspace keyspace,
+    AtomicWrite(OpenEntry entry, CommandExecutor execution, ChangedKeyspace keyspace,
             WriteLimits limits,
             WriteHost host, Work work) {
         this.entry = entry;
@@ -209,7 +209,7 @@ final class WholeWrite implements Draft {
         var outcomes = new ArrayList<Outcome>(transaction.steps().size());
         long bytes = 0;
         for (var step : transaction.steps()) {
-            var outcome = EntryExecution.isWatch(step)
+            var outcome = CommandExecutor.isWatch(step)
                     ? applied(Result.Done.DONE)
                     : performStep(step);
             isDiscarded = outcome.equals(IMPORTING);

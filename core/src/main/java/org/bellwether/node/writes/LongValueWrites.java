@@ -1,6 +1,5 @@
 package org.bellwether.node.writes;
 
-import org.bellwether.api.PatientCaller;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.Machine;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Pieces change no key, so they are repeated after any failure, and a value survives a change of the leader. Only the last
 /// command can have an unknown outcome.
-public final class LongWrites {
+public final class LongValueWrites {
     private static final int PIECE_BYTES_MAX = 256 * 1024;
     /// Pieces of one value that are on their way.
     private static final int UNANSWERED_MAX = 4;
@@ -53,12 +53,12 @@ public final class LongWrites {
     private final Limits limits;
     private final Supplier<KeyValueStore> store;
     private final Writes writes;
-    private final Deque<LongWrite> waiting = new ArrayDeque<>();
-    private final List<LongWrite> running = new ArrayList<>(RUNNING_MAX);
+    private final Deque<ValueUpload> waiting = new ArrayDeque<>();
+    private final List<ValueUpload> running = new ArrayList<>(RUNNING_MAX);
 
     /// @param store  returns the store that performs the commands of an upload
     /// @param writes gets all writes without a long value
-    public LongWrites(Limits limits, Loop loop, RandomSource random, LocalState state,
+    public LongValueWrites(Limits limits, Loop loop, RandomSource random, LocalState state,
             Supplier<KeyValueStore> store, Writes writes) {
         this.loop = loop;
         this.random = random;
@@ -95,9 +95,9 @@ public final class LongWrites {
 
     /// Adds a valid write of a client of this node.
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
-        Consumer<? super Outcome> caller = ReturningWrite.returnsValue(command)
-                ? new ReturningWrite(store.get(), loop,
-                        new ReturningWrite.Request(command, ack, deadlineNanos, reply))
+        Consumer<? super Outcome> caller = ReadThenWrite.returnsValue(command)
+                ? new ReadThenWrite(store.get(), loop,
+                        new ReadThenWrite.Request(command, ack, deadlineNanos, reply))
                 : reply;
         if (!isLong(command)) {
             writes.add(command, ack, deadlineNanos, caller);
@@ -130,7 +130,7 @@ public final class LongWrites {
         }
         // The leader alone cannot know that the pieces are still there.
         waiting.addLast(
-                new LongWrite(command, ack == Ack.LEADER ? Ack.QUORUM : ack, deadlineNanos, reply));
+                new ValueUpload(command, ack == Ack.LEADER ? Ack.QUORUM : ack, deadlineNanos, reply));
         startWaiting();
     }
 
@@ -150,7 +150,7 @@ public final class LongWrites {
 
     public void onHeartbeat(long nowNanos) {
         if (waiting.isEmpty()) return;
-        var overdue = new ArrayList<LongWrite>(0);
+        var overdue = new ArrayList<ValueUpload>(0);
         waiting.removeIf(write -> write.isOverdue(nowNanos) && overdue.add(write));
         PendingCall.answerAll(overdue, TIMEOUT);
     }
@@ -172,7 +172,7 @@ public final class LongWrites {
                 | random.nextInt(Integer.MAX_VALUE);
     }
 
-    private final class LongWrite extends PendingCall {
+    private final class ValueUpload extends PendingCall {
         private final Bytes value;
         private final Upload.Finish finish;
         private final Ack ack;
@@ -184,7 +184,7 @@ public final class LongWrites {
         private boolean hasFailed;
         private Outcome whyLate = TIMEOUT;
 
-        LongWrite(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
+        ValueUpload(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
             super(deadlineNanos, reply);
             this.value = putIn(command).value();
             this.finish = finish(new UUID(randomBits(), randomBits()), command);

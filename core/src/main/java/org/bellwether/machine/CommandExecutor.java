@@ -48,7 +48,7 @@ import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Executes the commands of one entry. Each command sees the changes of the previous ones.
-final class EntryExecution {
+final class CommandExecutor {
     private final ChangedKeyspace keyspace;
     private final Limits limits;
     private final int version;
@@ -60,12 +60,12 @@ final class EntryExecution {
     private boolean returnsLongStrings;
 
     /// Executes commands as version 4 of the rules does.
-    EntryExecution(ChangedKeyspace keyspace, CallTable table, Limits limits, TurnBudget budget) {
+    CommandExecutor(ChangedKeyspace keyspace, CallTable table, Limits limits, TurnBudget budget) {
         this(keyspace, new CallRunner(table, limits, budget), null, Limits.ANSWER_BYTES_MAX);
     }
 
     /// @param journal gets the mutations if the leader executes the commands; otherwise null
-    EntryExecution(ChangedKeyspace keyspace, CallRunner calls, @Nullable Journal journal,
+    CommandExecutor(ChangedKeyspace keyspace, CallRunner calls, @Nullable Journal journal,
             long answerBytesMax) {
         this.keyspace = keyspace;
         this.limits = calls.limits();
@@ -223,7 +223,7 @@ final class EntryExecution {
         return reader.applied(Result.Done.DONE);
     }
 
-    /// Changes only the note. [WholeWrite] performs the steps.
+    /// Changes only the note. [AtomicWrite] performs the steps.
     private Outcome edit(NoteEdit edit) {
         var settings = keyspace.catalog().settings();
         if (!settings.note(edit.name()).equals(edit.expected())) {
