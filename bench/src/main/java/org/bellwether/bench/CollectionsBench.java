@@ -18,6 +18,7 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Step;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
@@ -46,7 +47,7 @@ public final class CollectionsBench {
 
     private CollectionsBench(Storage storage, Map<String, List<String>> rows) {
         this.storage = storage;
-        this.machine = new Machine(storage, RedisCommands.ALL);
+        this.machine = new Machine(storage, RedisCommands.ALL, LegacyRules.ALL);
         this.rows = rows;
     }
 

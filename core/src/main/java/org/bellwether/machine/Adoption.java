@@ -20,7 +20,7 @@ record Adoption(ChangedKeyspace keyspace, CommandExecutor execution, Work work) 
     private static final int KEY_STEPS = 100;
 
     Outcome perform(Adopt adopt) {
-        var noted = execution.perform(adopt.note());
+        var noted = execution.editNote(adopt.note());
         if (!(noted instanceof Outcome.Applied)) return noted;
         var leases = new LeaseExecution(keyspace, execution.keys(), work);
         for (var grant : adopt.leases()) {

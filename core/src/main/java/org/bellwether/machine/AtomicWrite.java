@@ -1,11 +1,13 @@
 package org.bellwether.machine;
 
 import java.util.ArrayList;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.bellwether.api.Adopt;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Draft;
+import org.bellwether.api.KeepHistory;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NoteEdit;
@@ -17,6 +19,8 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
+import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
@@ -107,6 +111,7 @@ final class AtomicWrite implements Draft {
 
     private Outcome dispatch(Command command, ProgramRunner runner) {
         return switch (command) {
+            case Command.Plain plain -> change(plain, CommandExecutor::perform);
             case Command.Transaction transaction -> performAll(transaction);
             case Command.Program(var code) -> run(runner, code);
             case NoteEdit edit -> performNoted(edit);
@@ -114,7 +119,12 @@ final class AtomicWrite implements Draft {
             case LeaseEdit edit -> performLeaseEdit(edit);
             case Once once -> performOnce(once, runner);
             case Adopt adopt -> performAdoption(adopt);
-            default -> change(command);
+            case Upload upload -> change(upload, CommandExecutor::upload);
+            case ScriptEdit edit -> change(edit, CommandExecutor::editScripts);
+            case SettingsEdit edit -> change(edit, CommandExecutor::editSettings);
+            case KeepHistory keep -> change(keep, CommandExecutor::keepHistory);
+            case Command.Change _ ->
+                throw new IllegalArgumentException("not a command for the tables: " + command);
         };
     }
 
@@ -163,7 +173,7 @@ final class AtomicWrite implements Draft {
     }
 
     private Outcome performNoted(NoteEdit edit) {
-        var noted = execution.perform(edit);
+        var noted = execution.editNote(edit);
         if (!(noted instanceof Outcome.Applied)) return noted;
         isNoted = true;
         for (var step : edit.steps()) {
@@ -175,13 +185,15 @@ final class AtomicWrite implements Draft {
         return applied(Result.Done.DONE);
     }
 
-    private Outcome change(Command command) {
+    /// Executes a single command, and counts its work and its growth.
+    private <C extends Command> Outcome change(C command,
+            BiFunction<CommandExecutor, C, Outcome> how) {
         if (keyspace.catalog().settings().isImporting() && !isNoted
                 && (command instanceof Command.Plain || command instanceof Upload))
             return IMPORTING;
         long writes = keyspace.rowWrites();
         long touched = keyspace.touchedBytes();
-        var outcome = execution.perform(command);
+        var outcome = how.apply(execution, command);
         if (keyspace.rowWrites() != writes) {
             hasOnlyRemoved &= command.onlyRemoves();
             hasGrown |= mayGrow(command);
@@ -194,7 +206,7 @@ final class AtomicWrite implements Draft {
     private Outcome performStep(Step step) {
         work.add(STEP_STEPS);
         var outcome = switch (step) {
-            case Command.Plain command -> change(command);
+            case Command.Plain command -> change(command, CommandExecutor::perform);
             case Read.Plain read -> {
                 entry.onStep(read);
                 yield execution.answer(read);

@@ -2,7 +2,6 @@ package org.bellwether.machine;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.bellwether.api.Adopt;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -11,22 +10,16 @@ import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyChange.Kind;
-import org.bellwether.api.KeyRange;
-import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NoteEdit;
-import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
-import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
-import org.bellwether.api.StoreCall;
-import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.call.CallTable;
@@ -36,7 +29,6 @@ import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.HistoryExtent;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.ScriptPages;
-import org.bellwether.machine.keyspace.StagedBlocks;
 import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.machine.keyspace.UploadedPieces;
 import org.bellwether.machine.mutation.Journal;
@@ -47,8 +39,8 @@ import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
-/// Executes the commands of one entry. Each command sees the changes of the previous ones.
-final class CommandExecutor {
+/// Executes single commands on the rows of one entry. Each sees the changes of the previous ones.
+public final class CommandExecutor {
     private final ChangedKeyspace keyspace;
     private final Limits limits;
     private final int version;
@@ -59,8 +51,9 @@ final class CommandExecutor {
     private final boolean isRecorded;
     private boolean returnsLongStrings;
 
-    /// Executes commands as version 4 of the rules does.
-    CommandExecutor(ChangedKeyspace keyspace, CallTable table, Limits limits, TurnBudget budget) {
+    /// Creates an executor that records no mutations, and has the fixed limits of the event loop.
+    public CommandExecutor(ChangedKeyspace keyspace, CallTable table, Limits limits,
+            TurnBudget budget) {
         this(keyspace, new CallRunner(table, limits, budget), null, Limits.ANSWER_BYTES_MAX);
     }
 
@@ -87,6 +80,10 @@ final class CommandExecutor {
         calls.setHeldBytesMax(bytes);
     }
 
+    public ChangedKeyspace keyspace() {
+        return keyspace;
+    }
+
     KeyMutator keys() {
         return keys;
     }
@@ -95,7 +92,7 @@ final class CommandExecutor {
         return keyspace.catalog().hasSpaces();
     }
 
-    Revision revision() {
+    public Revision revision() {
         return keyspace.revision();
     }
 
@@ -105,12 +102,12 @@ final class CommandExecutor {
     }
 
     /// Returns the work of all commands of Redis so far.
-    long callSteps() {
+    public long callSteps() {
         return calls.steps();
     }
 
     /// Deletes the rows that the leader has named, and runs the timers among them.
-    void removeDue(List<Bytes> rowKeys) {
+    public void removeDue(List<Bytes> rowKeys) {
         calls.runTimers(keyspace, keys.removeDue(rowKeys));
     }
 
@@ -127,32 +124,34 @@ final class CommandExecutor {
         return keys.apply(new Mutation.Publish(channel, message));
     }
 
-    Outcome answer(Read.Plain read) {
+    public Outcome answer(Read.Plain read) {
         return reader.answer(0, read);
     }
 
-    Outcome perform(Command command) {
+    /// Returns the refusal of a command that the rules in effect do not know; otherwise null.
+    public @Nullable Outcome refusalByVersion(Command command) {
         int needed = RulesVersion.neededBy(command);
-        if (needed > version) return new Outcome.Refused(Machine.needsNewerRules(needed, version));
-        return switch (command) {
-            case Command.Plain plain -> perform(0, plain);
-            case Command.Transaction transaction -> perform(transaction);
+        return needed > version
+                ? new Outcome.Refused(Machine.needsNewerRules(needed, version))
+                : null;
+    }
+
+    /// Returns the refusal of a reply above [Limits#ANSWER_BYTES_MAX].
+    public static Refusal tooLong(long replyBytes) {
+        return KeyReader.tooLong(replyBytes);
+    }
+
+    public Outcome upload(Upload upload) {
+        return switch (upload) {
             case Upload.Piece piece -> keys.apply(new Mutation.AddToUpload(piece))
                     ? reader.applied(Result.Done.DONE)
                     : new Outcome.Refused(Upload.INCOMPLETE);
             case Upload.Finish finish -> finish(finish);
-            case ScriptEdit edit -> edit(edit);
-            case SettingsEdit edit -> {
-                var before = keyspace.catalog().settings();
-                var after = before.with(edit);
-                if (!after.equals(before)) keys.apply(new Mutation.Configure(after));
-                yield reader.applied(Result.Done.DONE);
-            }
-            case NoteEdit edit -> edit(edit);
-            case KeepHistory(var range, boolean takesRevision) -> keepHistory(range, takesRevision);
-            case Command.Change _, Command.Program _, Txn _, LeaseEdit _, Once _, Adopt _ ->
-                throw new IllegalArgumentException("not a command for the tables: " + command);
         };
+    }
+
+    public Outcome perform(Command.Plain command) {
+        return perform(0, command);
     }
 
     private Outcome perform(int database, Command.Plain command) {
@@ -209,7 +208,15 @@ final class CommandExecutor {
         return isEqual == wantsEqual ? null : reader.failed(collection);
     }
 
-    private Outcome keepHistory(KeyRange range, boolean takesRevision) {
+    Outcome editSettings(SettingsEdit edit) {
+        var before = keyspace.catalog().settings();
+        var after = before.with(edit);
+        if (!after.equals(before)) keys.apply(new Mutation.Configure(after));
+        return reader.applied(Result.Done.DONE);
+    }
+
+    Outcome keepHistory(KeepHistory keep) {
+        var range = keep.range();
         var catalog = keyspace.catalog();
         var prefix = catalog.history().prefixFor(range, catalog.settings());
         if (prefix == null)
@@ -217,14 +224,14 @@ final class CommandExecutor {
         if (catalog.history().completeAfter(range) == null)
             keys.apply(new Mutation.BeginHistory(prefix));
         var now = keyspace.revision();
-        if (takesRevision && !now.equals(Revision.NONE)
+        if (keep.takesRevision() && !now.equals(Revision.NONE)
                 && now.equals(keyspace.oldestRevisionOf(range)))
             keys.advance();
         return reader.applied(Result.Done.DONE);
     }
 
     /// Changes only the note. [AtomicWrite] performs the steps.
-    private Outcome edit(NoteEdit edit) {
+    Outcome editNote(NoteEdit edit) {
         var settings = keyspace.catalog().settings();
         if (!settings.note(edit.name()).equals(edit.expected())) {
             return new Outcome.Refused(new Refusal.Conflict(
@@ -235,7 +242,7 @@ final class CommandExecutor {
         return reader.applied(Result.Done.DONE);
     }
 
-    private Outcome edit(ScriptEdit edit) {
+    Outcome editScripts(ScriptEdit edit) {
         var stored = keyspace.catalog().scripts();
         if (edit.version() != stored.version() + 1) {
             return new Outcome.Refused(
@@ -434,8 +441,7 @@ final class CommandExecutor {
     }
 
     /// Returns the refusal of a transaction if one of its watched keys has changed; otherwise null.
-    @Nullable
-    Outcome changedWatch(Command.Transaction transaction) {
+    public @Nullable Outcome changedWatch(Command.Transaction transaction) {
         for (var watch : transaction.watches())
             if (reader.check(0, watch) instanceof Outcome.Refused changed) return changed;
         for (var step : transaction.steps()) {
@@ -445,78 +451,7 @@ final class CommandExecutor {
         return null;
     }
 
-    // Transactions of version 4, in which a limit refuses only the remaining steps.
-
-    private Outcome perform(Command.Transaction transaction) {
-        var changed = changedWatch(transaction);
-        if (changed != null) return changed;
-        var outcomes = new ArrayList<Outcome>(transaction.steps().size());
-        long bytes = 0;
-        beginTransaction();
-        long stepsBefore = calls.steps();
-        long stepsMax = Limits.TRANSACTION_STEPS_MAX;
-        for (var step : transaction.steps()) {
-            long steps = calls.steps() - stepsBefore;
-            long addedSteps = addedSteps(step);
-            var refusal = bytes > Limits.ANSWER_BYTES_MAX
-                    ? KeyReader.tooLong(bytes)
-                    : addedSteps > 0 && steps > stepsMax
-                            ? new Refusal.OverLimit(Subject.TRANSACTION, steps, stepsMax, "steps")
-                            : refusalByBlocks(step);
-            Outcome outcome;
-            if (refusal != null) {
-                outcome = new Outcome.Refused(refusal);
-            } else {
-                stepsMax += addedSteps;
-                outcome = switch (step) {
-                    case Command.Plain command -> perform(0, command);
-                    case Read.Plain read ->
-                        isWatch(read) ? reader.applied(Result.Done.DONE) : answer(read);
-                };
-            }
-            bytes += outcome.valueBytes();
-            outcomes.add(outcome);
-        }
-        return reader.applied(new Result.Steps(outcomes));
-    }
-
-    /// Starts the count for [#refusalByBlocks].
-    void beginTransaction() {
-        keyspace.resetChangedBlockBytes();
-    }
-
-    /// Refuses a write to a collection after the transaction has changed too many blocks, which all stay in memory until the
-    /// entry ends.
-    @Nullable
-    Refusal refusalByBlocks(Step step) {
-        long bytes = keyspace.changedBlockBytes();
-        return bytes > Limits.CHANGED_BLOCK_BYTES_MAX && step instanceof Command
-                && addedSteps(step) > 0
-                        ? new Refusal.OverLimit(Subject.TRANSACTION, bytes,
-                                Limits.CHANGED_BLOCK_BYTES_MAX, StagedBlocks.CHANGED_UNIT)
-                        : null;
-    }
-
-    /// Returns the work that a step adds to the limit of its transaction; 0 if the step cannot work on a collection.
-    private static long addedSteps(Step step) {
-        return switch (step) {
-            case Command.AnyCall any -> addedSteps(any.storeCall());
-            case Read.AnyQuery query -> addedSteps(query.storeCall());
-            case Command.Copy _, Command.Edit _ -> Limits.TRANSACTION_CALL_STEPS;
-            case Command.InDatabase(var _, var command) -> addedSteps(command);
-            case Read.InDatabase(var _, var read) -> addedSteps(read);
-            case Command.Single _, Command.Batch _, Command.Expire _, Command.Rename _ -> 0;
-            case Command.Clear _, Read.Get _, Read.GetMany _, Read.Count _, Read.Size _ -> 0;
-            case Read.Describe _, Read.Fetch _, Read.Unchanged _ -> 0;
-        };
-    }
-
-    private static long addedSteps(StoreCall call) {
-        return Limits.TRANSACTION_CALL_STEPS
-                + (long) Limits.ARGUMENT_STEPS * call.arguments().size();
-    }
-
-    static boolean isWatch(Step read) {
+    public static boolean isWatch(Step read) {
         return read instanceof Read.Unchanged
                 || read instanceof Read.InDatabase(var _, Read.Unchanged _);
     }

@@ -1,7 +1,6 @@
 package org.bellwether.machine;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Draft;
@@ -10,28 +9,23 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
-import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
-import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
-/// Performs commands as the next entries will, without changing the tables. It runs programs on that state, and records what
-/// they have changed.
+/// Runs read-only programs and tries out commands on the event loop, without changing the tables.
 public final class DryRun {
     /// Steps for finding a key and for the objects of a command.
     private static final int KEY_STEPS = 100;
     /// Bytes of a value that one step copies and hashes.
     private static final int STEP_BYTES = 64;
-    /// A transaction needs a step.
-    private static final Step NOTHING = new Read.Count(List.of(Bytes.utf8("-")));
 
-    private final ChangedKeyspace keyspace;
+    private final LegacyEntries legacy;
     private final CommandExecutor execution;
     private final CallTable calls;
     private final Limits limits;
@@ -40,71 +34,72 @@ public final class DryRun {
     private final long heldBytesMax;
     private final UsedKeys usedKeys;
     private final TurnBudget budget = TurnBudget.unlimited();
-    private boolean isSpoiled;
 
-    /// The result and the effects of a program.
+    /// The result of a program.
     ///
-    /// @param outcome for its caller, once `effects` is applied
-    /// @param effects has the same effect on the state before the program; null if the outcome is a refusal
-    /// @param steps   see [Draft#steps]
-    public record Run(Outcome outcome, Command.@Nullable Transaction effects, long steps) {}
+    /// @param steps         see [Draft#steps]
+    /// @param isInterrupted whether a command was stopped halfway; the dry run is useless then
+    public record Run(Outcome outcome, long steps, boolean isInterrupted) {}
 
-    /// @param heldBytesMax for each command of a program
-    DryRun(ChangedKeyspace keyspace, CallTable calls, Limits limits, Limits readLimits,
-            long heldBytesMax,
-            UsedKeys usedKeys) {
-        this.usedKeys = usedKeys;
-        this.keyspace = keyspace;
+    /// Admits and observes the writes of a program.
+    @FunctionalInterface
+    public interface WriteObserver {
+        /// Returns why the program may not perform this command, or null.
+        @Nullable
+        Refusal refusal(Command.Plain command);
+
+        /// A step has changed rows.
+        default void changed(Step step, Outcome outcome) {}
+
+        /// The program has failed, or has discarded its changes.
+        default void discarded() {}
+    }
+
+    DryRun(Machine machine, ChangedKeyspace keyspace, Limits limits, LegacyEntries legacy) {
+        this.legacy = legacy;
+        this.calls = machine.calls();
         this.execution = new CommandExecutor(keyspace, calls, limits, budget);
-        this.calls = calls;
         this.limits = limits;
-        this.readLimits = readLimits;
-        this.heldBytesMax = heldBytesMax;
+        this.readLimits = machine.keyLimits();
+        this.heldBytesMax = machine.heldBytesLeft();
+        this.usedKeys = machine.usedKeys();
     }
 
-    /// Whether this holds changes that a program has taken back, or a part of a command. Nothing more can be performed then.
-    public boolean isSpoiled() {
-        return isSpoiled;
+    /// Returns the executor for the tasks of [#withinTurn] and [#withinMemory].
+    public CommandExecutor executor() {
+        return execution;
     }
 
-    /// Called if the entries will not contain the effects of the last program.
-    public void spoil() {
-        isSpoiled = true;
+    public Limits limits() {
+        return limits;
     }
 
-    /// Performs a command that the entries will contain.
-    ///
-    /// @return null if the commands are too much for one turn of the loop; then this [#isSpoiled]
-    public @Nullable Outcome perform(byte[] encoded) {
-        if (isSpoiled) return null;
+    /// Returns the outcome that a command would have; null if it takes too long for the loop.
+    public @Nullable Outcome tryOut(Command.Plain command) {
+        return withinTurn(() -> performIfKnown(command));
+    }
+
+    private Outcome performIfKnown(Command.Plain command) {
+        var tooNew = execution.refusalByVersion(command);
+        return tooNew == null ? execution.perform(command) : tooNew;
+    }
+
+    /// Runs a task with a limit of work. Returns null if it was stopped halfway.
+    public @Nullable Outcome withinTurn(Supplier<Outcome> task) {
         budget.setStepsMax(Limits.TURN_CALL_STEPS);
         execution.setHeldBytesMax(Long.MAX_VALUE);
         try {
-            return execution.perform(CommandCodec.decode(encoded, calls));
+            return task.get();
         } catch (TurnOverException tooLong) {
-            isSpoiled = true;
             return null;
         }
     }
 
-    /// Performs a transaction to find out whether a limit would refuse only some of its steps, or
-    /// whether it changes more than a node can hold.
-    ///
-    /// @return that limit, and then this [#isSpoiled]; otherwise null
-    public @Nullable Refusal tryOut(Command.Transaction transaction) {
+    /// Runs a task with a limit of memory for each of its commands.
+    public Outcome withinMemory(Supplier<Outcome> task) {
         budget.setStepsMax(Long.MAX_VALUE);
         execution.setHeldBytesMax(heldBytesMax);
-        keyspace.limitChanges(Integer.MAX_VALUE,
-                keyspace.changedBytes() + Limits.CHANGED_BYTES_MAX);
-        Refusal refusal;
-        try {
-            refusal = limitIn(execution.perform(transaction));
-        } catch (WorkLimitException tooMuch) {
-            refusal = tooMuch.refusal();
-        }
-        keyspace.limitChanges(Integer.MAX_VALUE, Long.MAX_VALUE);
-        isSpoiled |= refusal != null;
-        return refusal;
+        return task.get();
     }
 
     /// Returns the work of all calls so far.
@@ -112,19 +107,16 @@ public final class DryRun {
         return budget.steps();
     }
 
-    private static @Nullable Refusal limitIn(Outcome outcome) {
-        if (!(outcome instanceof Outcome.Applied(Result.Steps(var steps), var _))) return null;
-        for (var step : steps) {
-            if (step instanceof Outcome.Refused(Refusal.OverLimit over)) return over;
-        }
-        return null;
+    /// Runs a program that may only read.
+    ///
+    /// @throws StorageException if the tables cannot be read
+    public Run run(ProgramRunner runner, Bytes code) {
+        return run(runner, code, _ -> new Refusal.Malformed("this program may only read"));
     }
 
-    /// @throws StorageException if the tables cannot be read
-    public Run run(ProgramRunner runner, Bytes code, boolean mayWrite) {
-        if (isSpoiled) throw new IllegalStateException("a program has discarded its changes");
-        var draft = new RecordingDraft(mayWrite);
-        execution.beginTransaction();
+    /// Like [#run(ProgramRunner, Bytes)], for a program whose writes stay in this dry run.
+    public Run run(ProgramRunner runner, Bytes code, WriteObserver writes) {
+        var draft = new DryDraft(writes);
         execution.setHeldBytesMax(heldBytesMax);
         budget.setStepsMax(budget.steps() + Limits.PROGRAM_STEPS_MAX);
         Refusal refusal;
@@ -135,7 +127,7 @@ public final class DryRun {
             refusal = draft.refusalOf(output);
             if (refusal == null) {
                 return new Run(new Outcome.Applied(new Result.Output(output), execution.revision()),
-                        draft.effects(), draft.steps);
+                        draft.steps, draft.isInterrupted);
             }
         } catch (RuntimeException failed) {
             // The runner may have caught or wrapped it.
@@ -143,32 +135,30 @@ public final class DryRun {
             refusal = new Refusal.Malformed("the program has failed: " + failed.getMessage());
         }
         draft.discard();
-        return new Run(new Outcome.Refused(refusal), null, draft.steps);
+        return new Run(new Outcome.Refused(refusal), draft.steps, draft.isInterrupted);
     }
 
-    private final class RecordingDraft implements Draft {
-        private final boolean mayWrite;
-        private final List<Step> changes = new ArrayList<>(2);
-        /// Number of commands and keys in the changes so far.
-        private long parts;
-        private long bytes;
-        private long answerBytes;
+    private final class DryDraft implements Draft {
+        private final WriteObserver writes;
         private long steps;
         private boolean isDiscarded;
-        /// Whether a command was stopped halfway, because it exceeded the steps of the whole program.
+        /// Whether a command was stopped halfway, because it exceeded the steps of the whole
+        /// program.
         private boolean isInterrupted;
         private @Nullable StorageException broken;
 
-        RecordingDraft(boolean mayWrite) {
-            this.mayWrite = mayWrite;
+        DryDraft(WriteObserver writes) {
+            this.writes = writes;
         }
 
         @Override
         public Outcome perform(Step asked) {
-            var step = execution.hasCollections() ? asked : Machine.inOlderRules(asked, calls);
+            var step = execution.hasCollections() ? asked : legacy.beforeCollections(asked, calls);
             if (isDiscarded) throw new IllegalStateException("the changes were discarded");
             steps += (long) KEY_STEPS * step.parts() + step.bytes() / STEP_BYTES;
-            var refusal = refusal(step);
+            var refusal = step instanceof Command.Plain write
+                    ? writes.refusal(write)
+                    : step.check(readLimits);
             if (refusal != null) return new Outcome.Refused(refusal);
             usedKeys.note(step);
             try {
@@ -176,20 +166,19 @@ public final class DryRun {
                 long touched = execution.touchedBytes();
                 long callSteps = execution.callSteps();
                 var outcome = switch (step) {
-                    case Command.Plain command -> execution.perform(command);
+                    case Command.Plain command -> performIfKnown(command);
                     case Read.Plain read -> execution.answer(read);
                 };
                 // A command of Redis counts its own bytes.
                 steps += Math.max(execution.callSteps() - callSteps,
                         (execution.touchedBytes() - touched) / STEP_BYTES);
-                if (!execution.revision().equals(before)) record(step, outcome);
+                if (!execution.revision().equals(before)) writes.changed(step, outcome);
                 return outcome;
             } catch (StorageException unreadable) {
                 broken = unreadable;
                 throw unreadable;
             } catch (TurnOverException tooLong) {
                 isInterrupted = true;
-                isSpoiled = true;
                 steps += Limits.PROGRAM_STEPS_MAX;
                 return new Outcome.Refused(tooManySteps());
             }
@@ -208,43 +197,10 @@ public final class DryRun {
                     : null;
         }
 
-        /// The changes must become a valid transaction, of which every step is performed.
-        private @Nullable Refusal refusal(Step step) {
-            if (!(step instanceof Command command)) return step.check(readLimits);
-            if (!mayWrite) return new Refusal.Malformed("this program may only read");
-            var refusal = limits.check(command);
-            if (refusal == null) refusal = execution.refusalByBlocks(step);
-            if (refusal != null) return refusal;
-            if (parts + step.parts() > limits.batchCommandsMax()) {
-                return new Refusal.OverLimit(Subject.TRANSACTION, parts + step.parts(),
-                        limits.batchCommandsMax(), "commands and keys");
-            }
-            if (bytes + step.bytes() > limits.batchBytesMax()) {
-                return new Refusal.OverLimit(Subject.TRANSACTION, bytes + step.bytes(),
-                        limits.batchBytesMax(), "bytes");
-            }
-            return answerBytes > Limits.ANSWER_BYTES_MAX
-                    ? KeyReader.tooLong(answerBytes)
-                    : null;
-        }
-
-        private void record(Step step, Outcome outcome) {
-            changes.add(step);
-            parts += step.parts();
-            bytes += step.bytes();
-            answerBytes += outcome.valueBytes();
-        }
-
-        Command.Transaction effects() {
-            return new Command.Transaction(List.of(),
-                    changes.isEmpty() ? List.of(NOTHING) : changes);
-        }
-
         @Override
         public void discard() {
             isDiscarded = true;
-            isSpoiled |= !changes.isEmpty();
-            changes.clear();
+            writes.discarded();
         }
 
         @Override

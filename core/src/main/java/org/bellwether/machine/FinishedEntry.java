@@ -14,7 +14,7 @@ import org.bellwether.storage.RowStorage;
 public record FinishedEntry(CommitMetadata before, RowChanges rows, Catalog catalog,
         ChangeNotifier notifier, int expiredKeys) {
     /// Ends an entry; see [ChangedKeyspace#finish].
-    static FinishedEntry of(CommitMetadata before, ChangedKeyspace keyspace, int nextVersion,
+    public static FinishedEntry of(CommitMetadata before, ChangedKeyspace keyspace, int nextVersion,
             boolean isTick) {
         var rows = keyspace.finish(before.appliedIndex() + 1, nextVersion, isTick);
         return new FinishedEntry(before, rows, keyspace.catalog(), keyspace.notifier(),

@@ -7,7 +7,6 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangeFeed;
-import org.bellwether.api.Command;
 import org.bellwether.api.KeyStatistics;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
@@ -20,7 +19,6 @@ import org.bellwether.api.Refusal.OverLimit.Subject;
 import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.Settings;
-import org.bellwether.api.Step;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.AppliedKeyspace;
@@ -57,6 +55,7 @@ public final class Machine implements ChangeFeed {
 
     private final RowStorage storage;
     private final CallTable calls;
+    private final LegacyEntries legacy;
     private final int versionMax;
     private final Limits limits;
     private final long heldBytesMax;
@@ -77,22 +76,25 @@ public final class Machine implements ChangeFeed {
     };
     private final List<ChangeFeed.Follower> followers = new ArrayList<>();
 
-    public Machine(RowStorage storage, CallTable calls) {
-        this(storage, calls, RulesVersion.NEWEST, Limits.DEFAULT);
+    public Machine(RowStorage storage, CallTable calls, LegacyEntries legacy) {
+        this(storage, calls, legacy, RulesVersion.NEWEST, Limits.DEFAULT);
     }
 
-    public Machine(RowStorage storage, CallTable calls, int versionMax, Limits limits) {
-        this(storage, calls, versionMax, limits, Long.MAX_VALUE);
+    public Machine(RowStorage storage, CallTable calls, LegacyEntries legacy, int versionMax,
+            Limits limits) {
+        this(storage, calls, legacy, versionMax, limits, Long.MAX_VALUE);
     }
 
     /// @param versionMax   newest supported version of the rules; differs from [RulesVersion#NEWEST] only in tests
     /// @param limits       the longest value must be the same on every node
     /// @param heldBytesMax the memory of one long read, and of one command of a program; may differ between nodes
-    public Machine(RowStorage storage, CallTable calls, int versionMax, Limits limits,
+    public Machine(RowStorage storage, CallTable calls, LegacyEntries legacy, int versionMax,
+            Limits limits,
             long heldBytesMax) {
         this.heldBytesMax = heldBytesMax;
         this.storage = storage;
         this.calls = calls;
+        this.legacy = legacy;
         this.versionMax = versionMax;
         this.limits = limits;
         this.limitsWithEmptyKey = limits.withEmptyKey();
@@ -120,29 +122,6 @@ public final class Machine implements ChangeFeed {
         return calls;
     }
 
-    /// Returns a command with the same effect that the rules in effect support, or the command itself. Before there are
-    /// collections and databases, `FLUSHDB` deletes all keys, and every key has a plain value.
-    public Command inCurrentRules(Command command) {
-        if (version() >= RulesVersion.V4 || isNew()) return command;
-        if (command instanceof Command.Transaction(var watches, var steps)) {
-            return new Command.Transaction(watches,
-                    steps.stream().map(step -> inOlderRules(step, calls)).toList());
-        }
-        return command instanceof Step step ? (Command) inOlderRules(step, calls) : command;
-    }
-
-    static Step inOlderRules(Step step, CallTable calls) {
-        if (step instanceof Read.Describe(var key)) return new Read.Get(key);
-        var call = new RequestPart(0, step).call();
-        var replacement = call == null ? null : calls.definitionOf(call).beforeCollections(call);
-        return replacement == null ? step : replacement;
-    }
-
-    /// Whether the leader may run the first release, which cannot read commands that need this version.
-    public boolean isTooNewForLeader(int needed) {
-        return needed > RulesVersion.V3 && needed > version() && !isNew();
-    }
-
     /// Returns the refusal for a command that needs a newer version of the rules.
     public static Refusal needsNewerRules(int needed, int version) {
         return new Refusal.Conflict("this needs version " + needed + " of the cluster's rules, and "
@@ -150,8 +129,7 @@ public final class Machine implements ChangeFeed {
                 + "`bell upgrade` changes that");
     }
 
-    /// Applies the commands of one entry in order; the state changes atomically. Returns one outcome per command, so
-    /// none for a marker or for expired keys.
+    /// Applies one entry; the state changes atomically. Returns its [RunningEntry#outcomes].
     ///
     /// @throws IllegalStateException    if this is not the next entry, or its version of the rules is not supported
     /// @throws IllegalArgumentException if the payload is malformed
@@ -169,9 +147,9 @@ public final class Machine implements ChangeFeed {
             TurnBudget budget) {
         requireNext(index);
         var start = new RunningEntry.Start(rows, catalog(), calls, limits, !followers.isEmpty());
-        return () -> MutationPayload.isOne(payload)
-                ? new MutationEntry(start, payload, budget)
-                : new CommandEntry(start, payload, versionMax, budget);
+        if (MutationPayload.isOne(payload)) return () -> new MutationEntry(start, payload, budget);
+        if (Payload.isMarker(payload)) return () -> new MarkerEntry(start, payload, versionMax);
+        return () -> legacy.begin(start, payload, budget);
     }
 
     /// Whether an entry must begin again, because the tables were replaced or it has noted no changes for a new follower.
@@ -250,10 +228,7 @@ public final class Machine implements ChangeFeed {
 
     /// Returns the layer of a [marker][Payload#isMarker].
     public FinishedEntry layerOf(Layers layers, byte[] marker) {
-        var entry = new CommandEntry(startOn(layers, layers), marker, versionMax,
-                TurnBudget.unlimited());
-        entry.proceed(_ -> false);
-        return entry.finished();
+        return new MarkerEntry(startOn(layers, layers), marker, versionMax).finished();
     }
 
     private RunningEntry.Start startOn(Layers layers, RowReader rows) {
@@ -264,7 +239,7 @@ public final class Machine implements ChangeFeed {
     ///
     /// @param stamp of these entries
     public DryRun dryRun(Stamp stamp) {
-        return dryRunAt(CommandEntry.clocksAt(storage, stamp, version()));
+        return dryRunAt(EntryClocks.after(storage, stamp, version()));
     }
 
     /// Begins to run programs that read the current state.
@@ -274,7 +249,7 @@ public final class Machine implements ChangeFeed {
 
     private DryRun dryRunAt(Stamp now) {
         var keyspace = ChangedKeyspace.forDryRun(applied.rows(), applied.catalog(), now);
-        return new DryRun(keyspace, calls, limits, keyLimits(), heldBytesLeft(), usedKeys);
+        return new DryRun(this, keyspace, limits, legacy);
     }
 
     @Override
@@ -385,7 +360,7 @@ public final class Machine implements ChangeFeed {
 
     /// Tables in memory share the heap with commands and with the replies that clients have not read, so a command gets less
     /// as the tables grow.
-    private long heldBytesLeft() {
+    long heldBytesLeft() {
         return Math.clamp(storage.spareBytes() / 3 * 2, heldBytesMax / 4, heldBytesMax);
     }
 

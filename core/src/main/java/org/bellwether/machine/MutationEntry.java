@@ -1,10 +1,8 @@
 package org.bellwether.machine;
 
 import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.LongPredicate;
-import org.bellwether.api.Outcome;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.EntryPieces;
@@ -90,11 +88,6 @@ final class MutationEntry implements RunningEntry {
     public void prepareCommit(RowStorage storage) {
         if (finished().rows().changes().size() > LARGE_ROWS)
             finished = finished().preparedFor(storage);
-    }
-
-    @Override
-    public List<Outcome> outcomes() {
-        return List.of();
     }
 
     @Override

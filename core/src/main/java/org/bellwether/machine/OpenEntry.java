@@ -96,7 +96,7 @@ public final class OpenEntry {
         this.heap = heap;
         this.start = start;
         this.before = start.rows().metadata();
-        this.now = CommandEntry.clocksAt(start.rows(), stamp, before.version());
+        this.now = EntryClocks.after(start.rows(), stamp, before.version());
         this.limits = limits;
         this.host = host;
         this.work = new Work(Long.MAX_VALUE, Long.MAX_VALUE, host.budget());

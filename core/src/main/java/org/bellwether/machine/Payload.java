@@ -106,7 +106,7 @@ public record Payload(int newVersion, Stamp stamp, List<Bytes> expiredKeys,
         return entry.expiredKeys.isEmpty() ? keys(entry.commands) : entry.expiredKeys;
     }
 
-    static List<Bytes> keys(List<Command> commands) {
+    public static List<Bytes> keys(List<Command> commands) {
         var keys = new ArrayList<Bytes>(commands.size());
         for (var command : commands)
             keys.addAll(command.keys());

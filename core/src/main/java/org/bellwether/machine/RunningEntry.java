@@ -12,7 +12,7 @@ import org.bellwether.storage.RowReader;
 import org.bellwether.storage.RowStorage;
 
 /// One committed entry with its changes so far, before [Machine#commit] puts them into the tables.
-public sealed interface RunningEntry permits CommandEntry, MutationEntry {
+public interface RunningEntry {
     /// The state before an entry.
     ///
     /// @param isFollowed whether followers need the entry's changes
@@ -31,8 +31,10 @@ public sealed interface RunningEntry permits CommandEntry, MutationEntry {
     /// Lets the tables [prepare][RowStorage#prepare] the commit of a finished entry, if it is large.
     default void prepareCommit(RowStorage storage) {}
 
-    /// Returns one outcome for each command. An entry with mutations has none.
-    List<Outcome> outcomes();
+    /// Returns one outcome for each command. Only [LegacyEntries] contain commands.
+    default List<Outcome> outcomes() {
+        return List.of();
+    }
 
     /// Returns the state of the tables that the entry began with.
     CommitMetadata before();

@@ -219,7 +219,7 @@ final class EntryApplier {
     private Outcome membershipOutcome(PendingWrite caller) {
         var core = Objects.requireNonNull(context.core(), "a caller waits, so the node takes part");
         return new Outcome.Applied(MembershipChanges.resultOf(core,
-                Objects.requireNonNull(caller.change), cluster.appliedMembership()),
+                Objects.requireNonNull(caller.command.change), cluster.appliedMembership()),
                 storage.revision());
     }
 

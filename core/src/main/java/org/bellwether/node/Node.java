@@ -33,6 +33,7 @@ import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.node.membership.PendingTransfers;
 import org.bellwether.node.reads.Reads;
 import org.bellwether.node.requests.Deadlines;
+import org.bellwether.node.requests.InFlightRequests;
 import org.bellwether.node.state.ClusterTime;
 import org.bellwether.node.state.RepairParts;
 import org.bellwether.node.state.StateMaintenance;
@@ -116,7 +117,7 @@ public final class Node {
         var transport = parts.transport();
         var replaceable = parts.replaceable();
 
-        this.sender = new PeerSender(transport, platform, limits, context);
+        this.sender = new PeerSender(transport, platform, limits, context, parts.legacy());
         this.assembler = new MessageAssembler(loop, context,
                 limits.forHeapOf(settings.heapBytes()).frameBytesMax(),
                 () -> areClientsBehind.getAsBoolean());
@@ -130,9 +131,10 @@ public final class Node {
                 maintenance);
         this.cluster = new ClusterMonitor(settings, loop, storage, transport, context, events,
                 logWriter, maintenance);
+        var inFlight = new InFlightRequests(settings.cluster(), limits);
         this.writes = new Writes(settings, platform, local, transport, replaceable.writeOrder(),
                 context, events, cluster, replaceable.slicing(), new ReadsOfWrites(),
-                replaceable.safeguards());
+                replaceable.safeguards(), inFlight, parts.legacy());
         this.longValues = new LongValueWrites(limits, loop, platform.random(), local, this::store,
                 writes);
         this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),
@@ -148,19 +150,20 @@ public final class Node {
                 this::store);
         this.waits = new Waits(
                 new WaitParts(self, waitHost, loop, local.machine(), settings.cluster(),
-                        limits, platform::firstRequestId));
+                        limits, inFlight, platform::firstRequestId));
         this.delays = new WriteDelays(settings, loop, context, heaps, nanos -> {
             writes.postpone(nanos);
             longValues.postpone(nanos);
             waits.postpone(nanos);
         });
         this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
-                () -> waits.hasClaims() || sender.hasWaitingMessages());
+                sender::hasWaitingMessages);
         this.broadcast = new Broadcast(self, limits, context, transport, local.machine());
         local.machine().onMessage(broadcast::deliver);
         var views = new NodeViews(settings, loop, local, cluster, reads, time, events,
                 () -> driver == null ? null : driver.core(), this::whyNotReady);
-        this.store = new NodeStore(context, deadlines, local, longValues, shutdown, reads, waits,
+        this.store = new NodeStore(context, deadlines, local, writes, longValues, shutdown, reads,
+                waits,
                 broadcast, maintenance, views, delays);
     }
 

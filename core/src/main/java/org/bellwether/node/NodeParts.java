@@ -6,6 +6,7 @@ import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.Platform;
 import org.bellwether.node.state.WrongTablesArchive;
+import org.bellwether.node.writes.LegacyWrites;
 import org.bellwether.transport.Transport;
 
 /// Everything that a [Node] is built from. The server uses Netty's loop, a disk thread, a segmented
@@ -16,7 +17,8 @@ import org.bellwether.transport.Transport;
 ///                    disk, damaged data, or a broken invariant. The node sends nothing more, and
 ///                    the process should end
 /// @param wrongTables keeps tables that turned out to be wrong
+/// @param legacy      takes writes under the rules up to version 4
 /// @param replaceable parts that tests replace
 public record NodeParts(NodeSettings settings, Platform platform, LogStore log, LocalState state,
         Transport transport, Consumer<? super Throwable> onHalt, WrongTablesArchive wrongTables,
-        ReplaceableParts replaceable) {}
+        LegacyWrites legacy, ReplaceableParts replaceable) {}

@@ -46,6 +46,7 @@ import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.GracefulShutdown;
 import org.bellwether.node.writes.LongValueWrites;
+import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Storage;
@@ -60,6 +61,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final Deadlines deadlines;
     private final Machine machine;
     private final Storage storage;
+    private final Writes writes;
     private final LongValueWrites longValues;
     private final GracefulShutdown shutdown;
     private final Reads reads;
@@ -69,7 +71,8 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final NodeViews views;
     private final WriteDelays delays;
 
-    NodeStore(NodeContext context, Deadlines deadlines, LocalState state, LongValueWrites longValues,
+    NodeStore(NodeContext context, Deadlines deadlines, LocalState state, Writes writes,
+            LongValueWrites longValues,
             GracefulShutdown shutdown, Reads reads, Waits waits, Broadcast broadcast,
             StateMaintenance maintenance, NodeViews views, WriteDelays delays) {
         this.context = context;
@@ -77,6 +80,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
         this.deadlines = deadlines;
         this.machine = state.machine();
         this.storage = state.storage();
+        this.writes = writes;
         this.longValues = longValues;
         this.shutdown = shutdown;
         this.reads = reads;
@@ -98,15 +102,18 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public void write(Command command, Ack ack, Duration timeout,
             Consumer<? super Outcome> reply) {
-        var refusal = longValues.refusal(command, ack);
+        boolean mayBeLong = longValues.handles(command);
+        var refusal = mayBeLong ? longValues.refusal(command, ack) : writes.refusal(command, ack);
         if (refusal != null) {
             reply.accept(new Outcome.Refused(refusal));
         } else if (isRunning() && shutdown.isRequestedBy(command)) {
             shutdown.leave(command, ack, deadlines.nanosAfter(timeout), reply);
         } else if (!isRunning() || shutdown.isLeaving()) {
             reply.accept(context.notReady());
-        } else {
+        } else if (mayBeLong) {
             longValues.add(command, ack, deadlines.nanosAfter(timeout), reply);
+        } else {
+            writes.add(command, ack, deadlines.nanosAfter(timeout), reply);
         }
     }
 

@@ -1,6 +1,5 @@
 package org.bellwether.node;
 
-import org.bellwether.api.PatientCaller;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,12 +11,14 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.requests.Deadlines;
+import org.bellwether.node.requests.KnownLeader;
+import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.waits.WaitHost;
-import org.bellwether.node.waits.WaitHost.KnownLeader;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
@@ -78,8 +79,8 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
     }
 
     @Override
-    public void write(Command command, Duration timeout, Consumer<Outcome> reply) {
-        writes.add(command, Ack.QUORUM, deadlines.nanosAfter(timeout),
+    public void write(RequestId id, Command command, Duration timeout, Consumer<Outcome> reply) {
+        writes.add(id, command, Ack.QUORUM, deadlines.nanosAfter(timeout),
                 PatientCaller.of(deadlines.patienceNanos(timeout), reply));
     }
 

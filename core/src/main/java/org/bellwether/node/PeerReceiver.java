@@ -1,19 +1,19 @@
 package org.bellwether.node;
 
-import org.bellwether.machine.Machine;
-import org.bellwether.request.RulesVersion;
-import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.RemovedException;
+import org.bellwether.machine.Machine;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.membership.ClusterMonitor;
+import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.node.state.ClusterTime;
 import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Event;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 
@@ -70,8 +70,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
     @Override
     public void disconnected(NodeId peer) {
         context.guard(() -> {
-            writes.linkClosed(peer);
-            waits.linkClosed(peer);
+            repliesLost(peer);
             assembler.linkClosed(peer);
             terms.disconnected(peer);
             driver.handle(new Event.Disconnected(peer));
@@ -96,9 +95,15 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
     @Override
     public void outgoingClosed(NodeId peer) {
         context.guard(() -> {
-            writes.linkClosed(peer);
-            waits.linkClosed(peer);
+            repliesLost(peer);
             sender.linkClosed(peer);
         });
+    }
+
+    /// The session of the blocking calls ends first, so that a caller that gets *unknown* cannot
+    /// send its next claim in it.
+    private void repliesLost(NodeId peer) {
+        waits.linkClosed(peer);
+        writes.linkClosed(peer);
     }
 }

@@ -10,6 +10,7 @@ import org.bellwether.node.ReplySplitter.Part;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.node.writes.LegacyWrites;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 
@@ -29,11 +30,14 @@ final class PeerSender {
     private final Loop loop;
     private final Limits limits;
     private final NodeContext context;
+    private final LegacyWrites legacy;
     private final Map<NodeId, PeerQueue> queues = new LinkedHashMap<>();
     private long lastId;
     private boolean isRetryScheduled;
 
-    PeerSender(Transport transport, Platform platform, Limits limits, NodeContext context) {
+    PeerSender(Transport transport, Platform platform, Limits limits, NodeContext context,
+            LegacyWrites legacy) {
+        this.legacy = legacy;
         this.transport = transport;
         this.platform = platform;
         this.loop = platform.loop();
@@ -60,7 +64,8 @@ final class PeerSender {
 
     /// Under version 4 of the rules, these limits keep each outcome within one frame.
     private ReplySplitter splitter() {
-        return new ReplySplitter(context.writeLimits().frameBytesMax(), limits.entryBytesMax());
+        return new ReplySplitter(context.writeLimits().frameBytesMax(), limits.entryBytesMax(),
+                legacy);
     }
 
     /// Whether the rules in effect know [pieces][PeerMessage.OfPieces].

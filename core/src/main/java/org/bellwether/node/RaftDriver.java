@@ -149,21 +149,21 @@ final class RaftDriver implements LogWriter.Owner {
         var leading = terms.leading();
         return leading != null && acceptsEntries()
                 && logWriter.hasRoomFor(LogStore.recordBytes(marker.length))
-                && writes.appendMarker(core, leading, marker);
+                && writes.entryMaker(core, leading).appendMarker(core, marker);
     }
 
     /// See [NodeContext#proposeRemoval].
     boolean proposeRemoval(Stamp stamp, List<Bytes> rowKeys) {
         var leading = terms.leading();
         return leading != null && acceptsEntries()
-                && writes.appendRemoval(core, leading, stamp, rowKeys);
+                && writes.entryMaker(core, leading).appendRemoval(core, stamp, rowKeys);
     }
 
     /// See [NodeContext#proposeEviction].
     boolean proposeEviction(Deque<StoredKey> chosen, Settings chosenBy, long bytes) {
         var leading = terms.leading();
         return leading != null && acceptsEntries() && leading.acceptsWrites(core)
-                && writes.appendEviction(core, leading,
+                && writes.entryMaker(core, leading).appendEviction(core,
                         entry -> entry.evict(chosen, chosenBy, bytes));
     }
 

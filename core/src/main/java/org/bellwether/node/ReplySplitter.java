@@ -1,25 +1,17 @@
 package org.bellwether.node;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.Result;
+import org.bellwether.node.writes.LegacyWrites;
 import org.bellwether.transport.PeerCodec;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.Answer;
 import org.bellwether.transport.WaitReply;
 
 /// Divides the outcomes for another node among messages, so that a large one is alone in its message.
-///
-/// Under version 4 of the rules, each message must fit into a frame. These rules limit only the
-/// strings of a reply, so one with millions of nulls or numbers can exceed a frame. Its write has
-/// been applied by then. So such a reply is replaced with an error that says so, and the other
-/// replies of its transaction stay. Later rules limit the whole reply, and send it in pieces.
 final class ReplySplitter {
     /// The fields around an outcome in its message, or a reply without an outcome.
     private static final int REPLY_BYTES = 32;
@@ -30,13 +22,15 @@ final class ReplySplitter {
 
     private final int outcomeBytesMax;
     private final int messageBytesMax;
+    private final LegacyWrites legacy;
 
     /// @param bytes at least the size of the message's frame
     record Part(PeerMessage message, long bytes) {}
 
     /// @param frameBytesMax   limit for a message with one outcome
     /// @param messageBytesMax limit for a message with several
-    ReplySplitter(int frameBytesMax, int messageBytesMax) {
+    ReplySplitter(int frameBytesMax, int messageBytesMax, LegacyWrites legacy) {
+        this.legacy = legacy;
         this.outcomeBytesMax = frameBytesMax - HEAD_BYTES - REPLY_BYTES;
         this.messageBytesMax = messageBytesMax;
     }
@@ -95,7 +89,8 @@ final class ReplySplitter {
             var sent = outcome;
             long size = PeerCodec.bytesOf(sent);
             if (size > outcomeBytesMax && sent instanceof Outcome.Applied(var result, var at)) {
-                sent = new Outcome.Applied(shortened(result, size - outcomeBytesMax), at);
+                sent = new Outcome.Applied(
+                        legacy.shorten(result, size - outcomeBytesMax, outcomeBytesMax), at);
                 size = PeerCodec.bytesOf(sent);
             }
             if (size > outcomeBytesMax) {
@@ -114,39 +109,5 @@ final class ReplySplitter {
                         .formatted(outcome instanceof Outcome.Applied ? "applied" : "answered",
                                 bytes,
                                 reason));
-    }
-
-    /// Replaces the longest replies of Redis with errors, until these bytes are saved or no long reply is left.
-    private Result shortened(Result result, long excessBytes) {
-        return switch (result) {
-            case Result.Output(var reply) -> errorFor(reply);
-            case Result.Replicated(var inner, boolean everywhere) ->
-                new Result.Replicated(shortened(inner, excessBytes), everywhere);
-            case Result.Steps(var outcomes) -> new Result.Steps(shortened(outcomes, excessBytes));
-            default -> result;
-        };
-    }
-
-    private List<Outcome> shortened(List<Outcome> steps, long excessBytes) {
-        var shortened = new ArrayList<>(steps);
-        var longestFirst = IntStream.range(0, steps.size()).boxed()
-                .sorted(Comparator.comparingLong(i -> -steps.get(i).valueBytes())).toList();
-        long left = excessBytes;
-        for (int i : longestFirst) {
-            if (left > 0
-                    && steps.get(i) instanceof Outcome.Applied(Result.Output(var reply), var at)
-                    && reply.length() > SHORT_OUTCOME_BYTES) {
-                var error = errorFor(reply);
-                shortened.set(i, new Outcome.Applied(error, at));
-                left -= reply.length() - error.valueBytes();
-            }
-        }
-        return shortened;
-    }
-
-    private Result errorFor(Bytes reply) {
-        return new Result.Output(Bytes.utf8(("-ERR the command was executed, but its reply of %d"
-                + " bytes does not fit into the limit of %d for the replies that a replica gets"
-                + " from the leader\r\n").formatted(reply.length(), outcomeBytesMax)));
     }
 }

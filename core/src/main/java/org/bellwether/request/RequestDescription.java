@@ -59,11 +59,6 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
         }
     }
 
-    /// See [RulesVersion#neededBy].
-    public int rulesVersion() {
-        return RulesVersion.neededBy(request);
-    }
-
     /// Returns the number of commands and keys that the request counts as in an entry.
     public int weight() {
         if (request instanceof Step step) return step.parts();

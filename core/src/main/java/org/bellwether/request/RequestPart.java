@@ -27,6 +27,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param request contains no other request
 public record RequestPart(int database, StoreRequest request) {
+    /// Returns a single command with its database, without a wrapper that selects it.
+    public static RequestPart of(Command command) {
+        return command instanceof Command.InDatabase(int other, var inner)
+                ? new RequestPart(other, inner)
+                : new RequestPart(0, command);
+    }
+
     /// Returns the call if the part is a command of Redis; otherwise null.
     public @Nullable StoreCall call() {
         if (request instanceof Command.AnyCall any) return any.storeCall();

@@ -20,11 +20,9 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
-import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
-import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -167,23 +165,6 @@ class LeaseReadsTest {
             var next = cluster.leader();
             assertTrue(next != old);
             await("a lease of the next leader", () -> answersAlone(next));
-        }
-    }
-
-    /// A node that does not support the setting could not read its own log.
-    @Test
-    void leaseReadsAreRefusedUntilEveryNodeSupportsThem() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, 2)) {
-            cluster.awaitReady();
-            var only = cluster.leader();
-            await("version 2", () -> only.metadata().version() == 2);
-            var refused = assertInstanceOf(Outcome.Refused.class,
-                    only.store.write(new Command.SetLeaseReads(true), TIMEOUT).join());
-            assertTrue(assertInstanceOf(Refusal.Conflict.class, refused.why()).toString()
-                    .contains("version 3"), refused::toString);
-            assertInstanceOf(Outcome.Applied.class,
-                    only.store.write(new Command.SetVoters(5), TIMEOUT).join());
         }
     }
 

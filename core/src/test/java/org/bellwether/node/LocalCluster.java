@@ -37,6 +37,7 @@ import org.bellwether.disk.FolderDisk;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
+import org.bellwether.machine.LegacyEntries;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.call.NoCalls;
@@ -49,6 +50,7 @@ import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.Platform;
 import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.node.state.WrongTablesArchive;
+import org.bellwether.node.writes.LegacyWrites;
 import org.bellwether.raft.Membership;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
@@ -69,6 +71,8 @@ public final class LocalCluster implements AutoCloseable {
     private final MemoryNetwork network = new MemoryNetwork(Limits.DEFAULT);
     private final Path folder;
     private final CallTable calls;
+    private final LegacyEntries legacyEntries;
+    private final LegacyWrites legacyWrites;
     private final ClusterConfig config;
     private final MaintenanceConfig maintenance;
     private final Membership membership;
@@ -127,11 +131,12 @@ public final class LocalCluster implements AutoCloseable {
                                     LocalCluster.this::wallMillis, LocalCluster.this::newId),
                             new SegmentedLog(disk, LOG_CONFIG, identity),
                             new LocalState(
-                                    new Machine(storage, calls, machineVersion, Limits.DEFAULT),
+                                    new Machine(storage, calls, legacyEntries, machineVersion,
+                                            Limits.DEFAULT),
                                     storage),
                             transport, halted::complete,
                             (view, head) -> wrongTablesArchive.keep(view, head),
-                            ReplaceableParts.standard()));
+                            legacyWrites, ReplaceableParts.standard()));
             this.store = new StoreFutures(node.store(), loop, Runnable::run);
             node.runPrograms(ProgramsTest::run);
             beforeStart.accept(this);
@@ -262,6 +267,15 @@ public final class LocalCluster implements AutoCloseable {
 
     public LocalCluster(Path folder, CallTable calls, int nodes, ClusterConfig config,
             MaintenanceConfig maintenance, int machineVersion) throws Exception {
+        this(folder, calls, nodes, config, maintenance, machineVersion, new NoLegacyRules());
+    }
+
+    /// @param legacy needed for a `machineVersion` below 5
+    public <L extends LegacyEntries & LegacyWrites> LocalCluster(Path folder, CallTable calls,
+            int nodes, ClusterConfig config, MaintenanceConfig maintenance, int machineVersion,
+            L legacy) throws Exception {
+        this.legacyEntries = legacy;
+        this.legacyWrites = legacy;
         this.calls = calls;
         this.machineVersion = machineVersion;
         this.folder = folder;

@@ -25,8 +25,6 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.config.ClusterConfig;
-import org.bellwether.node.config.MaintenanceConfig;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -188,21 +186,6 @@ class LongValuesTest {
             written.join().orThrow();
             for (var each : three.nodes())
                 assertEquals(Optional.of(longest), get(each));
-        }
-    }
-
-    @Test
-    void olderRulesKeepTheLimit(@TempDir Path folder) throws Exception {
-        try (var older = new LocalCluster(folder, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, 3)) {
-            older.awaitReady();
-            var store = older.leader().store;
-            store.put(KEY, SHORT).join();
-            var refused = new Outcome.Refused(
-                    new Refusal.OverLimit("value", VALUE.length(), SHORT_BYTES_MAX, "bytes"));
-            assertEquals(refused, store.write(new Command.Put(KEY, VALUE), TIMEOUT).join());
-            assertEquals(refused, store.write(new Command.Edit(KEY,
-                    new Amendment.Overwrite(SHORT_BYTES_MAX, Bytes.utf8("x"))), TIMEOUT).join());
         }
     }
 }

@@ -29,17 +29,14 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.config.ClusterConfig;
-import org.bellwether.node.config.MaintenanceConfig;
-import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Programs on real nodes. Their code is a word that [#run] knows.
-class ProgramsTest {
-    private static final Bytes KEY = Bytes.utf8("counter");
+public class ProgramsTest {
+    public static final Bytes KEY = Bytes.utf8("counter");
 
     @TempDir
     Path folder;
@@ -87,7 +84,7 @@ class ProgramsTest {
         return Bytes.utf8(Long.toString(number));
     }
 
-    private static long numberIn(Outcome outcome) {
+    public static long numberIn(Outcome outcome) {
         return switch (outcome.orThrow().result()) {
             case Result.Found(var found) -> Long.parseLong(found.value().toUtf8());
             case Result.Output(var bytes) -> Long.parseLong(bytes.toUtf8());
@@ -96,15 +93,15 @@ class ProgramsTest {
         };
     }
 
-    private static String textIn(Outcome outcome) {
+    public static String textIn(Outcome outcome) {
         return ((Result.Output) outcome.orThrow().result()).bytes().toUtf8();
     }
 
-    private static CompletableFuture<Outcome> send(RunningNode at, String word) {
+    public static CompletableFuture<Outcome> send(RunningNode at, String word) {
         return at.store.write(new Command.Program(Bytes.utf8(word)), TIMEOUT);
     }
 
-    private static Outcome read(RunningNode at, Read read) {
+    public static Outcome read(RunningNode at, Read read) {
         return at.store.read(read, Consistency.LINEARIZABLE, TIMEOUT).join();
     }
 
@@ -173,20 +170,6 @@ class ProgramsTest {
         }
     }
 
-    @Test
-    void underVersion4_writesHaveTheLimitsOfATransaction_andAReadHasNone() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.V4)) {
-            cluster.awaitReady();
-            var node = cluster.leader();
-            var refusal = textIn(send(node, "fill").join());
-            assertTrue(refusal.contains("is over the limit"), refusal);
-            assertEquals(2, numberIn(read(node, new Read.Size())));
-            assertTrue(textIn(read(node, new Read.Program(Bytes.utf8("add")))).contains("only"));
-            assertEquals(1, numberIn(read(node, new Read.Get(KEY))));
-        }
-    }
-
     private static void assertRefusedForSpace(Outcome outcome) {
         assertTrue(outcome instanceof Outcome.Refused(Refusal.StorageFull _), outcome::toString);
     }
@@ -247,19 +230,6 @@ class ProgramsTest {
             assertEquals(scripts,
                     CompletableFuture.supplyAsync(restarted.node.store()::scripts, restarted.loop)
                             .join());
-        }
-    }
-
-    @Test
-    void programsAndScriptsNeedVersion4() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.V3)) {
-            cluster.awaitReady();
-            for (var command : List.of(new Command.Program(Bytes.utf8("add")),
-                    new Command.SetScripts(ScriptRecord.NONE.next(KEY)))) {
-                assertTrue(cluster.leader().store.write(command, TIMEOUT).join().toString()
-                        .contains("bell upgrade"));
-            }
         }
     }
 

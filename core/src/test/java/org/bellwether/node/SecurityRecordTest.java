@@ -16,9 +16,6 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.node.LocalCluster.RunningNode;
-import org.bellwether.node.config.ClusterConfig;
-import org.bellwether.node.config.MaintenanceConfig;
-import org.bellwether.request.RulesVersion;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,18 +76,6 @@ class SecurityRecordTest {
             assertInstanceOf(Refusal.OverLimit.class, refusal(set(node,
                     FIRST.next(Bytes.wrap(new byte[Limits.SECURITY_BYTES_MAX + 1])))));
             assertEquals(FIRST, security(node));
-        }
-    }
-
-    /// Nodes of the first release could not read the settings in the log.
-    @Test
-    void settingsNeedVersion4() throws Exception {
-        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.V3)) {
-            cluster.awaitReady();
-            var why = assertInstanceOf(Refusal.Conflict.class,
-                    refusal(set(cluster.leader(), FIRST)));
-            assertTrue(why.what().contains("bell upgrade"), why.what());
         }
     }
 }

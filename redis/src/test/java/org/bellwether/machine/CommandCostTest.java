@@ -1,19 +1,18 @@
 package org.bellwether.machine;
 
-import java.util.SplittableRandom;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.lang.management.ManagementFactory;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Versioned;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
@@ -22,6 +21,8 @@ import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Guards the speed of the main writes by what they allocate, read and log on the leader. The limits
 /// are up to a quarter above today's figures, without the help of the optimizing compiler.
@@ -35,7 +36,7 @@ class CommandCostTest {
             Limits.DEFAULT.forWritesOf(Limits.WRITE_BYTES_MIN), 1 << 20);
 
     private final MemoryStorage tables = new MemoryStorage();
-    private final Machine machine = new Machine(tables, RedisCommands.ALL);
+    private final Machine machine = new Machine(tables, RedisCommands.ALL, LegacyRules.ALL);
     private long allocatedBytes;
     private long rowsRead;
     private long logBytes;

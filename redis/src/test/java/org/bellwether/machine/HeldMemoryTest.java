@@ -16,6 +16,8 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
+import org.bellwether.legacy.EntryRehearsal;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.redis.CallingMachine;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
@@ -36,7 +38,8 @@ class HeldMemoryTest {
     private static final String LONG = "x".repeat(1_000);
 
     private final CallingMachine large = new CallingMachine();
-    private final Machine small = new Machine(large.storage, RedisCommands.ALL, RulesVersion.NEWEST,
+    private final Machine small = new Machine(large.storage, RedisCommands.ALL, LegacyRules.ALL,
+            RulesVersion.NEWEST,
             Limits.DEFAULT,
             HELD_BYTES_MAX);
 
@@ -79,7 +82,8 @@ class HeldMemoryTest {
             public long spareBytes() {
                 return spareBytes[0];
             }
-        }, RedisCommands.ALL, RulesVersion.NEWEST, Limits.DEFAULT, 4 * HELD_BYTES_MAX);
+        }, RedisCommands.ALL, LegacyRules.ALL, RulesVersion.NEWEST, Limits.DEFAULT,
+                4 * HELD_BYTES_MAX);
         assertInstanceOf(Outcome.Applied.class, readLong(machine, "SORT_RO list ALPHA LIMIT 0 1"));
         spareBytes[0] = 0;
         assertOverLimit(readLong(machine, "SORT_RO list ALPHA LIMIT 0 1"));
@@ -165,12 +169,12 @@ class HeldMemoryTest {
 
     @Test
     void aProgramHasTheLimit_andTheWritesBehindItHaveNone() {
-        var dryRun = small.dryRun();
+        var dryRun = new EntryRehearsal(small.dryRun(), small.calls());
         var outcomes = new ArrayList<Outcome>();
         dryRun.run((_, draft) -> {
             outcomes.add(draft.perform(query("SUNION set")));
             return Bytes.EMPTY;
-        }, Bytes.EMPTY, true);
+        }, Bytes.EMPTY);
         assertOverLimit(outcomes.getFirst());
 
         var store = new Command.DefinedCall(Calls.of("SUNIONSTORE", "copy", "set"));

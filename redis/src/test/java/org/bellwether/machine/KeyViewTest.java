@@ -14,6 +14,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.keyspace.RowKeys;
 import org.bellwether.redis.Calls;
@@ -38,7 +39,7 @@ class KeyViewTest {
     private static final Bytes LIST = Bytes.utf8("list");
 
     private final MemoryStorage tables = new MemoryStorage();
-    private final Machine machine = new Machine(tables, RedisCommands.ALL);
+    private final Machine machine = new Machine(tables, RedisCommands.ALL, LegacyRules.ALL);
 
     private static Bytes hex(String digits) {
         return Bytes.wrap(HexFormat.of().parseHex(digits));

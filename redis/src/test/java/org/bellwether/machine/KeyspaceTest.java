@@ -21,6 +21,8 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
+import org.bellwether.legacy.EntryRehearsal;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.keyspace.RowKeys;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
@@ -43,7 +45,7 @@ class KeyspaceTest {
     private static final String ELEMENT = "e".repeat(200);
 
     private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage, RedisCommands.ALL);
+    private final Machine machine = new Machine(storage, RedisCommands.ALL, LegacyRules.ALL);
     private Stamp now = new Stamp(NOW, NOW);
 
     @BeforeEach
@@ -214,12 +216,12 @@ class KeyspaceTest {
         apply(new Command.Delete(LIST));
         var element = "e".repeat(900_000);
         apply(call("RPUSH", "list", element, element));
-        var run = machine.dryRun(now).run((_, draft) -> {
+        var run = new EntryRehearsal(machine.dryRun(now), machine.calls()).run((_, draft) -> {
             int copies = 0;
             while (draft.perform(copy(copies)) instanceof Outcome.Applied)
                 copies++;
             return Bytes.EMPTY;
-        }, Bytes.EMPTY, true);
+        }, Bytes.EMPTY);
         var effects = Objects.requireNonNull(run.effects(), run.outcome().toString());
         stepsOf(effects.steps()).forEach(Outcome::orThrow);
     }
@@ -229,13 +231,13 @@ class KeyspaceTest {
         for (int i = 0; i < 20; i++)
             apply(push("list"));
         var sort = call("SORT", "list", "ALPHA", "STORE", "other");
-        var earlier = machine.dryRun(now);
+        var earlier = new EntryRehearsal(machine.dryRun(now), machine.calls());
         assertNull(earlier.perform(CommandCodec.encode(sort)));
         assertTrue(earlier.isSpoiled());
-        var run = machine.dryRun(now).run((_, draft) -> {
+        var run = new EntryRehearsal(machine.dryRun(now), machine.calls()).run((_, draft) -> {
             draft.perform(sort);
             return Bytes.EMPTY;
-        }, Bytes.EMPTY, true);
+        }, Bytes.EMPTY);
         assertEquals("steps", exceededUnit(run.outcome()));
         assertInstanceOf(Outcome.Applied.class, apply(sort));
     }
@@ -278,7 +280,7 @@ class KeyspaceTest {
 
     @Test
     void theOlderRulesRefuseCalls_butFlushAndDescribe() {
-        var old = new Machine(new MemoryStorage(), RedisCommands.ALL);
+        var old = new Machine(new MemoryStorage(), RedisCommands.ALL, LegacyRules.ALL);
         var stamp = new Stamp(NOW, 0);
         old.apply(1, Payload.upgrade(RulesVersion.V4 - 1, stamp));
         var refused = old.apply(2, Payload.of(stamp, List.of(CommandCodec.encode(push("list")))));
@@ -286,7 +288,7 @@ class KeyspaceTest {
         assertEquals(
                 new Command.Transaction(List.of(),
                         List.of(new Read.Get(LIST), new Command.Clear())),
-                old.inCurrentRules(new Command.Transaction(List.of(),
-                        List.of(new Read.Describe(LIST), call("FLUSHDB")))));
+                LegacyRules.ALL.inCurrentRules(new Command.Transaction(List.of(),
+                        List.of(new Read.Describe(LIST), call("FLUSHDB"))), old));
     }
 }

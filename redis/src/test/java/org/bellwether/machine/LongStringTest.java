@@ -22,6 +22,7 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Upload;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.keyspace.StringPieces;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
@@ -39,7 +40,7 @@ class LongStringTest {
     private static final int MIB = Limits.DEFAULT.valueBytesMax();
 
     private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage, RedisCommands.ALL);
+    private final Machine machine = new Machine(storage, RedisCommands.ALL, LegacyRules.ALL);
     private Stamp now = new Stamp(1_000, 1_000);
 
     @BeforeEach

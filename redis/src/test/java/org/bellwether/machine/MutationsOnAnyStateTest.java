@@ -13,6 +13,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.PieceReader;
 import org.bellwether.redis.Calls;
@@ -42,7 +43,7 @@ class MutationsOnAnyStateTest {
 
     private static final class Replica {
         final MemoryStorage tables = new MemoryStorage();
-        final Machine machine = new Machine(tables, RedisCommands.ALL);
+        final Machine machine = new Machine(tables, RedisCommands.ALL, LegacyRules.ALL);
 
         Replica() {
             apply(Payload.upgrade(RulesVersion.V5, new Stamp(START_MILLIS, START_MILLIS)));

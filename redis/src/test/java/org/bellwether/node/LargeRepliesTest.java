@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.bellwether.node.config.ClusterConfig;
-import org.bellwether.node.config.MaintenanceConfig;
-import org.bellwether.request.RulesVersion;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,10 +21,14 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.ReplySplitter.Part;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerCodec;
 import org.bellwether.transport.PeerMessage.Answer;
 import org.bellwether.transport.PeerMessage.ForwardReply;
@@ -49,14 +50,14 @@ class LargeRepliesTest {
     private static final Command.Plain COUNT = call("HINCRBY", "counts", "a", "1");
 
     private final ReplySplitter splitter = new ReplySplitter(Limits.DEFAULT.frameBytesMax(),
-            Limits.DEFAULT.entryBytesMax());
+            Limits.DEFAULT.entryBytesMax(), LegacyRules.ALL);
     private LocalCluster cluster;
     private RunningNode replica;
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         cluster = new LocalCluster(folder, RedisCommands.ALL, 2, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.V4);
+                MaintenanceConfig.DEFAULT, RulesVersion.V4, LegacyRules.ALL);
         cluster.awaitReady();
         replica = cluster.replica();
     }

@@ -20,16 +20,17 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
-import org.bellwether.api.StoreCall;
 import org.bellwether.api.Result;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.StoreCall;
 import org.bellwether.api.Wait;
+import org.bellwether.api.WaitingCall;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
@@ -318,7 +319,7 @@ class WaitsTest {
     @Tag("long")
     void olderRules_refuseTheCall_andSendNoNewMessage() throws Exception {
         try (var cluster = new LocalCluster(folder, RedisCommands.ALL, 3, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, 3)) {
+                MaintenanceConfig.DEFAULT, 3, LegacyRules.ALL)) {
             var messages = new AtomicInteger();
             for (var node : cluster.nodes()) {
                 drop(node, message -> message instanceof PeerMessage.OfWaits

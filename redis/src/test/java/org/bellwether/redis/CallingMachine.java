@@ -17,6 +17,7 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
@@ -29,7 +30,7 @@ public final class CallingMachine implements ChangeFeed.Follower {
     public static final long START_MILLIS = 1_700_000_000_000L;
 
     public final MemoryStorage storage = new MemoryStorage();
-    public final Machine machine = new Machine(storage, RedisCommands.ALL);
+    public final Machine machine = new Machine(storage, RedisCommands.ALL, LegacyRules.ALL);
     private final List<String> events = new ArrayList<>();
     private Stamp now = new Stamp(START_MILLIS, START_MILLIS);
     private long seed;

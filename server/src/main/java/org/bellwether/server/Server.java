@@ -27,6 +27,7 @@ import org.bellwether.api.RemovedException;
 import org.bellwether.api.StoreFutures;
 import org.bellwether.archive.backups.BackupService;
 import org.bellwether.archive.exporting.Exports;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.Node;
 import org.bellwether.node.NodeParts;
@@ -123,11 +124,12 @@ public final class Server implements AutoCloseable {
                 new Platform(new NettyLoop(loop), folder.disk(), folder.background(),
                         random::nextInt, System::currentTimeMillis, Bootstrap::newId),
                 folder.log(),
-                new LocalState(new Machine(folder.storage(), RedisCommands.ALL, RulesVersion.NEWEST,
+                new LocalState(new Machine(folder.storage(), RedisCommands.ALL, LegacyRules.ALL,
+                        RulesVersion.NEWEST,
                         config.limits(),
                         config.memory().commandBytes()), folder.storage()),
                 transport, why -> onHalt(why, onHalt), new WrongTablesFolder(config.dir()),
-                ReplaceableParts.standard()));
+                LegacyRules.ALL, ReplaceableParts.standard()));
         this.store = node.store();
         this.backups = new BackupService(store, store.committedLog(), loop);
         node.onSecurity(security::apply);

@@ -1,11 +1,12 @@
 package org.bellwether.simulation;
 
-import org.bellwether.api.Limits;
 import java.util.function.Consumer;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView.Trouble;
+import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.Machine;
@@ -82,10 +83,11 @@ final class SimulatedProcess {
                         environment.ids()),
                 log,
                 new LocalState(
-                        new Machine(storage, RedisCommands.ALL, start.versionMax,
+                        new Machine(storage, RedisCommands.ALL, LegacyRules.ALL, start.versionMax,
                                 environment.limits()),
                         storage),
                 transport, listeners.onHalt, (_, _) -> "nowhere",
+                LegacyRules.ALL,
                 new ReplaceableParts(wiring.cores(), wiring.checksumQuorums().get(),
                         wiring.leases().get(), wiring.orders().get(), wiring.safeguards().get(),
                         SimulationPlan.slicing(dice))));

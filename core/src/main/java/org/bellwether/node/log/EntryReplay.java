@@ -6,7 +6,6 @@ import org.bellwether.api.Settings;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.Payload;
-import org.bellwether.machine.call.CallTable;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.bellwether.storage.Storage;
@@ -19,9 +18,10 @@ public final class EntryReplay {
     private final Machine machine;
     private final LogReplay.Congestion congestion;
 
-    public EntryReplay(Storage storage, CallTable calls) {
+    /// @param machine works on `storage`
+    public EntryReplay(Storage storage, Machine machine) {
         this.storage = storage;
-        this.machine = new Machine(storage, calls);
+        this.machine = machine;
         this.congestion = new LogReplay.Congestion(storage);
     }
 

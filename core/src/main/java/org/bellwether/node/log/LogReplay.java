@@ -8,7 +8,6 @@ import org.bellwether.api.ClusterId;
 import org.bellwether.log.LogStore;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.call.CallTable;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.storage.Storage;
@@ -73,23 +72,23 @@ public final class LogReplay {
     /// Applies the entries up to `through`, or all. Makes nothing durable. Waits while the storage
     /// is [congested][Storage#isCongested], because a long log is larger than its memory.
     ///
-    /// @param log must be open
+    /// @param log     must be open
+    /// @param machine works on `storage`
     /// @throws MismatchedTablesException if the tables do not belong to this log
     /// @throws StorageFullException      if the storage has no space for the rest
     /// @throws StorageBehindException    if the storage has accepted no entry for five minutes
-    public static void apply(LogStore log, Recovered recovered, Storage storage, CallTable calls,
+    public static void apply(LogStore log, Recovered recovered, Storage storage, Machine machine,
             long through)
             throws IOException {
-        apply(log, recovered, calls, through, new Congestion(storage));
+        apply(log, recovered, machine, through, new Congestion(storage));
     }
 
-    static void apply(LogStore log, Recovered recovered, CallTable calls, long through,
+    static void apply(LogStore log, Recovered recovered, Machine machine, long through,
             Congestion congestion)
             throws IOException {
         var storage = congestion.storage;
         if (snapshotAheadOf(recovered, storage) != null) return;
         requireLogReachesBackTo(recovered, storage);
-        var machine = new Machine(storage, calls);
         long end = Math.min(through, recovered.last().index());
         while (storage.appliedIndex() < end) {
             congestion.awaitEnd();

@@ -48,9 +48,9 @@ public final class LeaderTerm {
     public void change(Raft core, List<PendingWrite> writes) {
         var transfers = new ArrayList<PendingWrite>(0);
         for (var write : upgrade.admit(writes)) {
-            if (write.change instanceof Command.Transfer) {
+            if (write.command.change instanceof Command.Transfer) {
                 transfers.add(write);
-            } else if (write.change instanceof Command.Upgrade) {
+            } else if (write.command.change instanceof Command.Upgrade) {
                 upgrade.request(core, write);
             } else {
                 changes.add(write);

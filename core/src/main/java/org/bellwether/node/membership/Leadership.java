@@ -86,7 +86,7 @@ public final class Leadership {
 
     /// Performs a [Command.Transfer] that a client sent to this leader.
     void handOver(PendingWrite request) {
-        var to = request.change instanceof Command.Transfer(var target) ? target : null;
+        var to = request.command.change instanceof Command.Transfer(var target) ? target : null;
         if (self.equals(to)) {
             request.answer(done());
             return;

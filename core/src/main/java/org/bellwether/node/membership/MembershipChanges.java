@@ -103,7 +103,7 @@ public final class MembershipChanges {
                 pending.removeFirst();
                 continue;
             }
-            switch (decide(core, Objects.requireNonNull(call.change))) {
+            switch (decide(core, Objects.requireNonNull(call.command.change))) {
                 case Decision.Refuse(var why) ->
                     answerFirst(new Outcome.Refused(new Refusal.Conflict(why)));
                 case Decision.Answer(var result) -> answerFirst(applied(result));

@@ -254,7 +254,7 @@ final class ReadScheduler {
         machine.takeEarliestEnd();
         DryRun.Run run;
         try {
-            run = machine.dryRun().run(context.programRunner(), code, false);
+            run = machine.dryRun().run(context.programRunner(), code);
         } catch (StorageException broken) {
             read.answer(context.notReady());
             throw broken;

@@ -59,10 +59,11 @@ public final class MachineUpgrade {
         int version = machine.version();
         var admitted = new ArrayList<PendingWrite>(writes.size());
         for (var write : writes) {
-            if (write.version <= version)
+            if (write.command.version <= version)
                 admitted.add(write);
             else
-                write.answer(new Outcome.Refused(Machine.needsNewerRules(write.version, version)));
+                write.answer(new Outcome.Refused(
+                        Machine.needsNewerRules(write.command.version, version)));
         }
         return admitted;
     }

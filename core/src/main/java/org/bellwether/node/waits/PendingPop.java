@@ -3,6 +3,7 @@ package org.bellwether.node.waits;
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.WaitingCall;
+import org.bellwether.node.requests.RequestId;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitRequest;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +19,8 @@ final class PendingPop extends PendingWait {
     WaitPlace place;
     /// Whether the leader has not replied to the [WaitRequest.Enter] yet.
     boolean isEntering;
-    /// Whether the leader may be performing the call. Only then can its outcome be unknown.
-    boolean hasClaim;
-    /// The tick at which the claim was made.
-    long claimTick;
-    /// The tick at which the outcome of the claim is unknown.
-    long claimEndTick;
+    /// Set while the leader may be performing the call. Only then can its outcome be unknown.
+    RequestId.@Nullable BlockedPop claim;
     /// Whether the call was tried on a state with all writes that were acknowledged before it began.
     boolean isChecked;
     /// Whether it has found nothing then.
@@ -46,17 +43,17 @@ final class PendingPop extends PendingWait {
 
     @Override
     public boolean isBlocked() {
-        return !isAnswered() && (place != null && isChecked || !hasClaim && !owner.hasLeader());
+        return !isAnswered() && (place != null && isChecked || !isClaimed() && !owner.hasLeader());
     }
 
     @Override
     boolean mayReplyEmpty() {
-        return !hasClaim && isChecked && (foundNothing || !owner.hasSupply(call));
+        return !isClaimed() && isChecked && (foundNothing || !owner.hasSupply(call));
     }
 
     @Override
     boolean isClaimed() {
-        return hasClaim;
+        return claim != null;
     }
 
     @Override

@@ -6,7 +6,6 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.machine.CommandCodec;
 
 /// Tries each waiting call once in a dry run, after a linearizable read. That finds the errors of a call, and makes sure that an
 /// empty reply is not stale, without an entry in the log. All calls that begin at about the same time share the read.
@@ -66,9 +65,8 @@ final class PopChecks {
 
     /// A call with a claim is added again if it takes nothing.
     private void check(PendingPop pop) {
-        if (pop.hasClaim || pop.isChecked) return;
-        var outcome = parts.machine().dryRun()
-                .perform(CommandCodec.encode(pop.call.asCommand()));
+        if (pop.isClaimed() || pop.isChecked) return;
+        var outcome = parts.machine().dryRun().tryOut(pop.call.asCommand());
         if (outcome == null || outcome instanceof Outcome.Refused(Refusal.OverLimit _)) {
             // It has so much work, or so long a reply, that only the leader can show the outcome.
             pop.isChecked = true;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.SequencedSet;
 import org.bellwether.api.Limits;
 import org.bellwether.fields.NamedCall;
-import org.bellwether.node.waits.WaitHost.KnownLeader;
+import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitRequest;
 
@@ -50,7 +50,7 @@ final class SessionToLeader {
         enteringBytes += pop.heldBytes;
         add(new WaitRequest.Enter(pop.id, pop.call.database(), NamedCall.of(pop.call.call()),
                 pop.place, nowNanos - pop.beganNanos,
-                pop.hasClaim));
+                pop.isClaimed()));
     }
 
     /// Called when the leader has replied to a call, or the call has ended.

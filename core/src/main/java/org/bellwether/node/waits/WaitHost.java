@@ -8,14 +8,13 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
+import org.bellwether.node.requests.KnownLeader;
+import org.bellwether.node.requests.RequestId;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
 /// The node, as [Waits] sees it. Used on the loop only.
 public interface WaitHost {
-    /// A leader in one of its terms.
-    record KnownLeader(NodeId node, long term) {}
-
     /// Returns the leader if it is this node, or if there is a link to it; otherwise null.
     @Nullable
     KnownLeader leader();
@@ -38,7 +37,7 @@ public interface WaitHost {
     void send(NodeId to, PeerMessage message);
 
     /// Adds a write behind all earlier ones, also while the node accepts no more from its own clients.
-    void write(Command command, Duration timeout, Consumer<Outcome> reply);
+    void write(RequestId id, Command command, Duration timeout, Consumer<Outcome> reply);
 
     /// See [org.bellwether.api.KeyValueStore#read].
     void read(Read read, Consistency consistency, Duration timeout, Consumer<Outcome> reply);

@@ -6,12 +6,13 @@ import org.bellwether.api.NodeId;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.node.requests.InFlightRequests;
 
 /// The dependencies of [Waits].
 ///
 /// @param firstId gives a number above all IDs of calls that this node has used before a restart
 public record WaitParts(NodeId self, WaitHost host, Loop loop, Machine machine,
-        ClusterConfig config, Limits limits, LongSupplier firstId) {
+        ClusterConfig config, Limits limits, InFlightRequests inFlight, LongSupplier firstId) {
     /// Returns for how many ticks a node and the leader wait for each other's next message. A pause of the own process counts as
     /// one tick.
     int timeoutTicks() {

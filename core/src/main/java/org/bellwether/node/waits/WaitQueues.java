@@ -12,12 +12,13 @@ import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
-import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.api.WaitingCall;
+import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.waits.QueuedCall.State;
 import org.bellwether.transport.WaitReply;
 import org.jspecify.annotations.Nullable;
@@ -292,7 +293,8 @@ final class WaitQueues {
             }
             queue.offered.removeFirst();
             call.state = State.RUNNING;
-            host.write(call.reservation().call().asCommand(), Limits.WAIT_LEADER_TIMEOUT,
+            var id = new RequestId.BlockedPop(call.session.node, call.session.id, call.id);
+            host.write(id, call.reservation().call().asCommand(), Limits.WAIT_LEADER_TIMEOUT,
                     outcome -> onOutcome(call, outcome));
         }
     }

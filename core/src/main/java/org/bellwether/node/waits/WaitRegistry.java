@@ -3,11 +3,11 @@ package org.bellwether.node.waits;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.TreeSet;
-import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Result;
+import org.bellwether.api.WaitingCall;
 
 /// All waiting calls of this node's clients: their memory and their timeouts.
 final class WaitRegistry {
@@ -88,13 +88,9 @@ final class WaitRegistry {
         }
     }
 
-    /// Answers all calls, because the node stops.
+    /// Answers all calls, because the node stops. Those with a claim must have their outcomes.
     void close(String why) {
-        while (!byDueTime.isEmpty()) {
-            var wait = byDueTime.first();
-            wait.answer(wait.isClaimed()
-                    ? new Outcome.Unknown(why)
-                    : new Outcome.Overloaded(Busy.NOT_READY, why));
-        }
+        while (!byDueTime.isEmpty())
+            byDueTime.first().answer(new Outcome.Overloaded(Busy.NOT_READY, why));
     }
 }

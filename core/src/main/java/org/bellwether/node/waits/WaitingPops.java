@@ -1,20 +1,16 @@
 package org.bellwether.node.waits;
 
-import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import org.bellwether.api.WaitingCall;
-import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Wait;
-import org.bellwether.node.waits.WaitHost.KnownLeader;
+import org.bellwether.api.WaitingCall;
+import org.bellwether.node.requests.KnownLeader;
+import org.bellwether.node.requests.RequestId;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitReply;
@@ -34,9 +30,7 @@ final class WaitingPops {
     private final PopChecks checks;
     /// Oldest first.
     private final Map<Long, PendingPop> pops = new LinkedHashMap<>();
-    private final Set<PendingPop> claimed = new LinkedHashSet<>();
     private @Nullable SessionToLeader session;
-    private long ticks;
 
     WaitingPops(WaitParts parts, WaitRegistry registry, WaitTurn turn,
             BiConsumer<NodeId, PeerMessage.OfWaits> send) {
@@ -52,10 +46,6 @@ final class WaitingPops {
         return parts.host().leader() != null;
     }
 
-    boolean hasClaims() {
-        return !claimed.isEmpty();
-    }
-
     boolean hasSupply(WaitingCall call) {
         return supply.existsFor(call);
     }
@@ -67,26 +57,23 @@ final class WaitingPops {
         pops.put(pop.id, pop);
         var current = session;
         if (current != null && current.unsent.isEmpty() && current.hasRoom()) {
-            if (hasSupply(call)) claim(pop);
+            if (hasSupply(call)) claim(pop, current);
             current.enter(pop, registry.nowNanos());
         } else if (current != null) {
             current.unsent.add(pop);
         }
-        if (!pop.hasClaim) checks.add(pop);
+        if (!pop.isClaimed()) checks.add(pop);
         turn.schedule();
         return pop;
     }
 
-    private void claim(PendingPop pop) {
-        pop.hasClaim = true;
-        pop.claimTick = ticks;
-        pop.claimEndTick = ticks + parts.config().ticks(Limits.WAIT_LEADER_TIMEOUT)
-                + parts.timeoutTicks();
-        claimed.add(pop);
+    private void claim(PendingPop pop, SessionToLeader in) {
+        pop.claim = new RequestId.BlockedPop(parts.self(), in.id, pop.id);
+        parts.inFlight().addClaim(pop.claim, in.leader, pop::answer);
     }
 
     void end(PendingPop pop) {
-        if (!pop.hasClaim) {
+        if (!pop.isClaimed()) {
             pop.answerEmpty();
         } else if (!pop.isEntering) {
             // The claim may still wait for those of older calls.
@@ -102,7 +89,7 @@ final class WaitingPops {
 
     void remove(PendingPop pop) {
         pops.remove(pop.id);
-        claimed.remove(pop);
+        if (pop.claim != null) parts.inFlight().removeClaim(pop.claim);
         checks.remove(pop);
         if (session != null) session.unsent.remove(pop);
         if (session != null) session.heldOffers.remove(pop);
@@ -120,15 +107,7 @@ final class WaitingPops {
         if (leader == null) return;
         session = new SessionToLeader(registry.nextId(), leader, pops.values());
         turn.schedule();
-        // A former leader that handed over answers soon, or not at all.
-        for (var pop : claimed) {
-            if (!sessionOf(pop).leader.equals(leader))
-                pop.claimEndTick = Math.min(pop.claimEndTick, ticks + parts.timeoutTicks());
-        }
-    }
-
-    private static SessionToLeader sessionOf(PendingPop claimed) {
-        return Objects.requireNonNull(claimed.session, "a claim has a session");
+        parts.inFlight().limitFormerClaims(leader);
     }
 
     /// Sends the last claims, because only a reply to them shows that nothing was taken.
@@ -140,31 +119,15 @@ final class WaitingPops {
 
     void linkClosed(NodeId peer) {
         if (session != null && session.leader.node().equals(peer)) session = null;
-        abandon(pop -> sessionOf(pop).leader.node().equals(peer),
-                "the link to the leader closed while it took an element");
     }
 
-    private void abandon(Predicate<PendingPop> which, String why) {
-        if (claimed.isEmpty()) return;
-        for (var pop : claimed.stream().filter(which).toList())
-            pop.answer(new Outcome.Unknown(why));
-    }
-
-    /// Leaves out the claims at a former leader, which is not the busy one.
     void postpone(long nanos) {
-        long more = Math.ceilDiv(nanos, parts.config().tick().toNanos());
-        long ticksMax = parts.config().ticks(Duration.ofMillis(parts.limits().timeoutMillisMax()));
-        for (var pop : claimed) {
-            if (session == null || !sessionOf(pop).leader.equals(session.leader)) continue;
-            pop.claimEndTick = Math.min(pop.claimEndTick + more,
-                    pop.claimTick + ticksMax + parts.timeoutTicks());
-        }
+        if (session != null) parts.inFlight().postponeClaims(session.leader, nanos);
     }
 
     void onTick() {
-        ticks++;
         checks.onTick();
-        abandon(pop -> ticks >= pop.claimEndTick, "the leader did not answer in time");
+        parts.inFlight().onTick();
         var current = session;
         if (current == null) return;
         current.onTick();
@@ -183,7 +146,7 @@ final class WaitingPops {
             claimHeldOffers(current);
             while (!current.unsent.isEmpty() && current.hasRoom() && turn.hasTime()) {
                 var pop = current.unsent.removeFirst();
-                if (!pop.hasClaim) current.enter(pop, registry.nowNanos());
+                if (!pop.isClaimed()) current.enter(pop, registry.nowNanos());
             }
             if (current.hasNews()) send.accept(current.leader.node(), current.takeMessage());
         }
@@ -235,7 +198,7 @@ final class WaitingPops {
     /// Security settings that this node has not applied yet may end the call, and the element may
     /// have been pushed after they were acknowledged.
     private void offered(@Nullable PendingPop pop) {
-        if (pop == null || pop.hasClaim || session == null || pop.session != session) return;
+        if (pop == null || pop.isClaimed() || session == null || pop.session != session) return;
         long version = parts.host().loggedSecurityVersion();
         if (version > parts.host().appliedSecurityVersion()) {
             session.heldOffers.put(pop, version);
@@ -245,7 +208,7 @@ final class WaitingPops {
     }
 
     private void claimOffer(PendingPop pop, SessionToLeader in) {
-        claim(pop);
+        claim(pop, in);
         in.add(new WaitRequest.Claim(pop.id));
     }
 
@@ -269,9 +232,9 @@ final class WaitingPops {
 
     /// Lets a call that has taken nothing continue to wait.
     private void resume(PendingPop pop) {
-        boolean hadClaim = pop.hasClaim;
-        pop.hasClaim = false;
-        claimed.remove(pop);
+        boolean hadClaim = pop.isClaimed();
+        if (pop.claim != null) parts.inFlight().removeClaim(pop.claim);
+        pop.claim = null;
         if (pop.isEnding) {
             pop.answerEmpty();
             return;

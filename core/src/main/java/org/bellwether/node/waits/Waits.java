@@ -1,7 +1,6 @@
 package org.bellwether.node.waits;
 
 import java.util.function.Consumer;
-import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
@@ -9,7 +8,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Wait;
-import org.bellwether.node.waits.WaitHost.KnownLeader;
+import org.bellwether.api.WaitingCall;
+import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
@@ -61,11 +61,6 @@ public final class Waits {
         } catch (IllegalArgumentException unknown) {
             return new Refusal.Malformed(String.valueOf(unknown.getMessage()));
         }
-    }
-
-    /// Whether the leader may be performing a call of this node.
-    public boolean hasClaims() {
-        return pops.hasClaims();
     }
 
     /// Begins or ends this node's work as the leader.

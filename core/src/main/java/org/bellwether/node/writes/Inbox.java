@@ -14,7 +14,7 @@ import org.bellwether.transport.PeerMessage.Forward;
 
 /// Writes that wait for the end of their loop turn, or for a leader. None of them is appended or forwarded yet, so
 /// a caller that gets an error knows that nothing happened.
-final class Inbox {
+public final class Inbox {
     private final Limits limits;
     private List<PendingWrite> writes = new ArrayList<>();
     /// Writes that a former leader refused. They come before all others.
@@ -32,7 +32,7 @@ final class Inbox {
         return writes.isEmpty() && refused.isEmpty();
     }
 
-    int size() {
+    public int size() {
         return refused.size() + writes.size();
     }
 
@@ -54,12 +54,12 @@ final class Inbox {
     /// It holds one of this node's clients and one of another node at least.
     private boolean fits(PendingWrite write) {
         return largeBytesOf(write) == 0
-                ? bytes - largeBytes + write.bytes <= limits.inboxBytesMax()
+                ? bytes - largeBytes + write.command.bytes <= limits.inboxBytesMax()
                 : largeBytes < Math.max(limits.inboxBytesMax(), 2 * Limits.WRITE_BYTES_MIN);
     }
 
     private long largeBytesOf(PendingWrite write) {
-        return write.bytes > limits.entryBytesMax() ? write.bytes : 0;
+        return write.command.bytes > limits.entryBytesMax() ? write.command.bytes : 0;
     }
 
     private void enqueue(PendingWrite write) {
@@ -68,9 +68,9 @@ final class Inbox {
     }
 
     private void count(PendingWrite write) {
-        if (write.change != null) membershipChanges++;
+        if (write.command.change != null) membershipChanges++;
         largeBytes += largeBytesOf(write);
-        bytes += write.bytes;
+        bytes += write.command.bytes;
     }
 
     /// Takes the first writes, in their order.
@@ -82,7 +82,7 @@ final class Inbox {
         long takenBytes = 0;
         boolean isFull = false;
         for (var write : takeAll()) {
-            takenBytes += write.bytes;
+            takenBytes += write.command.bytes;
             isFull |= !taken.isEmpty() && (taken.size() >= countMax || takenBytes > bytesMax);
             if (isFull) {
                 enqueue(write);
@@ -108,17 +108,17 @@ final class Inbox {
     }
 
     List<PendingWrite> takeMembershipChanges() {
-        return membershipChanges == 0 ? List.of() : take(write -> write.change != null);
+        return membershipChanges == 0 ? List.of() : take(write -> write.command.change != null);
     }
 
     /// Takes each [Command.StopProgram], which must not wait behind the program.
     List<PendingWrite> takeStops() {
-        Predicate<PendingWrite> stops = write -> write.change instanceof Command.StopProgram;
+        Predicate<PendingWrite> stops = write -> write.command.change instanceof Command.StopProgram;
         return membershipChanges > 0 && writes.stream().anyMatch(stops) ? take(stops) : List.of();
     }
 
     /// Takes the writes before the first one that does not fit.
-    List<PendingWrite> takeWhile(Predicate<PendingWrite> fits) {
+    public List<PendingWrite> takeWhile(Predicate<PendingWrite> fits) {
         int count = 0;
         while (count < refused.size() && fits.test(refused.get(count)))
             count++;
@@ -137,15 +137,15 @@ final class Inbox {
     private void move(List<PendingWrite> first, List<PendingWrite> taken) {
         taken.addAll(first);
         for (var write : first) {
-            if (write.change != null) membershipChanges--;
-            bytes -= write.bytes;
+            if (write.command.change != null) membershipChanges--;
+            bytes -= write.command.bytes;
             largeBytes -= largeBytesOf(write);
         }
         first.clear();
     }
 
     /// Takes the writes that other nodes forwarded, before the first one that does not fit.
-    List<PendingWrite> takeForwardedWhile(Predicate<PendingWrite> fits) {
+    public List<PendingWrite> takeForwardedWhile(Predicate<PendingWrite> fits) {
         return take(write -> write.hops > 0 && fits.test(write));
     }
 

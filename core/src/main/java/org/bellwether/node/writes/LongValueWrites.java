@@ -25,7 +25,7 @@ import org.bellwether.node.context.LocalState;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.raft.RandomSource;
-import org.bellwether.request.RulesVersion;
+import org.bellwether.request.RequestPart;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
@@ -69,10 +69,15 @@ public final class LongValueWrites {
         this.writes = writes;
     }
 
+    /// Whether the command stores a long value, or may return one. Others go straight to [Writes].
+    public boolean handles(Command command) {
+        return isLong(command) || ReadThenWrite.returnsValue(command);
+    }
+
     /// Whether the command has a long value, and the rules in effect can store one.
     private boolean isLong(Command command) {
         return limits.hasLongValue(command)
-                && (machine.version() >= RulesVersion.V4 || machine.isNew());
+                && writes.allowsUploads();
     }
 
     /// Returns null if the command is valid.
@@ -83,13 +88,13 @@ public final class LongValueWrites {
     }
 
     private static Command.Put putIn(Command command) {
-        return (Command.Put) (command instanceof Command.InDatabase it ? it.command() : command);
+        return (Command.Put) RequestPart.of(command).request();
     }
 
     private static Upload.Finish finish(UUID id, Command command) {
         var put = putIn(command);
         return new Upload.Finish(id, put.value().length(),
-                command instanceof Command.InDatabase it ? it.database() : 0, new Command.Put(
+                RequestPart.of(command).database(), new Command.Put(
                         put.key(), Bytes.EMPTY, put.condition(), put.expiry(), put.givesBack()));
     }
 
@@ -114,7 +119,7 @@ public final class LongValueWrites {
 
     /// Returns [LongStrings#NONE] also if the row is not in memory.
     private int storedLongBytes(Command command) {
-        int database = command instanceof Command.InDatabase it ? it.database() : 0;
+        int database = RequestPart.of(command).database();
         var key = putIn(command).key();
         return storage.isInMemory(machine.catalog().rowKey(database, key))
                 ? LongStrings.length(machine.stored(database, key))
@@ -130,7 +135,8 @@ public final class LongValueWrites {
         }
         // The leader alone cannot know that the pieces are still there.
         waiting.addLast(
-                new ValueUpload(command, ack == Ack.LEADER ? Ack.QUORUM : ack, deadlineNanos, reply));
+                new ValueUpload(command, ack == Ack.LEADER ? Ack.QUORUM : ack, deadlineNanos,
+                        reply));
         startWaiting();
     }
 

@@ -42,7 +42,7 @@ final class OffLoopWrite implements WriteHost {
         thread.start(() -> {
             try {
                 var entry = open.get();
-                var outcome = entry.perform(write.decode(calls), runner);
+                var outcome = entry.perform(write.command.decode(calls), runner);
                 entry.prepare();
                 return new Done(entry, outcome);
             } finally {

@@ -2,23 +2,21 @@ package org.bellwether.node.writes;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.OpenEntry;
-import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.storage.Stamp;
 
 /// Mutations that are too large for one entry, on their way into the log. Until the last entry is
 /// appended they have no effect, so their writes can be executed again.
 final class PiecedEntry {
-    final List<PendingWrite> callers;
+    final ExecutedWrites writes;
     private final Stamp stamp;
     private final long bytes;
     private final Deque<byte[]> left;
     private int appended;
 
-    PiecedEntry(OpenEntry.Executed executed, List<PendingWrite> callers) {
-        this.callers = callers;
+    PiecedEntry(OpenEntry.Executed executed, ExecutedWrites writes) {
+        this.writes = writes;
         this.stamp = executed.stamp();
         this.bytes = executed.bytes();
         this.left = new ArrayDeque<>(executed.mutations());

@@ -22,6 +22,7 @@ import org.bellwether.api.Watch;
 import org.bellwether.api.WriteCaller;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.request.RequestPart;
 import org.jspecify.annotations.Nullable;
 
 /// A write that returns the key's value, such as `GETDEL`. The state machine refuses it if that value is long, because every
@@ -47,10 +48,9 @@ final class ReadThenWrite implements PatientCaller {
         this.store = store;
         this.loop = loop;
         this.request = request;
-        this.database = request.command instanceof Command.InDatabase it ? it.database() : 0;
-        this.command = request.command instanceof Command.InDatabase it
-                ? it.command()
-                : request.command;
+        var part = RequestPart.of(request.command);
+        this.database = part.database();
+        this.command = (Command) part.request();
         this.deadlineNanos = request.deadlineNanos;
     }
 

@@ -6,12 +6,11 @@ import org.bellwether.log.LogStore;
 import org.bellwether.machine.Payload;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingWrite;
-import org.bellwether.node.writes.v4.CommandEntryMaker;
 import org.jspecify.annotations.Nullable;
 
 /// Admits the writes of one turn while the leader has no space for more data: those that only remove, as long as they fit into
 /// the reserved part of the log.
-final class ReservedSpace implements CommandEntryMaker.Reserve {
+public final class ReservedSpace {
     static final Outcome NO_DATA = new Outcome.Refused(new Refusal.StorageFull(
             "the leader has no space for more data, on its disk or in memory; deletes and reads"
                     + " still work"));
@@ -28,7 +27,7 @@ final class ReservedSpace implements CommandEntryMaker.Reserve {
     /// Refuses the waiting writes that cannot be admitted. Programs stay, because only their effects tell what they do.
     void filter(Inbox inbox) {
         for (var write : inbox.takeAll()) {
-            var refusal = !write.isProgram ? admit(write) : null;
+            var refusal = !write.command.isProgram ? admit(write) : null;
             if (refusal == null) {
                 inbox.add(write);
             } else {
@@ -37,12 +36,12 @@ final class ReservedSpace implements CommandEntryMaker.Reserve {
         }
     }
 
-    @Override
+    /// Takes the space for a write, or returns the outcome that refuses it.
     public @Nullable Outcome admit(PendingWrite write) {
-        if (!write.onlyRemoves) return NO_DATA;
+        if (!write.command.onlyRemoves) return NO_DATA;
         // Counted as if each write became an entry of its own.
         long more = LogStore.recordBytes(
-                Payload.HEADER_BYTES + Payload.COMMAND_HEADER_BYTES + write.bytes);
+                Payload.HEADER_BYTES + Payload.COMMAND_HEADER_BYTES + write.command.bytes);
         if (!context.logHasRoomFor(bytes + more)) return NO_LOG;
         bytes += more;
         return null;

@@ -38,7 +38,7 @@ final class SpaceCheck {
     /// Whether the next piece may be appended. Those that remove expired data have no callers, and
     /// may use the reserved space.
     boolean hasRoomFor(PiecedEntry entry) {
-        return hasRoom() || entry.callers.isEmpty() && fitsIntoLog(entry.nextBytes());
+        return hasRoom() || entry.writes.isEmpty() && fitsIntoLog(entry.nextBytes());
     }
 
     boolean fitsIntoLog(long mutationBytes) {

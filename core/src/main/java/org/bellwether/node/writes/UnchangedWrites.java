@@ -3,13 +3,10 @@ package org.bellwether.node.writes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingCall;
-import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.AppliedState;
@@ -38,11 +35,11 @@ final class UnchangedWrites {
     private static final class Batch {
         /// The end of the log when the writes were executed.
         final Position after;
-        final List<PendingWrite> writes;
+        final ExecutedWrites writes;
         final long bytes;
         boolean isConfirmed;
 
-        Batch(Position after, List<PendingWrite> writes, long bytes) {
+        Batch(Position after, ExecutedWrites writes, long bytes) {
             this.after = after;
             this.writes = writes;
             this.bytes = bytes;
@@ -71,7 +68,7 @@ final class UnchangedWrites {
         return !batches.isEmpty() && batches.getLast().after.equals(core.last());
     }
 
-    void add(Raft core, List<PendingWrite> writes, long heldBytes) {
+    void add(Raft core, ExecutedWrites writes, long heldBytes) {
         var batch = new Batch(core.last(), writes, heldBytes);
         batches.addLast(batch);
         bytes += heldBytes;
@@ -82,7 +79,8 @@ final class UnchangedWrites {
         var core = context.core();
         if (core == null || !core.leads() || core.term() != batch.after.term()) return;
         batch.isConfirmed = true;
-        if (!(outcome instanceof Outcome.Applied)) PendingCall.answerAll(batch.writes, outcome);
+        if (!(outcome instanceof Outcome.Applied))
+            PendingCall.answerAll(batch.writes.callers(), outcome);
         applied(new Position(core.term(), tables.appliedIndex()));
     }
 
@@ -91,9 +89,9 @@ final class UnchangedWrites {
         while (!batches.isEmpty()) {
             var first = batches.getFirst();
             if (at.term() > first.after.term()) {
-                PendingCall.answerAll(removeFirst(), NOT_CONFIRMED);
+                PendingCall.answerAll(removeFirst().callers(), NOT_CONFIRMED);
             } else if (at.index() > first.after.index()) {
-                answerFirst();
+                removeFirst().answerAll();
             } else {
                 return;
             }
@@ -104,37 +102,27 @@ final class UnchangedWrites {
         applying(at);
         while (!batches.isEmpty() && batches.getFirst().isConfirmed
                 && batches.getFirst().after.equals(at))
-            answerFirst();
+            removeFirst().answerAll();
     }
 
-    private void answerFirst() {
-        for (var write : removeFirst())
-            write.answer(Objects.requireNonNull(write.outcome));
-    }
-
-    private List<PendingWrite> removeFirst() {
+    private ExecutedWrites removeFirst() {
         var first = batches.removeFirst();
         bytes -= first.bytes;
         return first.writes;
     }
 
-    void forEach(Consumer<PendingWrite> action) {
-        for (var batch : batches)
-            batch.writes.forEach(action);
-    }
-
     void postpone(long nanos) {
         for (var batch : batches)
-            PendingCall.postpone(batch.writes, nanos);
+            PendingCall.postpone(batch.writes.callers(), nanos);
     }
 
     void expire(long nowNanos) {
         for (var batch : List.copyOf(batches))
-            PendingCall.expire(batch.writes, nowNanos, NOT_CONFIRMED);
+            PendingCall.expire(batch.writes.callers(), nowNanos, NOT_CONFIRMED);
     }
 
     void abandon() {
         while (!batches.isEmpty())
-            PendingCall.answerAll(removeFirst(), NOT_CONFIRMED);
+            PendingCall.answerAll(removeFirst().callers(), NOT_CONFIRMED);
     }
 }

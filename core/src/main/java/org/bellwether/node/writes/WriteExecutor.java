@@ -26,6 +26,7 @@ import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.LeaderTerm;
+import org.bellwether.node.requests.AppendedEntry;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Position;
@@ -38,10 +39,10 @@ import org.jspecify.annotations.Nullable;
 /// Executes the waiting writes on the leader, each once and in their order, and appends their
 /// mutations (ADR 21). It lives for one term.
 ///
-/// A write runs on the loop. If that takes too long, it starts again as a [OffLoopWrite]. If its
+/// A write runs on the loop. If that takes too long, it starts again as an [OffLoopWrite]. If its
 /// mutations are too large for an entry, they become a [PiecedEntry]. Later writes wait meanwhile;
 /// heartbeats and reads go on.
-final class WriteExecutor {
+final class WriteExecutor implements EntryMaker {
     private static final long TURN_NANOS = Limits.TURN_CALL_TIME.toNanos();
     /// Decoding a larger command takes too long for the loop.
     private static final int LOOP_COMMAND_BYTES_MAX = 2 * 1024 * 1024;
@@ -75,7 +76,7 @@ final class WriteExecutor {
     /// What outlives a term.
     record Parts(NodeSettings settings, Slicing slicing, Loop loop, LocalState state,
             NodeContext context, Inbox inbox, AppendedWrites appended, UnchangedWrites unchanged,
-            WriteSafeguards safeguards) {}
+            ForwardReplies replies, WriteSafeguards safeguards) {}
 
     WriteExecutor(Parts parts, Raft core, LeaderTerm leading) {
         this.parts = parts;
@@ -108,19 +109,19 @@ final class WriteExecutor {
         return parts.appended.work() + parts.unchanged.bytes();
     }
 
-    /// Executes waiting writes for one entry.
-    ///
-    /// @param onlyForwarded whether the writes of this node's own clients must wait
-    /// @return whether it has executed any
-    boolean execute(Raft core, boolean onlyForwarded) {
-        if (!isReady() || isResting
+    /// Executes waiting writes for one entry. [SpaceCheck] measures each, so the reserve is unused.
+    @Override
+    public boolean appendWrites(Raft core, boolean onlyForwarded, @Nullable ReservedSpace reserve) {
+        // The replies of this turn count for the back-pressure too.
+        parts.replies.send();
+        if (context.awaitsReplies() || !isReady() || isResting
                 || pendingBytes() >= parts.settings.limits().uncommittedBytesMax())
             return false;
         if (appendDeferred(core)) return false;
         var taken = take(onlyForwarded);
         if (taken.isEmpty()) return false;
         long began = loop.nanoTime();
-        var callers = new ArrayList<PendingWrite>();
+        var executed = new ExecutedWrites();
         if (isLong(taken.getFirst()) && !isEarlyEnd(taken.getFirst())) {
             boolean starts = !context.awaitsLongWork();
             if (starts) start(taken.removeFirst());
@@ -131,7 +132,7 @@ final class WriteExecutor {
         entry.noteKeysIn(machine.usedKeys());
         boolean hasRoom = space.hasRoom();
         boolean isOver = false;
-        while (!taken.isEmpty() && perform(entry, taken.getFirst(), callers, hasRoom)) {
+        while (!taken.isEmpty() && perform(entry, taken.getFirst(), executed, hasRoom)) {
             taken.removeFirst();
             isOver = loop.nanoTime() - began >= TURN_NANOS;
             if (isOver || entry.isFull()) break;
@@ -140,18 +141,18 @@ final class WriteExecutor {
         parts.inbox.putFirst(taken);
         busyNanos += loop.nanoTime() - began;
         // A write that waits for memory gets its next turn when an entry is applied.
-        boolean waitsForMemory = callers.isEmpty() && !taken.isEmpty()
+        boolean waitsForMemory = executed.isEmpty() && !taken.isEmpty()
                 && !isLong(taken.getFirst()) && pendingBytes() > 0;
         if (!waitsForMemory && (isOver || !taken.isEmpty() || !parts.inbox.isEmpty())) rest();
-        append(core, entry, callers);
-        return !callers.isEmpty();
+        append(core, entry, executed);
+        return !executed.isEmpty();
     }
 
     /// Takes the next few writes, and prefetches their rows.
     private Deque<PendingWrite> take(boolean onlyForwarded) {
         int[] left = {RowReader.PREFETCH_MAX};
         Predicate<PendingWrite> fits = write -> {
-            if (write.isLoading || write.change != null) left[0] = 0;
+            if (write.isLoading || write.command.change != null) left[0] = 0;
             return left[0]-- > 0;
         };
         var taken = onlyForwarded
@@ -160,7 +161,7 @@ final class WriteExecutor {
         if (taken.size() > 1) {
             var keys = new ArrayList<Bytes>(taken.size());
             for (var write : taken) {
-                var command = write.ifSmall();
+                var command = write.command.ifSmall();
                 if (command != null) keys.addAll(command.keys());
             }
             storage.prefetch(keys);
@@ -169,12 +170,12 @@ final class WriteExecutor {
     }
 
     private boolean isLong(PendingWrite write) {
-        return write.isLong || write.bytes > LOOP_COMMAND_BYTES_MAX
-                || expectsLong && write.isProgram;
+        return write.isLong || write.command.bytes > LOOP_COMMAND_BYTES_MAX
+                || expectsLong && write.command.isProgram;
     }
 
     private boolean isEarlyEnd(PendingWrite write) {
-        return write.ifSmall() instanceof LeaseEdit.End end && !leases.allows(end);
+        return write.command.ifSmall() instanceof LeaseEdit.End end && !leases.allows(end);
     }
 
     private OpenEntry openOnLoop(Stamp stamp, TurnBudget budget) {
@@ -188,7 +189,7 @@ final class WriteExecutor {
     }
 
     /// @return false if the write must wait for the next entry
-    private boolean perform(OpenEntry entry, PendingWrite write, List<PendingWrite> callers,
+    private boolean perform(OpenEntry entry, PendingWrite write, ExecutedWrites executed,
             boolean hasRoom) {
         if (isEarlyEnd(write)) {
             write.answer(LEASE_LASTS);
@@ -197,37 +198,45 @@ final class WriteExecutor {
         if (isLong(write)) return false;
         Outcome outcome;
         try {
-            outcome = entry.perform(write.decode(machine.calls()), context.programRunner());
+            outcome = entry.perform(write.command.decode(machine.calls()), context.programRunner());
         } catch (TurnOverException tooLong) {
             write.isLong = true;
             return false;
         }
-        if ((pendingBytes() > 0 || !callers.isEmpty())
-                && space.isTight(entry, parts.appended.work())) {
+        if (mustWaitForMemory(entry, executed)) {
             entry.takeBack();
             return false;
         }
-        var noSpace = space.refusal(entry, write.ack, hasRoom);
-        if (noSpace == null) {
-            executed(write, outcome, callers);
-        } else {
-            entry.takeBack();
-            write.answer(noSpace);
-        }
+        if (!endExecution(entry, write, outcome, executed, hasRoom)) entry.takeBack();
         return true;
     }
 
-    private void executed(PendingWrite write, Outcome outcome, List<PendingWrite> callers) {
+    /// Whether the entry's last write may fit only once the writes before it are applied.
+    private boolean mustWaitForMemory(OpenEntry entry, ExecutedWrites before) {
+        return (pendingBytes() > 0 || !before.isEmpty())
+                && space.isTight(entry, parts.appended.work());
+    }
+
+    /// Ends the execution of the entry's last write, whether it ran on the loop or off it. The write
+    /// is answered at once, or joins those that wait for the commit.
+    ///
+    /// @return false if there is no space for its changes, which must be dropped
+    private boolean endExecution(OpenEntry entry, PendingWrite write, Outcome outcome,
+            ExecutedWrites executed, boolean hasRoom) {
+        var noSpace = space.refusal(entry, write.ack, hasRoom);
+        if (noSpace != null) {
+            write.answer(noSpace);
+            return false;
+        }
         // Such a refusal would count as accepted if it waited for its entry.
         boolean isNotAccepted = write.ack == Ack.LEADER && outcome instanceof Outcome.Refused;
         if (isNotAccepted || !parts.safeguards.awaitsCommit(outcome)) {
             write.answer(outcome);
         } else {
-            write.outcome = write.ifSmall() instanceof LeaseEdit.Describe
-                    ? leases.withTimeLeft(outcome)
-                    : outcome;
-            callers.add(write);
+            boolean describesLease = write.command.ifSmall() instanceof LeaseEdit.Describe;
+            executed.add(write, describesLease ? leases.withTimeLeft(outcome) : outcome);
         }
+        return true;
     }
 
     private void rest() {
@@ -241,42 +250,36 @@ final class WriteExecutor {
 
     // The way into the log.
 
-    private void append(Raft core, OpenEntry entry, List<PendingWrite> callers) {
-        boolean isNeeded = entry.isNeeded();
-        // These acknowledgements are about an entry.
-        for (int i = 0; i < callers.size() && !isNeeded; i++)
-            isNeeded = callers.get(i).ack != Ack.QUORUM;
-        if (isNeeded) {
-            appendNeeded(core, entry, callers);
-        } else if (!callers.isEmpty()) {
-            parts.unchanged.add(core, callers, entry.heldBytes());
+    private void append(Raft core, OpenEntry entry, ExecutedWrites executed) {
+        if (entry.isNeeded() || executed.needEntry()) {
+            appendNeeded(core, entry, executed);
+        } else if (!executed.isEmpty()) {
+            parts.unchanged.add(core, executed, entry.heldBytes());
         }
     }
 
-    private void appendNeeded(Raft core, OpenEntry entry, List<PendingWrite> callers) {
-        var executed = entry.finish();
+    private void appendNeeded(Raft core, OpenEntry entry, ExecutedWrites executed) {
+        var finished = entry.finish();
         if (entry.needsPieces()) {
-            pieces = new PiecedEntry(executed, callers);
+            pieces = new PiecedEntry(finished, executed);
             busySinceNanos = loop.nanoTime();
             rest();
             return;
         }
-        expect(core, callers, entry.heldBytes());
-        log.append(core, MutationPayload.whole(executed.stamp(), executed.mutations()),
-                executed.layer());
+        expect(core, executed, entry.heldBytes());
+        log.append(core, MutationPayload.whole(finished.stamp(), finished.mutations()),
+                finished.layer());
     }
 
     /// Lets callers wait for the next entry.
-    private void expect(Raft core, List<PendingWrite> callers, long heldBytes) {
-        if (callers.isEmpty()) return;
-        for (var write : callers)
-            write.work = 0;
-        callers.getFirst().work = heldBytes;
-        parts.appended.appended(new Position(core.term(), core.last().index() + 1), callers);
+    private void expect(Raft core, ExecutedWrites executed, long heldBytes) {
+        if (executed.isEmpty()) return;
+        parts.appended.add(new AppendedEntry(new Position(core.term(), core.last().index() + 1),
+                executed.callers(), executed.outcomes(), heldBytes));
     }
 
-    /// Appends an entry that removes expired keys, or only sets the clocks.
-    boolean removeDue(Raft core, Stamp stamp, List<Bytes> rowKeys) {
+    @Override
+    public boolean appendRemoval(Raft core, Stamp stamp, List<Bytes> rowKeys) {
         if (!isReady()) {
             deferred.addRemoval(rowKeys);
             return false;
@@ -285,23 +288,24 @@ final class WriteExecutor {
         entry.removeDue(rowKeys);
         // Full tables may have no space for pieces.
         if (entry.needsPieces() && rowKeys.size() > 1)
-            return removeDue(core, stamp, rowKeys.subList(0, rowKeys.size() / 2));
+            return appendRemoval(core, stamp, rowKeys.subList(0, rowKeys.size() / 2));
         if (!space.fitsIntoLog(entry.bytes())) return false;
-        appendNeeded(core, entry, List.of());
+        appendNeeded(core, entry, ExecutedWrites.NONE);
         return true;
     }
 
-    /// Appends an entry that evicts keys, unless a long write is under way.
-    boolean evict(Raft core, Consumer<OpenEntry> eviction) {
+    @Override
+    public boolean appendEviction(Raft core, Consumer<OpenEntry> eviction) {
         if (!isReady()) return false;
         var entry = openOnLoop(leading.stamp(), TurnBudget.unlimited());
         eviction.accept(entry);
         if (!entry.hasChanged() || !space.fitsIntoLog(entry.bytes())) return false;
-        appendNeeded(core, entry, List.of());
+        appendNeeded(core, entry, ExecutedWrites.NONE);
         return true;
     }
 
-    boolean appendMarker(Raft core, byte[] marker) {
+    @Override
+    public boolean appendMarker(Raft core, byte[] marker) {
         if (isBusy()) return deferred.addMarker(marker);
         log.appendMarker(core, marker);
         return true;
@@ -313,7 +317,7 @@ final class WriteExecutor {
         var rowKeys = marker == null ? deferred.takeRemoval(log.layers(), leading::stamp) : null;
         if (marker == null && rowKeys == null) return false;
         rest();
-        if (rowKeys != null) removeDue(core, leading.stamp(), rowKeys);
+        if (rowKeys != null) appendRemoval(core, leading.stamp(), rowKeys);
         if (marker != null && space.hasRoom()) log.appendMarker(core, marker);
         return true;
     }
@@ -324,7 +328,8 @@ final class WriteExecutor {
         if (!parts.unchanged.areLast(core) || !core.acceptsProposals() || !space.hasRoom()) return;
         putBack();
         if (isReady())
-            appendNeeded(core, openOnLoop(leading.stamp(), TurnBudget.unlimited()), List.of());
+            appendNeeded(core, openOnLoop(leading.stamp(), TurnBudget.unlimited()),
+                    ExecutedWrites.NONE);
     }
 
     // Long and large writes.
@@ -371,7 +376,7 @@ final class WriteExecutor {
     }
 
     private void checkTime(OffLoopWrite execution) {
-        boolean isProgram = execution.write.isProgram;
+        boolean isProgram = execution.write.command.isProgram;
         long millisMax = isProgram
                 ? parts.settings.maintenance().programTime().toMillis()
                 : parts.settings.limits().timeoutMillisMax();
@@ -393,24 +398,19 @@ final class WriteExecutor {
     ///
     /// @return false if there is none
     boolean stopProgram() {
-        if (running == null || !running.write.isProgram) return false;
+        if (running == null || !running.write.command.isProgram) return false;
         stop(running, KILLED);
         return true;
     }
 
     private void finish(Raft core, OffLoopWrite execution, OffLoopWrite.Done done) {
-        if (pendingBytes() > 0 && space.isTight(done.entry(), parts.appended.work())) return;
+        if (mustWaitForMemory(done.entry(), ExecutedWrites.NONE)) return;
         running = null;
         execution.cancel();
-        expectsLong = execution.wasLong() && execution.write.isProgram;
-        var noSpace = space.refusal(done.entry(), execution.write.ack, space.hasRoom());
-        if (noSpace != null) {
-            execution.write.answer(noSpace);
-            return;
-        }
-        var callers = new ArrayList<PendingWrite>(1);
-        executed(execution.write, done.outcome(), callers);
-        append(core, done.entry(), callers);
+        expectsLong = execution.wasLong() && execution.write.command.isProgram;
+        var executed = new ExecutedWrites();
+        if (endExecution(done.entry(), execution.write, done.outcome(), executed, space.hasRoom()))
+            append(core, done.entry(), executed);
     }
 
     private void proceed(Raft core, PiecedEntry entry) {
@@ -419,7 +419,7 @@ final class WriteExecutor {
             if (!entry.equals(pieces) || !core.acceptsProposals()) return;
             if (!space.hasRoomFor(entry)) {
                 // The earlier writes of the entry are small.
-                var last = entry.callers.isEmpty() ? null : entry.callers.removeLast();
+                var last = entry.writes.isEmpty() ? null : entry.writes.removeLast();
                 putBack();
                 if (last != null) last.answer(SpaceCheck.NO_PIECES);
                 break;
@@ -427,7 +427,7 @@ final class WriteExecutor {
             if (storage.isCongested()) return;
             if (entry.isAtEnd()) {
                 pieces = null;
-                expect(core, entry.callers, 0);
+                expect(core, entry.writes, 0);
             }
             log.append(core, entry.next(), null);
         }
@@ -436,10 +436,7 @@ final class WriteExecutor {
 
     /// Returns the long or large write to the inbox. It has had no effect.
     void putBack() {
-        var writes = takeBusy();
-        for (var write : writes)
-            write.outcome = null;
-        parts.inbox.putFirst(writes.stream().filter(write -> !write.isAnswered()).toList());
+        parts.inbox.putFirst(takeBusy().stream().filter(write -> !write.isAnswered()).toList());
     }
 
     private List<PendingWrite> takeBusy() {
@@ -453,7 +450,7 @@ final class WriteExecutor {
     /// Returns the callers of the long or large write.
     List<PendingWrite> busyWrites() {
         if (running != null) return List.of(running.write);
-        return pieces == null ? List.of() : pieces.callers;
+        return pieces == null ? List.of() : pieces.writes.callers();
     }
 
     /// Gives up a long or large write for which no caller waits any more.

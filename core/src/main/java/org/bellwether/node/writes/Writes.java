@@ -6,22 +6,17 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Ack;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
-import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.log.LogStore;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.OpenEntry;
-import org.bellwether.machine.Payload;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.EventLog;
@@ -32,25 +27,31 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.membership.Leadership;
+import org.bellwether.node.requests.AppendedEntry;
 import org.bellwether.node.requests.Deadlines;
+import org.bellwether.node.requests.InFlightRequests;
+import org.bellwether.node.requests.InFlightRequests.EntryDoubt;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
-import org.bellwether.node.writes.v4.CommandEntryMaker;
-import org.bellwether.raft.Event;
+import org.bellwether.node.requests.RequestId;
+import org.bellwether.node.requests.Write;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RulesVersion;
-import org.bellwether.storage.Stamp;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage.Forward;
 import org.bellwether.transport.PeerMessage.ForwardReply;
 import org.bellwether.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
-/// Handles writes from the caller to the outcome. They wait in the [Inbox] until the end of the loop turn. Then the
-/// leader executes and appends them ([WriteExecutor], [AppendedWrites]), and
-/// other nodes forward them to the leader ([ForwardedWrites]).
+/// Handles writes from the caller to the outcome (ADR 30).
+///
+/// 1. Each becomes a [PendingWrite], and waits in the [Inbox] until the end of the loop's turn.
+/// 2. The leader executes and appends it ([WriteExecutor]). Other nodes forward it to the leader
+///    ([ForwardedWrites]).
+/// 3. Its caller waits in [InFlightRequests], until the entry is applied ([AppendedWrites]) or the
+///    leader replies.
 public final class Writes {
     private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration MOVE_RETRY = Duration.ofSeconds(1);
@@ -59,7 +60,6 @@ public final class Writes {
 
     private final Limits limits;
     private final NodeId self;
-    private final Duration electionTimeout;
     private final Loop loop;
     private final Deadlines deadlines;
     private final Machine machine;
@@ -74,20 +74,26 @@ public final class Writes {
     private final WriteOrder order;
     private final UnchangedWrites unchanged;
     private final LeaderReads reads;
-    private final CommandEntryMaker commandEntries;
+    private final InFlightRequests inFlight;
+    private final ForwardReplies replies;
+    private final LegacyWrites legacy;
+    private final LegacyWrites.LeaderParts legacyParts;
     private final WriteExecutor.Parts executorParts;
-    /// Null unless this node leads under version 5 of the rules.
+    /// Null unless this node leads.
+    private @Nullable EntryMaker maker;
+    /// The `maker`, unless it follows legacy rules.
     private @Nullable WriteExecutor executor;
+    private long lastLocalNumber;
     private long lastBatchNanos;
     private boolean turnScheduled;
     private boolean moveRequested;
 
     public Writes(NodeSettings settings, Platform platform, LocalState state, Transport transport,
             WriteOrder order, NodeContext context, EventLog events, ClusterMonitor cluster,
-            Slicing slicing, LeaderReads reads, WriteSafeguards safeguards) {
+            Slicing slicing, LeaderReads reads, WriteSafeguards safeguards,
+            InFlightRequests inFlight, LegacyWrites legacy) {
         this.limits = settings.limits();
         this.self = settings.self();
-        this.electionTimeout = settings.cluster().electionTimeout();
         this.loop = platform.loop();
         this.deadlines = new Deadlines(loop, limits);
         this.machine = state.machine();
@@ -97,18 +103,21 @@ public final class Writes {
         this.cluster = cluster;
         this.inbox = new Inbox(limits);
         this.leaderAcked = new LeaderAckedWrites(events);
-        this.appended = new AppendedWrites(leaderAcked);
+        this.appended = new AppendedWrites(inFlight, leaderAcked);
         this.order = order;
         this.reads = reads;
         this.unchanged = new UnchangedWrites(context, storage, reads, safeguards);
-        this.commandEntries = new CommandEntryMaker(state, limits, context);
+        this.inFlight = inFlight;
+        this.replies = new ForwardReplies(context);
+        this.legacy = legacy;
+        this.legacyParts = new LegacyWrites.LeaderParts(state, limits, context, inbox, appended);
         this.executorParts = new WriteExecutor.Parts(settings, slicing, loop, state, context, inbox,
-                appended, unchanged, safeguards);
+                appended, unchanged, replies, safeguards);
         machine.onLease(id -> {
             if (executor != null) executor.leases().changed(id);
         });
         this.forwarded = new ForwardedWrites(limits,
-                platform.firstRequestId(), order, context::send);
+                platform.firstRequestId(), order, inFlight, context::send);
     }
 
     /// Whether writes wait for the end of a turn, or for a leader.
@@ -123,8 +132,8 @@ public final class Writes {
 
     /// Whether a caller still waits for an outcome.
     boolean hasUnanswered() {
-        return isWaiting() || appended.isWaiting() || unchanged.isWaiting()
-                || forwarded.isWaiting();
+        return isWaiting() || inFlight.entryCount() > 0 || unchanged.isWaiting()
+                || inFlight.hasForwards() || inFlight.hasClaims();
     }
 
     /// Returns the number of writes that wait for the end of a turn, or for a leader.
@@ -134,7 +143,7 @@ public final class Writes {
 
     /// Returns the number of entries with writes of this leader that are not applied yet.
     public int appendedEntries() {
-        return appended.entryCount();
+        return inFlight.entryCount();
     }
 
     /// Returns the number of writes that the leader has received from this node and not answered.
@@ -148,23 +157,27 @@ public final class Writes {
 
     /// Adds a write of a client of this node.
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
-        PendingWrite write;
+        add(new RequestId.Local(++lastLocalNumber), command, ack, deadlineNanos, reply);
+    }
+
+    /// Adds a write that has its identity already.
+    public void add(RequestId id, Command command, Ack ack, long deadlineNanos,
+            Consumer<? super Outcome> reply) {
+        Write write;
         try {
-            var known = machine.inCurrentRules(command);
-            write = new PendingWrite(null, known, machine.calls(), ack, 0,
-                    deadlineNanos, reply);
+            write = new Write(legacy.inCurrentRules(command, machine), machine.calls());
         } catch (IllegalArgumentException malformed) {
             reply.accept(notACommand(malformed));
             return;
         }
-        add(write);
+        enqueue(new PendingWrite(id, write, ack, 0, deadlineNanos, reply));
         context.scheduleTurn();
     }
 
     /// The leader reads the rows of a write from a slow disk while the write waits for its turn.
-    private void add(PendingWrite write) {
+    private void enqueue(PendingWrite write) {
         inbox.add(write);
-        var command = write.ifSmall();
+        var command = write.command.ifSmall();
         if (executor != null && command instanceof LeaseEdit.Renew renewal)
             executor.leases().arrived(renewal);
         if (executor == null || !storage.isSlow() || command == null || write.isAnswered()) return;
@@ -185,23 +198,17 @@ public final class Writes {
         int millis = Math.clamp(forward.timeoutMillis(), 0, limits.timeoutMillisMax());
         long deadline = loop.nanoTime() + Duration.ofMillis(millis).toNanos();
         boolean isOutdated = isOutdated(forward);
-        // The replies must not keep the message, which may be large.
-        long id = forward.id();
         // The sender answers impatient callers itself. With `Ack.ALL`, they need a reply in time.
         long patienceNanos = forward.ack() == Ack.ALL
                 ? 0
                 : deadlines.patienceNanos(Duration.ofMillis(millis));
         for (int i = 0; i < forward.commands().size(); i++) {
-            int index = i;
-            Consumer<Outcome> reply = outcome -> {
-                forwarded.addReply(from, id, index, outcome);
-                context.scheduleTurn();
-            };
+            var id = new RequestId.Forwarded(from, forward.id(), i);
+            var reply = replies.callerOf(id, patienceNanos);
             if (isOutdated)
                 reply.accept(new Outcome.NotLeader(null));
             else
-                received(forward, forward.commands().get(i), deadline,
-                        PatientCaller.of(patienceNanos, reply));
+                addForwarded(id, forward, deadline, reply);
         }
         context.scheduleTurn();
     }
@@ -215,13 +222,15 @@ public final class Writes {
     }
 
     /// Checks the command again, since a command that no node can apply must never reach the log.
-    private void received(Forward forward, byte[] encoded, long deadline,
+    private void addForwarded(RequestId.Forwarded id, Forward forward, long deadline,
             Consumer<Outcome> reply) {
+        var encoded = forward.commands().get(id.index());
         try {
             var command = CommandCodec.decode(encoded, machine.calls());
             var refusal = refusal(command, forward.ack());
             if (refusal == null) {
-                add(new PendingWrite(encoded, command, machine.calls(), forward.ack(),
+                enqueue(new PendingWrite(id, new Write(command, encoded, machine.calls()),
+                        forward.ack(),
                         forward.hops(),
                         deadline, reply));
             } else {
@@ -230,6 +239,10 @@ public final class Writes {
         } catch (IllegalArgumentException malformed) {
             reply.accept(notACommand(malformed));
         }
+    }
+
+    boolean allowsUploads() {
+        return legacy.allowsUploads(machine);
     }
 
     private static Outcome notACommand(IllegalArgumentException why) {
@@ -278,7 +291,9 @@ public final class Writes {
                 }
             } else if (leading.acceptsWrites(core) && !isBatchFilling()
                     && appended.work() < Limits.APPENDED_WORK_BYTES) {
-                append(core, leading, reserve);
+                boolean onlyForwarded = order.holdsBack(core.term());
+                if (entryMaker(core, leading).appendWrites(core, onlyForwarded, reserve))
+                    lastBatchNanos = loop.nanoTime();
             }
         } else if (!core.leads() && leader != null && transport.isLinked(leader)
                 && !order.holdsBack(core.term())) {
@@ -289,7 +304,7 @@ public final class Writes {
     /// Whether to wait for more writes. Each batch costs every node a sync, so the next one collects while another is on
     /// its way: until it is large enough, or until the wait would cost more than the sync.
     private boolean isBatchFilling() {
-        if (!appended.isWaiting() || inbox.bytes() >= Limits.BATCH_BYTES) return false;
+        if (inFlight.entryCount() == 0 || inbox.bytes() >= Limits.BATCH_BYTES) return false;
         long left = lastBatchNanos + Limits.BATCH_WAIT.toNanos() - loop.nanoTime();
         if (left <= 0) return false;
         if (!turnScheduled) {
@@ -302,70 +317,14 @@ public final class Writes {
         return true;
     }
 
-    /// @param reserve null if there is space for any write
-    private void append(Raft core, LeaderTerm leading, @Nullable ReservedSpace reserve) {
-        boolean onlyForwarded = order.holdsBack(core.term());
-        var executing = executorOf(core, leading);
-        if (executing == null) {
-            appendCommands(core, leading, onlyForwarded, reserve);
-            return;
-        }
-        // The replies of this turn count too.
-        forwarded.sendReplies();
-        if (!context.awaitsReplies() && executing.execute(core, onlyForwarded))
-            lastBatchNanos = loop.nanoTime();
-    }
-
-    /// Returns null until version 5 of the rules is in effect.
-    private @Nullable WriteExecutor executorOf(Raft core, LeaderTerm leading) {
-        if (executor == null && machine.version() >= RulesVersion.V5)
+    /// Returns the maker for the rules in effect, which an upgrade changes within a term.
+    public EntryMaker entryMaker(Raft core, LeaderTerm leading) {
+        if (executor == null && machine.version() >= RulesVersion.V5) {
             executor = new WriteExecutor(executorParts, core, leading);
-        return executor;
-    }
-
-    private void appendCommands(Raft core, LeaderTerm leading, boolean onlyForwarded,
-            @Nullable ReservedSpace reserve) {
-        int waiting = inbox.size();
-        var entries = commandEntries.plan(core, leading,
-                onlyForwarded ? inbox::takeForwardedWhile : inbox::takeWhile, appended.work(),
-                reserve);
-        if (entries.isEmpty()) {
-            // No entry will be applied that starts the next turn.
-            if (inbox.size() != waiting) scheduleTurnIfWaiting();
-            return;
+            maker = executor;
         }
-        lastBatchNanos = loop.nanoTime();
-        // The callers come first: a sole voter with a fast disk may apply the entries before
-        // `handle` returns.
-        long index = core.last().index();
-        for (var entry : entries)
-            appended.appended(new Position(core.term(), ++index), entry.callers());
-        context.handle(new Event.Propose(
-                entries.stream().map(CommandEntryMaker.Planned::payload).toList()));
-    }
-
-    /// Appends a [marker][Payload#isMarker], unless a long write is under way.
-    public boolean appendMarker(Raft core, LeaderTerm leading, byte[] marker) {
-        var executing = executorOf(core, leading);
-        if (executing != null) return executing.appendMarker(core, marker);
-        context.handle(new Event.Propose(List.of(marker)));
-        return true;
-    }
-
-    /// See [NodeContext#proposeRemoval].
-    public boolean appendRemoval(Raft core, LeaderTerm leading, Stamp stamp, List<Bytes> rowKeys) {
-        var executing = executorOf(core, leading);
-        if (executing != null) return executing.removeDue(core, stamp, rowKeys);
-        var payload = Payload.expiredKeys(stamp, rowKeys);
-        if (!context.logHasRoomFor(LogStore.recordBytes(payload.length))) return false;
-        context.handle(new Event.Propose(List.of(payload)));
-        return true;
-    }
-
-    /// See [NodeContext#proposeEviction].
-    public boolean appendEviction(Raft core, LeaderTerm leading, Consumer<OpenEntry> eviction) {
-        var executing = executorOf(core, leading);
-        return executing != null && executing.evict(core, eviction);
+        if (maker == null) maker = legacy.entryMaker(legacyParts, leading);
+        return maker;
     }
 
     /// Called before this leader hands leadership over.
@@ -379,7 +338,7 @@ public final class Writes {
         if (changes.isEmpty()) return changes;
         var others = new ArrayList<PendingWrite>();
         for (var write : changes) {
-            if (write.change instanceof Command.StopProgram) {
+            if (write.command.change instanceof Command.StopProgram) {
                 boolean hasStopped = executor != null && executor.stopProgram();
                 write.answer(new Outcome.Applied(
                         hasStopped ? Result.Done.DONE : Result.Absent.ABSENT, storage.revision()));
@@ -407,12 +366,13 @@ public final class Writes {
         var taken = new ArrayList<>(inbox.takeStops());
         taken.addAll(forwarded.takeFrom(inbox, core.membership().members().size()));
         for (var write : taken) {
+            var tooNew = legacy.refusalToForward(write.command, machine);
             // The first release cannot read an upgrade.
-            if (write.hops >= limits.forwardHopsMax() || write.change instanceof Command.Upgrade) {
+            if (write.hops >= limits.forwardHopsMax()
+                    || write.command.change instanceof Command.Upgrade) {
                 write.answer(new Outcome.NotLeader(core.membership().find(leader)));
-            } else if (machine.isTooNewForLeader(write.version)) {
-                write.answer(new Outcome.Refused(
-                        Machine.needsNewerRules(write.version, machine.version())));
+            } else if (tooNew != null) {
+                write.answer(new Outcome.Refused(tooNew));
             } else {
                 accepted.add(write);
             }
@@ -424,12 +384,13 @@ public final class Writes {
 
     /// Sends the outcomes of this turn to the nodes that forwarded the writes.
     public void sendReplies() {
-        forwarded.sendReplies();
+        replies.send();
     }
 
     /// A membership is about to be appended as the next entry.
     public void membershipProposed(Raft core, PendingWrite caller) {
-        appended.appended(new Position(core.term(), core.last().index() + 1), List.of(caller));
+        appended.add(new AppendedEntry(new Position(core.term(), core.last().index() + 1),
+                List.of(caller), List.of(), 0));
     }
 
     /// Called after each event that the core has handled.
@@ -471,34 +432,35 @@ public final class Writes {
     /// The tables turned out to be wrong, and with them the outcomes that they would give.
     public void abandonAppended() {
         dropLayers();
-        appended.abandon("this node's tables are not the majority's");
+        appended.abandon(EntryDoubt.WRONG_TABLES);
     }
 
     /// @param ended the term in which this node led until now; null if it did not lead
     public void leaderChanged(Raft core, Leadership.Change change, @Nullable LeaderTerm ended) {
-        endExecution();
+        dropEntryMaker();
         if (!change.handedOver() && change.lost() || core.leads()) unchanged.abandon();
         if (ended != null) ended.end().forEach(inbox::add);
         inbox.refuseForwarded();
         if (change.handedOver()) {
             appended.handOver();
         } else if (change.lost()) {
-            appended.abandon("this node lost leadership before a majority confirmed the write");
+            appended.abandon(EntryDoubt.DEPOSED);
         }
         if (core.leads()) {
-            appended.abandon("this node leads again, and the write was not confirmed before");
+            appended.abandon(EntryDoubt.LEADS_AGAIN);
         }
         giveUpFormerLeaders(core);
     }
 
     /// The layers end with the term. Outcomes that wait for their entries stay.
-    private void endExecution() {
+    private void dropEntryMaker() {
         if (executor != null) executor.putBack();
         executor = null;
+        maker = null;
     }
 
     public void linkClosed(NodeId peer) {
-        forwarded.linkClosed(peer);
+        inFlight.linkClosed(peer);
         scheduleTurnIfWaiting();
     }
 
@@ -506,19 +468,16 @@ public final class Writes {
     public void postpone(long nanos) {
         inbox.postpone(nanos);
         if (executor != null) PendingCall.postpone(executor.busyWrites(), nanos);
-        appended.postpone(nanos);
         unchanged.postpone(nanos);
-        forwarded.postpone(nanos);
+        inFlight.postponeWrites(nanos);
     }
 
     /// Ends the leases whose time is over.
     ///
     /// @param leading null if this node does not lead
     public void onTick(Raft core, @Nullable LeaderTerm leading) {
-        var executing = leading == null || !context.tablesAreTrusted()
-                ? null
-                : executorOf(core, leading);
-        if (executing == null) return;
+        if (leading == null || !context.tablesAreTrusted()) return;
+        if (!(entryMaker(core, leading) instanceof WriteExecutor executing)) return;
         executing.leases().onTick((end, answered) -> add(end, Ack.QUORUM,
                 deadlines.nanosAfter(Duration.ofMillis(limits.timeoutMillisMax())),
                 _ -> answered.run()));
@@ -530,7 +489,7 @@ public final class Writes {
         if (executor != null && context.tablesAreTrusted()) executor.onHeartbeat(core);
         appended.expire(nowNanos);
         unchanged.expire(nowNanos);
-        forwarded.expire(nowNanos);
+        inFlight.expireForwards(nowNanos);
         giveUpFormerLeaders(core);
         if (core.leader() != null && !moveRequested) correctAddresses(core);
     }
@@ -558,17 +517,16 @@ public final class Writes {
     }
 
     private void giveUpFormerLeaders(Raft core) {
-        if (core.leader() == null || !forwarded.isWaiting()) return;
-        forwarded.giveUpFormerLeaders(core.term(), cluster::silence,
-                electionTimeout, loop.nanoTime());
+        if (core.leader() == null || !inFlight.hasForwards()) return;
+        inFlight.giveUpFormerLeaders(core.term(), cluster::silence, loop.nanoTime());
         scheduleTurnIfWaiting();
     }
 
     public void close(String why) {
-        endExecution();
+        dropEntryMaker();
         unchanged.abandon();
         inbox.answerAll(new Outcome.Overloaded(Busy.NOT_READY, why));
-        appended.abandon(why);
-        forwarded.abandonAll(why);
+        inFlight.close(why);
+        appended.answerAwaitingAllVoters();
     }
 }

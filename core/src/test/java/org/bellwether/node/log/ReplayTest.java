@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
@@ -22,7 +23,9 @@ import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.Recovered;
 import org.bellwether.log.SegmentedLog;
-import org.bellwether.machine.CommandCodec;
+import org.bellwether.machine.DirectHost;
+import org.bellwether.machine.Machine;
+import org.bellwether.machine.NoLegacyEntries;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.call.NoCalls;
 import org.bellwether.node.FaultyStorage;
@@ -32,8 +35,10 @@ import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Persist;
 import org.bellwether.raft.Position;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
+import org.bellwether.storage.Storage;
 import org.bellwether.storage.StorageBehindException;
 import org.bellwether.storage.StorageFullException;
 import org.junit.jupiter.api.AfterEach;
@@ -64,16 +69,28 @@ class ReplayTest {
         log = new SegmentedLog(disk, config, identity);
         log.open();
         var entries = new ArrayList<Entry>();
-        for (int i = 2; i <= LAST; i++) {
+        Consumer<byte[]> append = payload -> entries
+                .add(Entry.of(new Position(1, entries.size() + 2), Entry.Kind.COMMANDS, payload));
+        var leaderTables = new MemoryStorage();
+        var leader = machineOn(leaderTables);
+        var stamp = new Stamp(1, 1);
+        var upgrade = Payload.upgrade(RulesVersion.NEWEST, stamp);
+        leader.skip(1);
+        leader.apply(2, upgrade);
+        append.accept(upgrade);
+        for (int i = 3; i <= LAST; i++) {
             var put = new Command.Put(Bytes.utf8("key" + i), Bytes.utf8("value"), Condition.ALWAYS);
-            entries.add(Entry.of(new Position(1, i), Entry.Kind.COMMANDS,
-                    Payload.of(new Stamp(1, 0), List.of(CommandCodec.encode(put)))));
+            DirectHost.execute(leader, leaderTables, stamp, put, append);
         }
         log.write(new Persist(new Ballot(1, node), 0, entries, LAST));
         log.sync();
         log.close();
         log = new SegmentedLog(disk, config, identity);
         recovered = log.open();
+    }
+
+    private static Machine machineOn(Storage tables) {
+        return new Machine(tables, NoCalls.TABLE, new NoLegacyEntries());
     }
 
     @AfterEach
@@ -86,9 +103,9 @@ class ReplayTest {
     void replayWaitsWhileTheStorageIsBehind() throws IOException {
         var tables = new FaultyStorage(new MemoryStorage(), CommitFault.BEHIND);
         tables.checksUntilRecovery = 3;
-        LogReplay.apply(log, recovered, tables, NoCalls.TABLE, Long.MAX_VALUE);
+        LogReplay.apply(log, recovered, tables, machineOn(tables), Long.MAX_VALUE);
         assertEquals(LAST, tables.appliedIndex());
-        assertEquals(LAST - 1, tables.metadata().keys());
+        assertEquals(LAST - 2, machineOn(tables).size());
     }
 
     @Test
@@ -97,7 +114,8 @@ class ReplayTest {
         var sleeps = new AtomicInteger();
         var congestion = new LogReplay.Congestion(tables, sleeps::incrementAndGet);
         var failure = assertThrows(StorageBehindException.class,
-                () -> LogReplay.apply(log, recovered, NoCalls.TABLE, Long.MAX_VALUE, congestion));
+                () -> LogReplay.apply(log, recovered, machineOn(tables), Long.MAX_VALUE,
+                        congestion));
         assertTrue(String.valueOf(failure.getMessage()).contains("disk of the tables"));
         assertEquals(5 * 60 * 100, sleeps.get(), "five minutes, in pauses of 10 ms");
     }
@@ -111,7 +129,7 @@ class ReplayTest {
         for (long through = 10; through <= 30; through += 10) {
             tables.commitFault = CommitFault.BEHIND;
             tables.checksUntilRecovery = 20_000;
-            LogReplay.apply(log, recovered, NoCalls.TABLE, through, congestion);
+            LogReplay.apply(log, recovered, machineOn(tables), through, congestion);
         }
         assertEquals(30, tables.appliedIndex());
         assertTrue(sleeps.get() > 50_000);
@@ -121,7 +139,7 @@ class ReplayTest {
     void failsIfTheStorageIsFull() {
         var tables = new FaultyStorage(new MemoryStorage(), CommitFault.FULL);
         assertThrows(StorageFullException.class,
-                () -> LogReplay.apply(log, recovered, tables, NoCalls.TABLE, Long.MAX_VALUE));
+                () -> LogReplay.apply(log, recovered, tables, machineOn(tables), Long.MAX_VALUE));
         assertEquals(0, tables.appliedIndex());
     }
 }

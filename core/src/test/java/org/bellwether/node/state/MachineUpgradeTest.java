@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// In a cluster with two program versions, the newer state machine version is activated once every
 /// node supports it. It then stays active.
-class MachineUpgradeTest {
+public class MachineUpgradeTest {
     @TempDir
     Path folder;
 
@@ -40,19 +40,19 @@ class MachineUpgradeTest {
         return at.store.write(new Command.Upgrade(), TIMEOUT).join();
     }
 
-    private static void restart(LocalCluster cluster, RunningNode node) throws Exception {
+    public static void restart(LocalCluster cluster, RunningNode node) throws Exception {
         node.stop();
         cluster.start(node.self);
         cluster.awaitReady();
     }
 
-    private static void awaitVersion(LocalCluster cluster, int version) {
+    public static void awaitVersion(LocalCluster cluster, int version) {
         await("version " + version + " on every node", () -> cluster.nodes().stream()
                 .allMatch(node -> node.metadata().version() == version));
     }
 
     /// Gives the leader time to do what it should not do.
-    private static void awaitMarkers(LocalCluster cluster) {
+    public static void awaitMarkers(LocalCluster cluster) {
         var leader = cluster.leader();
         long from = leader.metadata().appliedIndex();
         await("a few markers", () -> {
@@ -124,20 +124,6 @@ class MachineUpgradeTest {
             cluster.awaitReady();
             awaitMarkers(cluster);
             awaitVersion(cluster, RulesVersion.NEWEST);
-        }
-    }
-
-    @Test
-    void clusterWithoutAnyWriteIsUpgradedLikeAnyOther() throws Exception {
-        var maintenance = MaintenanceConfig.DEFAULT.withMarkerEvery(Duration.ofMillis(50));
-        int previous = RulesVersion.NEWEST - 1;
-        try (var cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, maintenance,
-                previous)) {
-            awaitVersion(cluster, previous);
-            cluster.machineVersion = RulesVersion.NEWEST;
-            restart(cluster, cluster.leader());
-            awaitMarkers(cluster);
-            assertEquals(previous, cluster.leader().metadata().version());
         }
     }
 

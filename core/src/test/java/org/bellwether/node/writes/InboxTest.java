@@ -10,13 +10,16 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.call.NoCalls;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.requests.RequestId;
+import org.bellwether.node.requests.Write;
 import org.junit.jupiter.api.Test;
 
 class InboxTest {
     private static PendingWrite write(int hops) {
         var put = new Command.Put(Bytes.utf8("key"), Bytes.EMPTY);
-        return new PendingWrite(null, put, NoCalls.TABLE, Ack.QUORUM, hops, 0, _ -> {
-        });
+        return new PendingWrite(new RequestId.Local(1), new Write(put, NoCalls.TABLE), Ack.QUORUM,
+                hops, 0, _ -> {
+                });
     }
 
     /// A new leader executes the writes of other nodes while the former one still refuses its own.

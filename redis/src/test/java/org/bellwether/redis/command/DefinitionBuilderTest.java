@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.StoreCall;
 import org.bellwether.api.Result;
+import org.bellwether.api.StoreCall;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.Machine;
 import org.bellwether.redis.CallingMachine;
 import org.bellwether.redis.RedisCommands;
@@ -30,7 +31,7 @@ class DefinitionBuilderTest {
                 .since("1.0.0", "Returns the version of the rules.").call();
         var call = new StoreCall(command, List.of(), false);
 
-        var first = new Machine(new MemoryStorage(), RedisCommands.ALL);
+        var first = new Machine(new MemoryStorage(), RedisCommands.ALL, LegacyRules.ALL);
         assertEquals(new Result.Output(Bytes.utf8(":1\r\n")),
                 command.perform(call, first.inspect(0)));
         assertEquals(new Result.Output(Bytes.utf8(":" + RulesVersion.NEWEST + "\r\n")),

@@ -10,7 +10,9 @@ import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.BackupNote;
 import org.bellwether.disk.Folders;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
+import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.node.log.EntryReplay;
 import org.bellwether.raft.Entry;
@@ -199,7 +201,8 @@ public final class BackupRestore {
     /// @return the last membership among the entries, which has the users of that moment; null if there is none
     private static @Nullable Membership replay(RestoreSource source, Storage storage, NewCluster as)
             throws IOException {
-        var replay = new EntryReplay(storage, RedisCommands.ALL);
+        var replay = new EntryReplay(storage,
+                new Machine(storage, RedisCommands.ALL, LegacyRules.ALL));
         var memberships = new ArrayDeque<Membership>();
         try {
             source.readEntries(replay::millisOf, entry -> {

@@ -5,10 +5,12 @@ import java.nio.file.Path;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Member;
 import org.bellwether.disk.FolderDisk;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.Recovered;
 import org.bellwether.log.SegmentedLog;
+import org.bellwether.machine.Machine;
 import org.bellwether.node.log.LogReplay;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Position;
@@ -102,7 +104,8 @@ public final class StoppedNode implements AutoCloseable {
 
     /// Applies the log up to index `through` to the tables in memory. The files stay unchanged.
     public void apply(long through) throws IOException {
-        LogReplay.apply(log, recovered, storage(), RedisCommands.ALL, through);
+        LogReplay.apply(log, recovered, storage(),
+                new Machine(storage(), RedisCommands.ALL, LegacyRules.ALL), through);
     }
 
     /// Returns an upper limit for the bytes that the rest of the log adds to the files of the

@@ -32,6 +32,7 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.StoreFutures;
 import org.bellwether.disk.FolderDisk;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
@@ -134,11 +135,13 @@ final class TestServer implements AutoCloseable {
                 new Platform(loop, disk::run, disk::run, random::nextInt, System::currentTimeMillis,
                         () -> new NodeId(UUID.randomUUID())),
                 new SegmentedLog(folder, LOG, identity),
-                new LocalState(new Machine(tables, RedisCommands.ALL, RulesVersion.NEWEST, limits),
+                new LocalState(
+                        new Machine(tables, RedisCommands.ALL, LegacyRules.ALL, RulesVersion.NEWEST,
+                                limits),
                         tables),
                 new MemoryNetwork(limits).transport(SELF, loop), halted::complete,
                 (_, _) -> "nowhere",
-                ReplaceableParts.standard()));
+                LegacyRules.ALL, ReplaceableParts.standard()));
         store = new StoreFutures(node.store(), loop, Runnable::run);
         security = new NodeSecurity(new ClusterSecurity(eventLoop, SecurityRecord.NONE, dir),
                 new NodeTls(SELF, List.of()), _ -> false, () -> 0);

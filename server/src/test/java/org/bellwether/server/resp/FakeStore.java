@@ -24,6 +24,7 @@ import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
 import org.bellwether.api.Comparison;
 import org.bellwether.api.Consistency;
+import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
@@ -31,6 +32,7 @@ import org.bellwether.api.Member;
 import org.bellwether.api.Messages;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.NodeView;
+import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.api.RangeRead;
@@ -40,11 +42,16 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
+import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Wait;
 import org.bellwether.api.WaitingCall;
+import org.bellwether.legacy.EntryRehearsal;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.CommandCodec;
+import org.bellwether.machine.DirectHost;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.keyspace.KeyView;
@@ -60,7 +67,7 @@ import org.jspecify.annotations.Nullable;
 final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
     private final List<Messages.Listener> listeners = new ArrayList<>();
     private final MemoryStorage tables = new MemoryStorage();
-    private final Machine machine = new Machine(tables, RedisCommands.ALL);
+    private final Machine machine = new Machine(tables, RedisCommands.ALL, LegacyRules.ALL);
     private final Deque<Runnable> held = new ArrayDeque<>();
     private final Limits limits;
     /// All reads and writes, in their order.
@@ -224,7 +231,7 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
         found++;
         return switch (read) {
             case Read.Plain plain -> machine.read(plain);
-            case Read.Program(var code) -> machine.dryRun().run(programs, code, false).outcome();
+            case Read.Program(var code) -> machine.dryRun().run(programs, code).outcome();
             // Without users it ignores the prefix, as a store of the first release does.
             case Read.Scan scan -> page(view -> view.page(
                     security.version() == 0 ? new Read.Scan(scan.after(), scan.count()) : scan));
@@ -254,12 +261,18 @@ final class FakeStore implements KeyValueStore, Messages, ChangeFeed {
             scripts = next;
         }
         if (command instanceof Command.Program(var code)) {
-            var run = machine.dryRun(stamp()).run(programs, code, true);
+            var run = new EntryRehearsal(machine.dryRun(stamp()), machine.calls()).run(programs,
+                    code);
             if (run.effects() != null) apply(run.effects());
             return run.outcome();
         }
         if (command instanceof Command.Change)
             return new Outcome.Applied(Result.Done.DONE, tables.revision());
+        if (command instanceof SettingsEdit || command instanceof ScriptEdit
+                || command instanceof NoteEdit || command instanceof KeepHistory) {
+            return DirectHost.execute(machine, tables, stamp(), command, _ -> {
+            });
+        }
         var payload = Payload.of(stamp(), List.of(CommandCodec.encode(command)));
         return machine.apply(tables.appliedIndex() + 1, payload).getFirst();
     }

@@ -8,13 +8,16 @@ import java.util.function.Consumer;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.requests.InFlightRequests;
+import org.bellwether.node.requests.KnownLeader;
+import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.waits.WaitHost;
-import org.bellwether.node.waits.WaitHost.KnownLeader;
 import org.bellwether.node.waits.WaitParts;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.server.loop.NettyLoop;
@@ -26,7 +29,7 @@ record FakeWaitHost(KeyValueStore store, NodeId self) implements WaitHost {
     Waits start(IoEventLoop loop, Machine machine) {
         var config = ClusterConfig.DEFAULT;
         var waits = new Waits(new WaitParts(self, this, new NettyLoop(loop), machine, config,
-                store.limits(), () -> 1));
+                store.limits(), new InFlightRequests(config, Limits.DEFAULT), () -> 1));
         var _ = loop.scheduleAtFixedRate(waits::onTick, 0, config.tick().toMillis(),
                 TimeUnit.MILLISECONDS);
         return waits;
@@ -68,7 +71,7 @@ record FakeWaitHost(KeyValueStore store, NodeId self) implements WaitHost {
     }
 
     @Override
-    public void write(Command command, Duration timeout, Consumer<Outcome> reply) {
+    public void write(RequestId id, Command command, Duration timeout, Consumer<Outcome> reply) {
         store.write(command, timeout, reply);
     }
 

@@ -17,6 +17,7 @@ import org.bellwether.api.NodeId;
 import org.bellwether.api.StoreFutures;
 import org.bellwether.archive.exporting.Exports;
 import org.bellwether.disk.FolderDisk;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
@@ -80,10 +81,10 @@ public final class RealNode implements AutoCloseable {
                 new Platform(loop, disk, disk, random::nextInt, System::currentTimeMillis,
                         () -> new NodeId(UUID.randomUUID())),
                 new SegmentedLog(folder, LOG, identity),
-                new LocalState(new Machine(tables, RedisCommands.ALL), tables),
+                new LocalState(new Machine(tables, RedisCommands.ALL, LegacyRules.ALL), tables),
                 new MemoryNetwork(Limits.DEFAULT).transport(SELF, loop), halted::complete,
                 (_, _) -> "nowhere",
-                ReplaceableParts.standard()));
+                LegacyRules.ALL, ReplaceableParts.standard()));
         var scripts = new RespScripts(node.store(), ClusterSecurity.alwaysOpen(eventLoop));
         node.runPrograms(scripts);
         var backend = new RespBackend(

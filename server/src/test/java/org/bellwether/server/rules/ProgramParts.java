@@ -6,6 +6,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Read;
 import org.bellwether.api.Step;
 import org.bellwether.fields.NamedCall;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
@@ -26,7 +27,7 @@ final class ProgramParts {
     }
 
     static Machine newMachine(RowStorage storage) {
-        return new Machine(storage, RedisCommands.ALL);
+        return new Machine(storage, RedisCommands.ALL, LegacyRules.ALL);
     }
 
     static byte[] encode(Command command) {

@@ -21,6 +21,7 @@ import org.bellwether.api.RedisCommand;
 import org.bellwether.api.RedisSignature;
 import org.bellwether.api.Revision;
 import org.bellwether.api.StoreCall;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.redis.RedisCommands;
@@ -50,7 +51,7 @@ class RecordedKeysTest {
     @Test
     void everyChangedKeyIsDescribedAsWritten() {
         var storage = new MemoryStorage();
-        var machine = new Machine(storage, RedisCommands.ALL);
+        var machine = new Machine(storage, RedisCommands.ALL, LegacyRules.ALL);
         var changed = new HashSet<Bytes>();
         machine.follow(new ChangedKeys(changed));
         int checked = 0;

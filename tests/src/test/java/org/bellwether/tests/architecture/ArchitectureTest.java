@@ -117,7 +117,7 @@ class ArchitectureTest {
                     .uses("node.loop", "transport", "machine", "machine.keyspace", "storage",
                             "raft", "api")
                     .outside(JDK),
-            module("node.requests")
+            module("node.requests").uses("node.config", "raft")
                     .uses("machine.call", "request", "node.loop", "transport", "machine",
                             "machine.keyspace", "api")
                     .outside(JDK),
@@ -145,18 +145,13 @@ class ArchitectureTest {
                             "node.loop", "machine",
                             "machine.keyspace", "machine.tree", "storage", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.writes.v4")
-                    .uses("request", "machine.call", "node.membership", "node.requests",
-                            "node.context", "machine", "machine.keyspace", "machine.tree",
-                            "storage", "raft", "api")
-                    .outside(JDK),
-            module("node.writes").uses("node.writes.v4", "node.state")
+            module("node.writes").uses("node.state")
                     .uses("request", "machine.call", "node.membership", "node.requests",
                             "node.context", "node.config",
                             "node.loop", "transport", "machine", "machine.keyspace", "machine.tree",
                             "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.waits")
+            module("node.waits").uses("node.requests")
                     .uses("request", "machine.scope", "fields", "node.config", "node.loop",
                             "transport", "machine",
                             "machine.call", "machine.keyspace", "machine.tree", "api")
@@ -167,6 +162,11 @@ class ArchitectureTest {
                             "node.config", "node.loop", "transport", "machine", "machine.keyspace",
                             "machine.tree", "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
+            module("legacy")
+                    .uses("node.writes", "node.membership", "node.requests", "node.context",
+                            "machine", "machine.call", "machine.keyspace", "machine.tree",
+                            "request", "storage", "log", "raft", "api")
+                    .outside(JDK),
             module("archive.resp")
                     .uses("redis.dump", "redis.rdb", "redis.toolkit", "machine.number", "api")
                     .outside(JDK, JDK_SECURITY),
@@ -270,13 +270,13 @@ class ArchitectureTest {
                             "node.state", "node.config", "transport", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J, "com.fasterxml.uuid.."),
-            module("server.offline").uses("archive.backups", "archive.backups.format")
+            module("server.offline").uses("legacy", "archive.backups", "archive.backups.format")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",
                             "server.transport", "server.security",
                             "node.log", "node.config", "transport", "machine", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("server")
+            module("server").uses("legacy", "node.writes")
                     .uses("archive.exporting", "archive.backups", "server.http.exchange",
                             "server.resp.statistics")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",
@@ -305,7 +305,7 @@ class ArchitectureTest {
             module("simulation.history").outside(JDK),
             module("simulation.collections").uses("redis", "simulation.history", "api")
                     .outside(JDK),
-            module("simulation")
+            module("simulation").uses("legacy")
                     .uses("redis", "machine.call", "request", "simulation.collections",
                             "simulation.history", "node", "node.writes",
                             "node.reads", "node.state", "node.context", "node.config", "node.loop",
@@ -446,6 +446,14 @@ class ArchitectureTest {
     }
 
     @Test
+    void onlyTheWiringKnowsTheLegacyRules() {
+        noClasses()
+                .that(resideOutsideOfPackages(ROOT + ".legacy", ROOT + ".server",
+                        ROOT + ".server.offline", ROOT + ".simulation"))
+                .should().dependOnClassesThat().resideInAPackage(ROOT + ".legacy").check(OURS);
+    }
+
+    @Test
     void packagesHaveNoCycles() {
         slices().matching(ROOT + ".(**)").should().beFreeOfCycles().check(OURS);
     }
@@ -454,7 +462,7 @@ class ArchitectureTest {
     @Test
     void pureModulesUseNoClockThreadRandomnessOrFile() {
         var pure = noClasses().that().resideInAnyPackage(ROOT + ".raft..", ROOT + ".machine..",
-                ROOT + ".redis..");
+                ROOT + ".redis..", ROOT + ".legacy");
         pure.should().dependOnClassesThat(resideInAnyPackage("java.util.concurrent..",
                 "java.util.random..", "java.security..", "java.nio.file..", "java.nio.channels..",
                 "java.net..", "java.util.logging..", "org.slf4j..")).check(OURS);
@@ -481,6 +489,7 @@ class ArchitectureTest {
     void coreUsesNoSaltedIterationOrder() {
         noClasses().that()
                 .resideInAnyPackage(ROOT + ".raft..", ROOT + ".machine..", ROOT + ".redis..",
+                        ROOT + ".legacy",
                         ROOT + ".node..", ROOT + ".log..", ROOT + ".storage")
                 .should().callMethodWhere(describe("creates a collection with a salted order",
                         call -> (call.getTargetOwner().isEquivalentTo(Set.class)

@@ -1,4 +1,4 @@
-package org.bellwether.node.writes.v4;
+package org.bellwether.legacy;
 
 import java.util.ArrayList;
 import java.util.List;

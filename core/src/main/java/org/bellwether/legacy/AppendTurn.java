@@ -1,6 +1,9 @@
-package org.bellwether.node.writes.v4;
+package org.bellwether.legacy;
 
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
@@ -32,6 +35,11 @@ final class AppendTurn {
     private long entryWork;
     /// Long values that the entry changes. The tables get only the last state of each.
     private final Set<Location> changedKeys = new HashSet<>(0);
+    private final Map<PendingWrite, Placement> placements = new HashMap<>();
+
+    /// @param entry number of a write's entry among those of this turn
+    /// @param work  of the write, in the unit of [Limits#ENTRY_WORK_BYTES]
+    record Placement(int entry, long work) {}
 
     /// @param isAllApplied whether the tables have all entries of the log
     /// @param appendedWork of the writes that are not applied yet
@@ -44,16 +52,16 @@ final class AppendTurn {
         this.isAllApplied = isAllApplied;
     }
 
-    /// Sets [PendingWrite#entry] and [PendingWrite#work] if the write is accepted.
+    /// Whether the write fits into this turn. If so, it has a [placement][#placementOf].
     boolean accepts(PendingWrite write) {
         boolean isFirst = bytes == 0;
-        isFull |= !isFirst && (bytes + write.bytes > entryBytesMax
+        isFull |= !isFirst && (bytes + write.command.bytes > entryBytesMax
                 || work >= Limits.TURN_WORK_BYTES);
         if (isFull) return false;
-        int writeBytes = Payload.COMMAND_HEADER_BYTES + write.bytes;
+        int writeBytes = Payload.COMMAND_HEADER_BYTES + write.command.bytes;
         if (entryWork >= Limits.ENTRY_WORK_BYTES || entryBytes + writeBytes > entryBytesMax)
             beginEntry();
-        var description = RequestDescription.of(write.decode(estimator.calls()));
+        var description = RequestDescription.of(write.command.decode(estimator.calls()));
         var uses = ValueUse.of(description);
         var calls = CallUse.of(description, estimator.calls());
         long changedBytes = uses.isEmpty() ? 0 : estimator.changedBytes(uses, changedKeys);
@@ -66,22 +74,28 @@ final class AppendTurn {
         }
         long callWork = calls.isEmpty() ? 0 : estimator.callWork(calls);
         long storedBytes = calls.isEmpty() ? 0 : estimator.storedBytes(calls);
-        write.entry = entry;
-        write.work = (long) Limits.COMMAND_WORK_BYTES_MIN * description.weight() + write.bytes
+        long writeWork = (long) Limits.COMMAND_WORK_BYTES_MIN * description.weight()
+                + write.command.bytes
                 + changedBytes + Math.max(callWork, storedBytes);
-        if (!write.onlyRemoves && HEAP_PER_BYTE * (appendedWork + work + write.work) > roomBytes) {
+        if (!write.command.onlyRemoves
+                && HEAP_PER_BYTE * (appendedWork + work + writeWork) > roomBytes) {
             isFull = true;
             if (!isFirst || appendedWork > 0) return false;
-            if (refusal == null && write.bytes + changedBytes + storedBytes > roomBytes) {
+            if (refusal == null && write.command.bytes + changedBytes + storedBytes > roomBytes) {
                 refusal = new Refusal.StorageFull("the leader has no memory for a result that may"
                         + " be so large; deletes and reads still work");
             }
         }
-        bytes += write.bytes;
-        work += write.work;
+        bytes += write.command.bytes;
+        work += writeWork;
         entryBytes += writeBytes;
-        entryWork += write.work;
+        entryWork += writeWork;
+        placements.put(write, new Placement(entry, writeWork));
         return true;
+    }
+
+    Placement placementOf(PendingWrite accepted) {
+        return Objects.requireNonNull(placements.get(accepted));
     }
 
     boolean isAllApplied() {

@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.legacy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,46 +6,45 @@ import java.util.Objects;
 import java.util.function.LongPredicate;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
+import org.bellwether.machine.CommandExecutor;
+import org.bellwether.machine.EntryClocks;
+import org.bellwether.machine.FinishedEntry;
+import org.bellwether.machine.Payload;
+import org.bellwether.machine.RunningEntry;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
-import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
-/// A running entry with a [Payload]: commands that every node executes, as in version 4 of the rules,
-/// or a marker.
+/// A running entry with a [Payload] of commands or expired keys, which every node executes.
 final class CommandEntry implements RunningEntry {
     private final CommitMetadata before;
     private final List<Outcome> outcomes;
     private final ChangedKeyspace keyspace;
     private final RowReader rows;
     private final List<Command> commands;
-    private final int nextVersion;
-    private final boolean isTick;
     private final TurnBudget budget;
     private final CommandExecutor execution;
+    private final LoggedCommands logged;
     private @Nullable FinishedEntry finished;
 
     /// Begins the next entry by removing the keys that it names as expired.
     ///
     /// @param budget for each command
-    CommandEntry(Start start, byte[] payload, int versionMax, TurnBudget budget) {
+    CommandEntry(Start start, byte[] payload, TurnBudget budget) {
         this.rows = start.rows();
         this.budget = budget;
         before = rows.metadata();
         var entry = Payload.decode(payload, start.calls());
-        Machine.requireKnown(entry.newVersion(), versionMax);
-        // Two leaders may both have appended an upgrade to the same version.
-        nextVersion = Math.max(before.version(), entry.newVersion());
-        var now = clocksAt(rows, entry.stamp(), nextVersion);
+        var now = EntryClocks.after(rows, entry.stamp(), before.version());
         commands = entry.commands();
-        isTick = commands.isEmpty() && !Payload.isMarker(payload);
         outcomes = new ArrayList<>(commands.size());
         keyspace = new ChangedKeyspace(rows, start.catalog(), commands.size(), now,
                 new ChangeNotifier(start.isFollowed(), now));
         execution = new CommandExecutor(keyspace, start.calls(), start.limits(), budget);
+        logged = new LoggedCommands(execution);
         execution.removeDue(entry.expiredKeys());
     }
 
@@ -62,9 +61,9 @@ final class CommandEntry implements RunningEntry {
                 budget.renew();
             }
             if (next % RowReader.PREFETCH_MAX == 0) prefetch(next);
-            outcomes.add(execution.perform(commands.get(next)));
+            outcomes.add(logged.perform(commands.get(next)));
         }
-        finished = FinishedEntry.of(before, keyspace, nextVersion, isTick);
+        finished = FinishedEntry.of(before, keyspace, before.version(), commands.isEmpty());
         return true;
     }
 
@@ -91,24 +90,6 @@ final class CommandEntry implements RunningEntry {
     @Override
     public boolean hasCalls() {
         return execution.callSteps() > 0;
-    }
-
-    /// Returns the cluster's clocks after an entry.
-    ///
-    /// The date goes back if the leader's wall clock does, but not before all rows are deleted that have expired: an
-    /// expired key must not come back.
-    static Stamp clocksAt(RowReader rows, Stamp entry, int version) {
-        var before = rows.metadata().stamp();
-        // The clocks of two leaders may differ, but the time that has passed never goes back.
-        long elapsed = Math.max(before.elapsedMillis(), entry.elapsedMillis());
-        if (version < CommitMetadata.DATES_VERSION) return new Stamp(elapsed, 0);
-        long date = entry.hasDate()
-                ? entry.dateMillis()
-                : before.dateMillis() + elapsed - before.elapsedMillis();
-        boolean goesBack = date < before.dateMillis();
-        if (goesBack && !rows.expiredKeys(before.dateDeadline(), 1).isEmpty())
-            date = before.dateMillis();
-        return new Stamp(elapsed, date);
     }
 
     private void prefetch(int from) {

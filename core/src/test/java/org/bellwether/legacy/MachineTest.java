@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.legacy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -26,6 +26,9 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Step;
 import org.bellwether.api.Versioned;
+import org.bellwether.machine.CommandCodec;
+import org.bellwether.machine.Machine;
+import org.bellwether.machine.Payload;
 import org.bellwether.machine.call.NoCalls;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
@@ -36,7 +39,7 @@ class MachineTest {
     private static final Bytes L = Bytes.utf8("l");
 
     private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage, NoCalls.TABLE);
+    private final Machine machine = new Machine(storage, NoCalls.TABLE, LegacyRules.ALL);
     private long index;
 
     private List<Outcome> apply(Command... commands) {
@@ -185,9 +188,9 @@ class MachineTest {
         for (long seed = 0; seed < 60; seed++) {
             var random = new SplittableRandom(seed);
             var stateOne = new MemoryStorage();
-            var one = new Machine(stateOne, NoCalls.TABLE);
+            var one = new Machine(stateOne, NoCalls.TABLE, LegacyRules.ALL);
             var stateTwo = new MemoryStorage();
-            var two = new Machine(stateTwo, NoCalls.TABLE);
+            var two = new Machine(stateTwo, NoCalls.TABLE, LegacyRules.ALL);
             var model = new Model();
             for (long entry = 1; entry <= 100; entry++) {
                 var encoded = new ArrayList<byte[]>();

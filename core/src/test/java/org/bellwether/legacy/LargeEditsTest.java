@@ -1,4 +1,4 @@
-package org.bellwether.node;
+package org.bellwether.legacy;
 
 import static org.bellwether.node.LocalCluster.TIMEOUT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,6 +19,8 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
+import org.bellwether.machine.call.NoCalls;
+import org.bellwether.node.LocalCluster;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
@@ -47,8 +49,9 @@ class LargeEditsTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new LocalCluster(folder, 1, ClusterConfig.DEFAULT, MaintenanceConfig.DEFAULT,
-                RulesVersion.V4);
+        cluster = new LocalCluster(folder, NoCalls.TABLE, 1, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT,
+                RulesVersion.V4, LegacyRules.ALL);
         cluster.awaitReady();
         node = cluster.leader();
     }

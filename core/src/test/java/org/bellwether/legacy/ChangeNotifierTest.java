@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.legacy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +13,9 @@ import org.bellwether.api.Expiry;
 import org.bellwether.api.KeyChange;
 import org.bellwether.api.Read;
 import org.bellwether.api.Revision;
+import org.bellwether.machine.CommandCodec;
+import org.bellwether.machine.Machine;
+import org.bellwether.machine.Payload;
 import org.bellwether.machine.call.NoCalls;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
@@ -26,7 +29,7 @@ class ChangeNotifierTest {
     private static final Bytes ONE = Bytes.utf8("1");
 
     private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage, NoCalls.TABLE);
+    private final Machine machine = new Machine(storage, NoCalls.TABLE, LegacyRules.ALL);
     private final Told told = new Told();
 
     private final class Told implements ChangeFeed.Follower {

@@ -1,4 +1,4 @@
-package org.bellwether.node;
+package org.bellwether.legacy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -38,6 +38,10 @@ import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.call.NoCalls;
+import org.bellwether.node.FaultyStorage;
+import org.bellwether.node.Node;
+import org.bellwether.node.NodeParts;
+import org.bellwether.node.ReplaceableParts;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.JoinRecord;
 import org.bellwether.node.config.MaintenanceConfig;
@@ -115,9 +119,11 @@ class OlderSnapshotTest implements Loop, Transport {
                 new Platform(this, disk::add, background::add, bound -> bound / 2, () -> 1000,
                         () -> REPLICA),
                 new SegmentedLog(logDisk, config, identity),
-                new LocalState(new Machine(tables, NoCalls.TABLE, 1, Limits.DEFAULT), tables),
+                new LocalState(
+                        new Machine(tables, NoCalls.TABLE, LegacyRules.ALL, 1, Limits.DEFAULT),
+                        tables),
                 this, halted::set, (_, _) -> "nowhere",
-                ReplaceableParts.standard()));
+                LegacyRules.ALL, ReplaceableParts.standard()));
         node.start(() -> {
         });
         runAll(disk);
@@ -129,7 +135,7 @@ class OlderSnapshotTest implements Loop, Transport {
     @Test
     void linearizableReadNeverSeesTheOlderSnapshot() {
         var senderTables = new MemoryStorage();
-        var machine = new Machine(senderTables, NoCalls.TABLE);
+        var machine = new Machine(senderTables, NoCalls.TABLE, LegacyRules.ALL);
         machine.skip(1);
         machine.skip(2);
         machine.apply(3, LOG.get(1).payload());

@@ -1,4 +1,4 @@
-package org.bellwether.node.writes.v4;
+package org.bellwether.legacy;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,23 +11,25 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.api.Result;
-import org.bellwether.machine.CommandCodec;
-import org.bellwether.machine.DryRun;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.call.Growth;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.requests.Write;
+import org.bellwether.node.writes.ReservedSpace;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the programs among the writes that the leader appends in one turn, and replaces each by its effects.
+/// Runs the programs among the writes that the leader appends in one turn, and replaces each by its
+/// effects.
 ///
-/// A program must see everything that stands before it in the log. So it waits until the tables have all entries, and then
-/// runs in a [DryRun] behind the earlier writes of the same turn. Its entry has the time of that dry run, so every node that
-/// applies the effects gets the state that the program has seen.
+/// A program must see everything that stands before it in the log. So it waits until the tables
+/// have all entries, and then runs in an [EntryRehearsal] behind the earlier writes of the same
+/// turn. Its entry has the time of that dry run, so every node that applies the effects gets the
+/// state that the program has seen.
 ///
-/// A transaction that might exceed a limit is tried in the same way. Version 4 would refuse only some
-/// of its steps, so the leader refuses it whole.
+/// A transaction that might exceed a limit is tried in the same way. Version 4 would refuse only
+/// some of its steps, so the leader refuses it whole.
 final class ProgramTurn {
     /// So many of the longest values fit into any reply.
     private static final int VALUES_IN_ANSWER = 4;
@@ -36,12 +38,12 @@ final class ProgramTurn {
     private final ProgramRunner runner;
     private final AppendTurn turn;
     private final Stamp stamp;
-    private final CommandEntryMaker.@Nullable Reserve reserve;
+    private final @Nullable ReservedSpace reserve;
     /// The writes to append, in order.
     private final List<PendingWrite> accepted = new ArrayList<>();
     /// Programs that are not appended, and their outcomes.
     private final Map<PendingWrite, Outcome> refused = new LinkedHashMap<>(0);
-    private @Nullable DryRun dryRun;
+    private @Nullable EntryRehearsal dryRun;
     /// How many of the accepted writes the dry run contains.
     private int performed;
     private long steps;
@@ -50,7 +52,7 @@ final class ProgramTurn {
     /// @param stamp   of all entries of this turn
     /// @param reserve null if there is space for any write
     ProgramTurn(Machine machine, ProgramRunner runner, AppendTurn turn, Stamp stamp,
-            CommandEntryMaker.@Nullable Reserve reserve) {
+            @Nullable ReservedSpace reserve) {
         this.machine = machine;
         this.runner = runner;
         this.turn = turn;
@@ -61,12 +63,12 @@ final class ProgramTurn {
     /// Whether this turn takes the write. After the first one that it does not take, it takes none.
     boolean accepts(PendingWrite write) {
         if (isFull) return false;
-        var code = write.isProgram
-                ? ((Command.Program) write.decode(machine.calls())).code()
+        var code = write.command.isProgram
+                ? ((Command.Program) write.command.decode(machine.calls())).code()
                 : null;
         // A program that is too new for the rules is refused like any other such write.
         var transaction = code == null ? unboundedTransaction(write) : null;
-        if (code == null && transaction == null || write.version > machine.version()) {
+        if (code == null && transaction == null || write.command.version > machine.version()) {
             isFull = !turn.accepts(write);
             if (!isFull) accepted.add(write);
         } else {
@@ -80,7 +82,7 @@ final class ProgramTurn {
 
     /// Returns the command if it is a transaction whose work or reply depends on the stored data.
     private Command.@Nullable Transaction unboundedTransaction(PendingWrite write) {
-        if (!(write.decode(machine.calls()) instanceof Command.Transaction transaction)
+        if (!(write.command.decode(machine.calls()) instanceof Command.Transaction transaction)
                 || transaction.steps().size() < 2)
             return null;
         var description = RequestDescription.of(transaction);
@@ -107,12 +109,14 @@ final class ProgramTurn {
         return true;
     }
 
-    private DryRun stateAfterAccepted() {
-        var state = dryRun == null ? machine.dryRun(stamp) : dryRun;
+    private EntryRehearsal stateAfterAccepted() {
+        var state = dryRun == null
+                ? new EntryRehearsal(machine.dryRun(stamp), machine.calls())
+                : dryRun;
         dryRun = state;
         for (; performed < accepted.size(); performed++) {
             var earlier = accepted.get(performed);
-            if (!earlier.isProgram) state.perform(earlier.encoded());
+            if (!earlier.command.isProgram) state.perform(earlier.command.encoded());
         }
         return state;
     }
@@ -120,14 +124,14 @@ final class ProgramTurn {
     private boolean run(PendingWrite write, Bytes code) {
         var state = stateAfterAccepted();
         if (state.isSpoiled()) return false;
-        var run = state.run(runner, code, true);
+        var run = state.run(runner, code);
         steps += run.steps();
         var effects = run.effects();
         if (effects == null) {
             refused.put(write, run.outcome());
             return true;
         }
-        var replacement = new PendingWrite(CommandCodec.encode(effects), effects, machine.calls(),
+        var replacement = new PendingWrite(write.id, new Write(effects, machine.calls()),
                 write.ack,
                 write.hops, write.deadlineNanos,
                 applied -> write.answer(withOutput(applied, run.outcome())));

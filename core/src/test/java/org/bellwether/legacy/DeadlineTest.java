@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.legacy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -15,6 +15,9 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.machine.CommandCodec;
+import org.bellwether.machine.Machine;
+import org.bellwether.machine.Payload;
 import org.bellwether.machine.call.NoCalls;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
@@ -29,7 +32,7 @@ class DeadlineTest {
     private static final long NOW = 1_700_000_000_000L;
 
     private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage, NoCalls.TABLE);
+    private final Machine machine = new Machine(storage, NoCalls.TABLE, LegacyRules.ALL);
     private Stamp now = new Stamp(NOW, NOW);
 
     private Outcome apply(Command command) {

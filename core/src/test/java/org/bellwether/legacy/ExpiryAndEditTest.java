@@ -1,4 +1,4 @@
-package org.bellwether.machine;
+package org.bellwether.legacy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -37,6 +37,9 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.api.Watch;
+import org.bellwether.machine.CommandCodec;
+import org.bellwether.machine.Machine;
+import org.bellwether.machine.Payload;
 import org.bellwether.machine.call.NoCalls;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
@@ -53,7 +56,7 @@ class ExpiryAndEditTest {
     private static final long NOW = 1_000_000;
 
     private final MemoryStorage storage = new MemoryStorage();
-    private final Machine machine = new Machine(storage, NoCalls.TABLE);
+    private final Machine machine = new Machine(storage, NoCalls.TABLE, LegacyRules.ALL);
     private long index;
     private long now = NOW;
 
@@ -122,7 +125,7 @@ class ExpiryAndEditTest {
 
     @Test
     void commandThatNeedsNewerRulesIsRefused() {
-        var outcomes = new Machine(new MemoryStorage(), NoCalls.TABLE).apply(1,
+        var outcomes = new Machine(new MemoryStorage(), NoCalls.TABLE, LegacyRules.ALL).apply(1,
                 Payload.of(new Stamp(1, 0),
                         List.of(CommandCodec.encode(new Command.SetLeaseReads(true)))));
         assertEquals(List.of(new Outcome.Refused(Machine.needsNewerRules(3, 1))), outcomes);

@@ -1,0 +1,72 @@
+package org.bellwether.node.requests;
+
+import java.util.Objects;
+import org.bellwether.api.Command;
+import org.bellwether.machine.CommandCodec;
+import org.bellwether.machine.call.CallTable;
+import org.bellwether.request.RequestDescription;
+import org.bellwether.request.RulesVersion;
+import org.jspecify.annotations.Nullable;
+
+/// A command in the one form in which a node queues, forwards and executes it. It is checked,
+/// measured and encoded once, when it arrives, and is immutable.
+public final class Write {
+    /// A larger command is kept only in its encoded form, which has no object for each key, …
+    private static final int KEPT_BYTES_MAX = 64 * 1024;
+    /// … and one above this size only in its decoded form, whose arrays its client holds anyway.
+    private static final int ENCODED_BYTES_MAX = 4 * 1024 * 1024;
+
+    /// Size of the [encoded][#encoded] command.
+    public final int bytes;
+    /// The command if it changes the membership or the leader; null if it changes the tables.
+    public final Command.@Nullable Change change;
+    public final boolean isProgram;
+    /// The first version of the state machine that supports the command.
+    public final int version;
+    /// Whether the command can only make the tables smaller. Such writes may use the reserved disk
+    /// space.
+    public final boolean onlyRemoves;
+    private final byte @Nullable [] encoded;
+    private final @Nullable Command decoded;
+
+    /// @throws IllegalArgumentException if the command has a call that is not in the table
+    public Write(Command command, CallTable table) {
+        this(command, command.bytes() <= ENCODED_BYTES_MAX ? CommandCodec.encode(command) : null,
+                table);
+    }
+
+    /// Like [#Write(Command, CallTable)], for a command whose encoding may be at hand.
+    public Write(Command command, byte @Nullable [] encoded, CallTable table) {
+        this.bytes = encoded == null ? CommandCodec.bytesOf(command) : encoded.length;
+        this.change = command instanceof Command.Change it ? it : null;
+        this.isProgram = command instanceof Command.Program;
+        this.version = RulesVersion.neededBy(command);
+        this.onlyRemoves = command.onlyRemoves();
+        this.encoded = bytes <= ENCODED_BYTES_MAX ? encoded : null;
+        this.decoded = bytes <= KEPT_BYTES_MAX || this.encoded == null ? command : null;
+        requireKnownCalls(command, table);
+    }
+
+    private static void requireKnownCalls(Command command, CallTable table) {
+        // The most frequent writes have no call, and save the list of parts.
+        if (command instanceof Command.Single) return;
+        for (var part : RequestDescription.of(command).parts()) {
+            var call = part.call();
+            if (call != null) table.definitionOf(call);
+        }
+    }
+
+    public Command decode(CallTable table) {
+        return decoded == null ? CommandCodec.decode(encoded(), table) : decoded;
+    }
+
+    /// Returns the command as messages contain it.
+    public byte[] encoded() {
+        return encoded == null ? CommandCodec.encode(Objects.requireNonNull(decoded)) : encoded;
+    }
+
+    /// Returns the command unless it is large.
+    public @Nullable Command ifSmall() {
+        return bytes <= KEPT_BYTES_MAX ? decoded : null;
+    }
+}

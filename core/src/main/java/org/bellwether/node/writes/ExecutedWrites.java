@@ -1,0 +1,45 @@
+package org.bellwether.node.writes;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Outcome;
+import org.bellwether.node.requests.PendingWrite;
+
+/// The writes that the leader has executed for one entry, in order, with the outcomes that their
+/// callers get after the commit. Two lists save an object for each write.
+record ExecutedWrites(List<PendingWrite> callers, List<Outcome> outcomes) {
+    /// For the entries that the leader makes by itself.
+    static final ExecutedWrites NONE = new ExecutedWrites(List.of(), List.of());
+
+    ExecutedWrites() {
+        this(new ArrayList<>(), new ArrayList<>());
+    }
+
+    boolean isEmpty() {
+        return callers.isEmpty();
+    }
+
+    void add(PendingWrite write, Outcome outcome) {
+        callers.add(write);
+        outcomes.add(outcome);
+    }
+
+    PendingWrite removeLast() {
+        outcomes.removeLast();
+        return callers.removeLast();
+    }
+
+    /// Whether a caller has asked for an acknowledgement that only an entry can give.
+    boolean needEntry() {
+        for (var write : callers) {
+            if (write.ack != Ack.QUORUM) return true;
+        }
+        return false;
+    }
+
+    void answerAll() {
+        for (int i = 0; i < callers.size(); i++)
+            callers.get(i).answer(outcomes.get(i));
+    }
+}
