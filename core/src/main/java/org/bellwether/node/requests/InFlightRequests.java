@@ -162,7 +162,7 @@ public final class InFlightRequests {
     /// Gives a busy leader more time for the claims that it has.
     public void postponeClaims(KnownLeader busy, long nanos) {
         long more = Math.ceilDiv(nanos, config.tick().toNanos());
-        long ticksMax = config.ticks(Duration.ofMillis(limits.timeoutMillisMax()))
+        int ticksMax = config.ticks(Duration.ofMillis(limits.timeoutMillisMax()))
                 + electionTicks();
         for (var claim : claims.values()) {
             if (claim.leader.equals(busy))
