@@ -15,12 +15,12 @@ import org.bellwether.machine.tree.Work;
 import org.jspecify.annotations.Nullable;
 
 /// Executes an [Adopt] on the leader. A refusal leaves changes behind, which the caller takes back.
-record Adoption(ChangedKeyspace keyspace, EntryExecution execution, Work work) {
+record Adoption(ChangedKeyspace keyspace, CommandExecutor execution, Work work) {
     /// A key with its rows of traits and its lease.
     private static final int KEY_STEPS = 100;
 
     Outcome perform(Adopt adopt) {
-        var noted = execution.perform(adopt.note());
+        var noted = execution.editNote(adopt.note());
         if (!(noted instanceof Outcome.Applied)) return noted;
         var leases = new LeaseExecution(keyspace, execution.keys(), work);
         for (var grant : adopt.leases()) {
