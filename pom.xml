@@ -18,14 +18,21 @@
   <!-- A module may use only the modules above it. ArchitectureTest checks that. -->
   <modules>
     <module>api</module>
-    <module>lua</module>
-    <module>core</module>
-    <module>redis</module>
-    <module>storage-rocksdb</module>
+    <module>state/lua</module>
+    <module>state/fields</module>
+    <module>state/storage</module>
+    <module>state/storage-rocksdb</module>
+    <module>state/machine</module>
+    <module>replication/raft</module>
+    <module>replication/core</module>
+    <module>state/redis</module>
     <module>archive</module>
+    <module>protocols/frontend</module>
+    <module>protocols/resp</module>
+    <module>protocols/http</module>
+    <module>protocols/etcd</module>
+    <module>protocols/console</module>
     <module>server</module>
-    <module>etcd</module>
-    <module>console</module>
     <module>embedded</module>
     <module>simulation</module>
     <module>cli</module>
@@ -46,7 +53,8 @@
          OperatorPrecedence    we write `a || b && c` without parentheses
          MissingSummary        a comment that only explains a parameter or the result is enough
          ArrayRecordComponent  keys, values and messages are byte arrays, which we do not copy -->
-    <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RemoveUnusedImports:WARN -Xep:OperatorPrecedence:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF @../build/unused-checks.txt</javac.checks>
+    <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RemoveUnusedImports:WARN -Xep:OperatorPrecedence:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF @${repository.root}/build/unused-checks.txt</javac.checks>
+    <repository.root>..</repository.root>
     <!-- Published libraries change both. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <java.module.name>org.bellwether</java.module.name>
@@ -56,6 +64,12 @@
     <!-- The JVMs for the tests of a module. Each needs seconds to warm up, so only large modules,
          for which the rest of the build waits, have more than one. -->
     <tests.forks>1</tests.forks>
+    <!-- A module whose fixtures other modules use sets this to `package`. -->
+    <tests.jar.phase>none</tests.jar.phase>
+    <!-- A module with sockets sets the first to the second. Netty then watches every buffer, and NoLeaks
+         says which were lost. The stack trace of each release would only add detail to an error. -->
+    <tests.leaks/>
+    <tests.leaks.watched>-Dio.netty.leakDetection.level=simple -Dio.netty.leakDetection.samplingInterval=1 -Dio.netty.leakDetection.trackClose=false -Dio.netty.customResourceLeakDetector=org.bellwether.frontend.NoLeaks$Recorder</tests.leaks.watched>
     <!-- Tags of tests that the usual run leaves out. -->
     <tests.excluded>long</tests.excluded>
     <!-- Most tests end before code of the slower compiler, C2, would pay off. -->
@@ -224,25 +238,12 @@
       </dependency>
       <dependency>
         <groupId>org.bellwether</groupId>
-        <artifactId>bellwether-core</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <!-- The contract tests that every storage implementation must pass. -->
-      <dependency>
-        <groupId>org.bellwether</groupId>
-        <artifactId>bellwether-core</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-        <scope>test</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.bellwether</groupId>
-        <artifactId>bellwether-archive</artifactId>
+        <artifactId>bellwether-fields</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bellwether</groupId>
-        <artifactId>bellwether-redis</artifactId>
+        <artifactId>bellwether-storage</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -252,7 +253,42 @@
       </dependency>
       <dependency>
         <groupId>org.bellwether</groupId>
-        <artifactId>bellwether-server</artifactId>
+        <artifactId>bellwether-machine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-redis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-archive</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-frontend</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-resp</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-http</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -263,6 +299,11 @@
       <dependency>
         <groupId>org.bellwether</groupId>
         <artifactId>bellwether-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-server</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -279,6 +320,56 @@
         <groupId>org.bellwether</groupId>
         <artifactId>bellwether-cli</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <!-- Fixtures and contract tests that the tests of other modules use. -->
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-storage</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-machine</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-frontend</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-resp</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-http</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-cli</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -319,6 +410,15 @@
               </manifestEntries>
             </archive>
           </configuration>
+          <executions>
+            <execution>
+              <id>fixtures</id>
+              <phase>${tests.jar.phase}</phase>
+              <goals>
+                <goal>test-jar</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -389,7 +489,7 @@
             <!-- MarkSweepDeadRatio: some tests measure the heap, so a collection must leave no dead objects. -->
             <!-- election.millis: a stalled machine must not depose the leader of nodes in the
                  test's own process. -->
-            <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xshare:auto -Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dbellwether.password.rounds=1000 -Dbellwether.test.election.millis=15000 ${tests.compiler}</argLine>
+            <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xshare:auto -Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Dbellwether.password.rounds=1000 -Dbellwether.test.election.millis=15000 ${tests.compiler} ${tests.leaks}</argLine>
             <excludedGroups>${tests.excluded}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>false</redirectTestOutputToFile>

@@ -21,6 +21,18 @@
     </dependency>
     <dependency>
       <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-storage</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-machine</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-raft</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
       <artifactId>bellwether-core</artifactId>
     </dependency>
     <dependency>

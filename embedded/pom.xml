@@ -31,7 +31,7 @@
     </dependency>
   </dependencies>
   <profiles>
-    <!-- Where tests are not even compiled, as in ./bell, there is no jar of core's tests, and none is needed. -->
+    <!-- Fixtures of other modules, which exist only where tests are compiled. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -40,12 +40,15 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Free ports. -->
+        <dependency>
+          <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-storage</artifactId>
+          <type>test-jar</type>
+        </dependency>
         <dependency>
           <groupId>org.bellwether</groupId>
           <artifactId>bellwether-core</artifactId>
           <type>test-jar</type>
-          <scope>test</scope>
         </dependency>
       </dependencies>
     </profile>

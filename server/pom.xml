@@ -9,8 +9,9 @@
   </parent>
   <artifactId>bellwether-server</artifactId>
   <name>Bellwether · server</name>
-  <description>Wiring and life cycle, Netty transport, HTTP front end.</description>
+  <description>Wiring and life cycle of a node, its data directory, and its links to other nodes.</description>
   <properties>
+    <tests.leaks>${tests.leaks.watched}</tests.leaks>
     <maven.deploy.skip>false</maven.deploy.skip>
     <tests.forks>3</tests.forks>
     <java.module.name>org.bellwether.server</java.module.name>
@@ -24,7 +25,19 @@
     </dependency>
     <dependency>
       <groupId>org.bellwether</groupId>
-      <artifactId>bellwether-lua</artifactId>
+      <artifactId>bellwether-storage</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-storage-rocksdb</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-machine</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-raft</artifactId>
     </dependency>
     <dependency>
       <groupId>org.bellwether</groupId>
@@ -32,95 +45,27 @@
     </dependency>
     <dependency>
       <groupId>org.bellwether</groupId>
-      <artifactId>bellwether-archive</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.bellwether</groupId>
       <artifactId>bellwether-redis</artifactId>
     </dependency>
     <dependency>
       <groupId>org.bellwether</groupId>
-      <artifactId>bellwether-storage-rocksdb</artifactId>
+      <artifactId>bellwether-archive</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-frontend</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-resp</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-http</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
-      <scope>compile</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-io_uring</artifactId>
-      <scope>compile</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-io_uring</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-io_uring</artifactId>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <!-- TLS by BoringSSL takes half of the processor time of Java's own. Each jar with native code depends on
-         those for all other systems, which the exclusions leave out. -->
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-classes</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-boringssl-static</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-tcnative-boringssl-static</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-boringssl-static</artifactId>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-tcnative-boringssl-static</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.avaje</groupId>
-      <artifactId>avaje-jsonb</artifactId>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
@@ -189,24 +134,10 @@
           </gitDescribe>
         </configuration>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Every buffer is watched, and NoLeaks says which were lost. -->
-          <systemPropertyVariables>
-            <io.netty.leakDetection.level>simple</io.netty.leakDetection.level>
-            <io.netty.leakDetection.samplingInterval>1</io.netty.leakDetection.samplingInterval>
-            <!-- The stack trace of each release would only add detail to an error. -->
-            <io.netty.leakDetection.trackClose>false</io.netty.leakDetection.trackClose>
-            <io.netty.customResourceLeakDetector>org.bellwether.server.NoLeaks$Recorder</io.netty.customResourceLeakDetector>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
   <profiles>
-    <!-- Where tests are not even compiled, as in ./bell, there is no jar of core's tests, and none is needed. -->
+    <!-- Fixtures of other modules, which exist only where tests are compiled. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -215,63 +146,37 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Free ports. -->
+        <dependency>
+          <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-storage</artifactId>
+          <type>test-jar</type>
+        </dependency>
+        <dependency>
+          <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-machine</artifactId>
+          <type>test-jar</type>
+        </dependency>
         <dependency>
           <groupId>org.bellwether</groupId>
           <artifactId>bellwether-core</artifactId>
           <type>test-jar</type>
-          <scope>test</scope>
         </dependency>
-      </dependencies>
-    </profile>
-    <!-- Looks for inputs that break the parser, led by coverage; ParserFuzz says why it is not in every build. -->
-    <profile>
-      <id>jazzer</id>
-      <properties>
-        <jazzer.seconds>60</jazzer.seconds>
-      </properties>
-      <dependencies>
         <dependency>
-          <groupId>com.code-intelligence</groupId>
-          <artifactId>jazzer</artifactId>
-          <version>0.30.0</version>
-          <scope>test</scope>
+          <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-frontend</artifactId>
+          <type>test-jar</type>
+        </dependency>
+        <dependency>
+          <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-resp</artifactId>
+          <type>test-jar</type>
+        </dependency>
+        <dependency>
+          <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-http</artifactId>
+          <type>test-jar</type>
         </dependency>
       </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.0</version>
-            <executions>
-              <execution>
-                <id>jazzer</id>
-                <phase>test</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>java</executable>
-                  <classpathScope>test</classpathScope>
-                  <workingDirectory>${project.build.directory}</workingDirectory>
-                  <arguments>
-                    <argument>--enable-native-access=ALL-UNNAMED</argument>
-                    <argument>-XX:+EnableDynamicAgentLoading</argument>
-                    <argument>-cp</argument>
-                    <classpath/>
-                    <argument>com.code_intelligence.jazzer.Jazzer</argument>
-                    <argument>--target_class=org.bellwether.server.resp.ParserFuzz</argument>
-                    <argument>--instrumentation_includes=org.bellwether.**</argument>
-                    <argument>-max_len=4096</argument>
-                    <argument>-max_total_time=${jazzer.seconds}</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -103,7 +103,7 @@
     </plugins>
   </build>
   <profiles>
-    <!-- Where tests are not even compiled, there are no jars of tests, and none is needed. -->
+    <!-- Fixtures of other modules, which exist only where tests are compiled. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -112,20 +112,20 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Folders and free ports. -->
+        <dependency>
+          <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-storage</artifactId>
+          <type>test-jar</type>
+        </dependency>
         <dependency>
           <groupId>org.bellwether</groupId>
           <artifactId>bellwether-core</artifactId>
           <type>test-jar</type>
-          <scope>test</scope>
         </dependency>
-        <!-- Commands in the process of the test. -->
         <dependency>
           <groupId>org.bellwether</groupId>
           <artifactId>bellwether-cli</artifactId>
-          <version>${project.version}</version>
           <type>test-jar</type>
-          <scope>test</scope>
         </dependency>
       </dependencies>
     </profile>

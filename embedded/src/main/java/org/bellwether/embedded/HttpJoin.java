@@ -26,10 +26,10 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.SecurityRecord;
-import org.bellwether.server.client.NodeHttp;
-import org.bellwether.server.json.JsonValues;
-import org.bellwether.server.security.JoinToken;
-import org.bellwether.server.tls.ClientTls;
+import org.bellwether.frontend.client.NodeHttp;
+import org.bellwether.frontend.json.JsonValues;
+import org.bellwether.frontend.security.JoinToken;
+import org.bellwether.frontend.tls.ClientTls;
 import org.jspecify.annotations.Nullable;
 
 /// Asks a node in another process to add a new node to its cluster.

@@ -5,10 +5,10 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
+import org.bellwether.frontend.security.JoinToken;
+import org.bellwether.frontend.security.Secrets;
 import org.bellwether.server.config.MemoryBudget;
 import org.bellwether.server.config.ServerConfig;
-import org.bellwether.server.security.JoinToken;
-import org.bellwether.server.security.Secrets;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of one [EmbeddedNode]. Each method returns a changed copy.

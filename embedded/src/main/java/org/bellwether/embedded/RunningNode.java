@@ -16,11 +16,11 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.OutcomeException;
 import org.bellwether.api.Result;
 import org.bellwether.api.StoreFutures;
+import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.tls.InitialSecurity;
 
 /// An [EmbeddedNode] on the same [Server] that `bell serve` runs.
 final class RunningNode implements EmbeddedNode {

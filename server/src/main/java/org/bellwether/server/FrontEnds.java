@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.bellwether.api.Address;
-import org.bellwether.server.connections.ClientPort;
-import org.bellwether.server.frontend.FrontEnd;
+import org.bellwether.frontend.FrontEnd;
+import org.bellwether.frontend.connections.ClientPort;
 import org.jspecify.annotations.Nullable;
 
 /// The front ends of one node, which start and stop together. Threads are as in [FrontEnd].

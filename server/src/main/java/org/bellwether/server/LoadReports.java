@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import org.bellwether.api.Bytes;
-import org.bellwether.server.connections.ClientPort;
-import org.bellwether.server.http.exchange.JsonObject;
+import org.bellwether.frontend.connections.ClientPort;
+import org.bellwether.http.exchange.JsonObject;
+import org.bellwether.resp.connection.ClientLine;
+import org.bellwether.resp.connection.RespNode;
 import org.bellwether.server.metrics.LoadHistory;
-import org.bellwether.server.resp.connection.ClientLine;
-import org.bellwether.server.resp.connection.RespNode;
 
 /// The JSON of `/v1/load` and `/v1/activity`, which describe the clients of all ports of one node.
 record LoadReports(LoadHistory history, RespNode redis, Map<String, ClientPort<?>> ports) {

@@ -8,13 +8,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.ClusterEvent;
+import org.bellwether.frontend.security.AuditLog;
+import org.bellwether.frontend.security.AuditRecord;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.frontend.tls.NodeTls;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.folder.AccessFiles;
 import org.bellwether.server.folder.NodeFolder;
-import org.bellwether.server.security.AuditLog;
-import org.bellwether.server.security.AuditRecord;
-import org.bellwether.server.security.ClusterSecurity;
-import org.bellwether.server.tls.NodeTls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -17,17 +17,17 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.frontend.loop.EventLoops;
+import org.bellwether.frontend.security.Authority;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.frontend.security.SecuritySettings;
+import org.bellwether.frontend.tls.NodeTls;
+import org.bellwether.http.HttpServer;
+import org.bellwether.http.routes.ClusterFounder;
+import org.bellwether.http.routes.NodeSecurity;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.AccessFiles;
-import org.bellwether.server.http.HttpServer;
-import org.bellwether.server.http.routes.ClusterFounder;
-import org.bellwether.server.http.routes.NodeSecurity;
-import org.bellwether.server.loop.EventLoops;
-import org.bellwether.server.security.Authority;
-import org.bellwether.server.security.ClusterSecurity;
-import org.bellwether.server.security.SecuritySettings;
-import org.bellwether.server.tls.NodeTls;
 import org.jspecify.annotations.Nullable;
 
 /// A new node that waits until there is a cluster to join. Until then it answers HTTP clients that it

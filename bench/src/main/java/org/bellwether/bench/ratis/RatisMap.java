@@ -12,7 +12,7 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.bellwether.api.Bytes;
-import org.bellwether.server.resp.BenchFront.Put;
+import org.bellwether.resp.BenchFront.Put;
 import org.jspecify.annotations.Nullable;
 
 /// The state machine: a map. One entry of the Ratis log contains all writes of one turn of the event loop.

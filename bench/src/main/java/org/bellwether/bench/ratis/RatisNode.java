@@ -25,9 +25,9 @@ import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.bellwether.api.Bytes;
-import org.bellwether.server.loop.EventLoops;
-import org.bellwether.server.resp.BenchFront;
-import org.bellwether.server.resp.BenchFront.Put;
+import org.bellwether.frontend.loop.EventLoops;
+import org.bellwether.resp.BenchFront;
+import org.bellwether.resp.BenchFront.Put;
 import org.jspecify.annotations.Nullable;
 
 /// One of three nodes of a small store on Apache Ratis, behind the same front end as Bellwether. All requests of one turn of the

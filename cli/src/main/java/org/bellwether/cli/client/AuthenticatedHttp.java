@@ -20,7 +20,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.bellwether.api.Address;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.server.client.NodeHttp;
+import org.bellwether.frontend.client.NodeHttp;
 
 /// Sends one request to one node with the [Credentials] of `bell`: it tries their logins in turn,
 /// and falls back to plain HTTP where they allow it.

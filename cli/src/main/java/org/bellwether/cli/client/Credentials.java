@@ -6,11 +6,11 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
+import org.bellwether.frontend.security.Authority;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.frontend.security.JoinToken;
+import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.server.folder.AccessFiles;
-import org.bellwether.server.security.Authority;
-import org.bellwether.server.security.ClusterSecurity;
-import org.bellwether.server.security.JoinToken;
-import org.bellwether.server.tls.ClientTls;
 import org.jspecify.annotations.Nullable;
 
 /// How `bell` recognises a cluster, and logs in.

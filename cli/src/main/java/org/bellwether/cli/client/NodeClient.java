@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import org.bellwether.api.Address;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.server.tls.ForeignCertificateException;
+import org.bellwether.frontend.tls.ForeignCertificateException;
 
 /// Sends HTTP requests to the given nodes in turn, until one answers.
 ///

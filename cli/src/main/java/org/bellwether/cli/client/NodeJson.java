@@ -8,7 +8,7 @@ import java.util.Objects;
 import org.bellwether.cli.client.NodeClient.Answer;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.server.json.JsonValues;
+import org.bellwether.frontend.json.JsonValues;
 
 /// Reads the JSON answers of nodes, and tolerates missing fields. Writes JSON for `--json`.
 public final class NodeJson {

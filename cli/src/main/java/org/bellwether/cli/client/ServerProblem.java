@@ -5,7 +5,7 @@ import java.util.Objects;
 import org.bellwether.cli.client.NodeClient.Answer;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.server.json.JsonValues;
+import org.bellwether.frontend.json.JsonValues;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the error answer of a node (`application/problem+json`).

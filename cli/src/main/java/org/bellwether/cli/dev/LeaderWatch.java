@@ -12,7 +12,7 @@ import org.bellwether.api.Address;
 import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.NodeClient.Answer;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.server.client.NodeHttp;
+import org.bellwether.frontend.client.NodeHttp;
 import org.jspecify.annotations.Nullable;
 
 /// Asks several nodes in parallel which node leads.

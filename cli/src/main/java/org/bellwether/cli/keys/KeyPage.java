@@ -7,7 +7,7 @@ import java.util.Base64;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.Printable;
-import org.bellwether.server.json.JsonValues;
+import org.bellwether.frontend.json.JsonValues;
 
 /// One page of keys as `bell list` prints it.
 ///

@@ -25,7 +25,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.etcd.importing.EtcdImport;
 import org.bellwether.etcd.importing.GatewayClient;
-import org.bellwether.server.tls.ClientTls;
+import org.bellwether.frontend.tls.ClientTls;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -12,7 +12,7 @@ import org.bellwether.cli.options.PemFiles;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.etcd.importing.GatewayClient;
-import org.bellwether.server.tls.ClientTls;
+import org.bellwether.frontend.tls.ClientTls;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

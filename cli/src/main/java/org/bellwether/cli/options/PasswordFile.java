@@ -13,8 +13,8 @@ import org.bellwether.api.Limits;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.server.security.PortPassword;
-import org.bellwether.server.security.Secrets;
+import org.bellwether.frontend.security.PortPassword;
+import org.bellwether.frontend.security.Secrets;
 import org.bellwether.text.SavedText;
 
 /// Reads a password or a token: the first line of a file, by the rule of [SavedText].

@@ -8,7 +8,7 @@ import java.util.List;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.server.tls.Pem;
+import org.bellwether.frontend.tls.Pem;
 
 /// Reads the files of certificates and keys that options name. Each error is a [Failure] that names the file.
 public final class PemFiles {

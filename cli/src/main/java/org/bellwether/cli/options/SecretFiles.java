@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.server.security.Authority;
-import org.bellwether.server.tls.Pem;
+import org.bellwether.frontend.security.Authority;
+import org.bellwether.frontend.tls.Pem;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

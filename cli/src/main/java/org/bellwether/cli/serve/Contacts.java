@@ -5,7 +5,7 @@ import java.util.List;
 import org.bellwether.api.Address;
 import org.bellwether.cli.client.Credentials;
 import org.bellwether.cli.client.NodeClient;
-import org.bellwether.server.security.Authority;
+import org.bellwether.frontend.security.Authority;
 import org.jspecify.annotations.Nullable;
 
 /// The nodes that `--join` names, and how a new node proves itself to them.

@@ -17,13 +17,13 @@ import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.client.ServerProblem;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.frontend.security.Authority;
+import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.server.WaitingNode;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
-import org.bellwether.server.security.Authority;
-import org.bellwether.server.tls.InitialSecurity;
 import org.jspecify.annotations.Nullable;
 
 /// Creates a cluster when `bell init` asks this node to, but only if all nodes in `--join` are running

@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.bellwether.api.Address;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.server.tls.ClientTls;
+import org.bellwether.frontend.tls.ClientTls;
 import org.junit.jupiter.api.Test;
 
 class AuthenticatedHttpTest {

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.api.Member;
 import org.bellwether.api.RespAddresses;
-import org.bellwether.server.frontend.FrontEnd;
-import org.bellwether.server.http.BrowserAccess;
-import org.bellwether.server.resp.connection.RespConfig;
+import org.bellwether.frontend.FrontEnd;
+import org.bellwether.http.BrowserAccess;
+import org.bellwether.resp.connection.RespConfig;
 import org.jspecify.annotations.Nullable;
 
 /// The addresses on which a node listens, and those that others use to reach it, for example behind a

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import org.bellwether.api.Address;
-import org.bellwether.server.connections.BindFailures;
+import org.bellwether.frontend.connections.BindFailures;
 
 /// Checks whether this node can listen on an address.
 public final class ListenCheck {

@@ -4,7 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.bellwether.server.connections.ClientDescriptors;
+import org.bellwether.frontend.connections.ClientDescriptors;
 import org.bellwether.storage.rocksdb.RocksConfig;
 
 /// How much memory a node uses, and for what. The JVM gets its heap before the program starts, so `build/jvm.sh` computes the

@@ -1,6 +1,6 @@
 package org.bellwether.server.config;
 
-import org.bellwether.server.tls.CertificateFiles;
+import org.bellwether.frontend.tls.CertificateFiles;
 import org.jspecify.annotations.Nullable;
 
 /// The security options of one node. Everything else is the same on all nodes, and is part of the membership.

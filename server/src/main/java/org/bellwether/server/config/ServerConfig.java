@@ -9,14 +9,14 @@ import java.util.Objects;
 import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
+import org.bellwether.frontend.FrontEnd;
+import org.bellwether.frontend.security.PortPassword;
+import org.bellwether.http.BrowserAccess;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.connection.RespConfig.Roles;
 import org.bellwether.server.config.Endpoints.RespEndpoint;
-import org.bellwether.server.frontend.FrontEnd;
-import org.bellwether.server.http.BrowserAccess;
-import org.bellwether.server.resp.connection.RespConfig;
-import org.bellwether.server.resp.connection.RespConfig.Roles;
-import org.bellwether.server.security.PortPassword;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of one node.

@@ -10,9 +10,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import org.bellwether.api.Address;
-import org.bellwether.server.security.Authority;
-import org.bellwether.server.security.ClusterSecurity;
-import org.bellwether.server.security.SecuritySettings;
+import org.bellwether.frontend.security.Authority;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.frontend.security.SecuritySettings;
 import org.jspecify.annotations.Nullable;
 
 /// The files with which `bell` logs in to a secure node on the same machine. The node keeps them in its data folder.

@@ -7,9 +7,9 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.LongStream;
-import org.bellwether.server.connections.ClientPort;
-import org.bellwether.server.connections.DurationHistogram;
-import org.bellwether.server.connections.RequestStatistics;
+import org.bellwether.frontend.connections.ClientPort;
+import org.bellwether.frontend.connections.DurationHistogram;
+import org.bellwether.frontend.connections.RequestStatistics;
 
 /// The load of one node in the last hour. Used on the node's loop.
 public final class LoadHistory {

@@ -2,8 +2,8 @@ package org.bellwether.server.metrics;
 
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.bellwether.server.connections.DurationHistogram;
-import org.bellwether.server.connections.RecentMaximum;
+import org.bellwether.frontend.connections.DurationHistogram;
+import org.bellwether.frontend.connections.RecentMaximum;
 
 /// Measures how late the node's event loop runs a timer. A timer is late by the rest of the turn in which it was due,
 /// so a long turn shows here, and so do pauses of the JVM and of the machine. They delay every client of the node.

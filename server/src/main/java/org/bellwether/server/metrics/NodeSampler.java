@@ -19,13 +19,13 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.archive.backups.BackupNote;
+import org.bellwether.frontend.connections.ClientPort;
+import org.bellwether.frontend.connections.DurationHistogram;
+import org.bellwether.frontend.connections.RefusedWrites;
+import org.bellwether.frontend.connections.RequestStatistics.Ending;
+import org.bellwether.frontend.connections.RequestStatistics.Operation;
 import org.bellwether.node.Node;
-import org.bellwether.server.connections.ClientPort;
-import org.bellwether.server.connections.DurationHistogram;
-import org.bellwether.server.connections.RefusedWrites;
-import org.bellwether.server.connections.RequestStatistics.Ending;
-import org.bellwether.server.connections.RequestStatistics.Operation;
-import org.bellwether.server.resp.statistics.ClientStatistics;
+import org.bellwether.resp.statistics.ClientStatistics;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the figures of a node on its event loop.

@@ -11,7 +11,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.Unit;
 import java.util.Arrays;
-import org.bellwether.server.connections.DurationHistogram;
+import org.bellwether.frontend.connections.DurationHistogram;
 import org.bellwether.server.metrics.Samples.Family;
 import org.bellwether.server.metrics.Samples.Point;
 import org.jspecify.annotations.Nullable;

@@ -5,8 +5,8 @@ import java.util.TreeMap;
 import org.bellwether.api.KeyStatistics;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Setting;
-import org.bellwether.server.resp.statistics.ClientStatistics;
-import org.bellwether.server.resp.statistics.CommandCounters;
+import org.bellwether.resp.statistics.ClientStatistics;
+import org.bellwether.resp.statistics.CommandCounters;
 
 /// Copies the figures that `INFO` shows too. Used on the event loop.
 final class RedisSampler {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.bellwether.server.connections.DurationHistogram;
+import org.bellwether.frontend.connections.DurationHistogram;
 import org.jspecify.annotations.Nullable;
 
 /// The values of all metrics at one moment. It is filled on the event loop, so it uses plain objects and no library.

@@ -6,7 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.bellwether.server.connections.ProcessUsage;
+import org.bellwether.frontend.connections.ProcessUsage;
 import org.bellwether.storage.rocksdb.RocksStatistics;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import org.bellwether.api.SecurityRecord;
-import org.bellwether.server.security.AuditFiles;
-import org.bellwether.server.security.AuditRecord;
-import org.bellwether.server.security.SecuritySettings;
+import org.bellwether.frontend.security.AuditFiles;
+import org.bellwether.frontend.security.AuditRecord;
+import org.bellwether.frontend.security.SecuritySettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

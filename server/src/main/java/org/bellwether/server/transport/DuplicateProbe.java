@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocket;
 import org.bellwether.api.Address;
+import org.bellwether.frontend.tls.NodeTls;
+import org.bellwether.frontend.tls.TlsContexts;
 import org.bellwether.log.Identity;
-import org.bellwether.server.tls.NodeTls;
-import org.bellwether.server.tls.TlsContexts;
 import org.bellwether.transport.BadFrameException;
 import org.jspecify.annotations.Nullable;
 

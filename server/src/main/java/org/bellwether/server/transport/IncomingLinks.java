@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Address;
 import org.bellwether.api.NodeId;
-import org.bellwether.server.tls.TlsContexts.LinkFit;
+import org.bellwether.frontend.tls.TlsContexts.LinkFit;
 import org.bellwether.transport.PeerMessage;
 import org.jspecify.annotations.Nullable;
 

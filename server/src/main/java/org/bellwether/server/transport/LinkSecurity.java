@@ -3,10 +3,10 @@ package org.bellwether.server.transport;
 import io.netty.channel.Channel;
 import javax.net.ssl.SSLSession;
 import org.bellwether.api.NodeId;
-import org.bellwether.server.tls.NodeTls;
-import org.bellwether.server.tls.TlsContexts;
-import org.bellwether.server.tls.TlsContexts.LinkFit;
-import org.bellwether.server.tls.TlsDetector;
+import org.bellwether.frontend.tls.NodeTls;
+import org.bellwether.frontend.tls.TlsContexts;
+import org.bellwether.frontend.tls.TlsContexts.LinkFit;
+import org.bellwether.frontend.tls.TlsDetector;
 import org.jspecify.annotations.Nullable;
 
 /// Compares one open link with the cluster's security settings, which can change while it is open.

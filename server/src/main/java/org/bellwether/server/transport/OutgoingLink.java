@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.bellwether.api.Address;
 import org.bellwether.api.Member;
-import org.bellwether.server.tls.TlsContexts.LinkFit;
+import org.bellwether.frontend.tls.TlsContexts.LinkFit;
 import org.bellwether.transport.Frame;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

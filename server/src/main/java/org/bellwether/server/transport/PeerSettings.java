@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.bellwether.api.Address;
 import org.bellwether.api.Limits;
+import org.bellwether.frontend.tls.NodeTls;
 import org.bellwether.log.Identity;
-import org.bellwether.server.tls.NodeTls;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a node's links to other nodes.

@@ -3,7 +3,7 @@ package org.bellwether.server.metrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
-import org.bellwether.server.connections.DurationHistogram;
+import org.bellwether.frontend.connections.DurationHistogram;
 import org.junit.jupiter.api.Test;
 
 class LoadHistoryTest {

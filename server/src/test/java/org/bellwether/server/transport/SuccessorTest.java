@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.UUID;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
-import org.bellwether.server.loop.EventLoops;
-import org.bellwether.server.security.Authority;
-import org.bellwether.server.security.SecuritySettings;
-import org.bellwether.server.tls.Certificates;
+import org.bellwether.frontend.loop.EventLoops;
+import org.bellwether.frontend.security.Authority;
+import org.bellwether.frontend.security.SecuritySettings;
+import org.bellwether.frontend.tls.Certificates;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Limits;
+import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.log.Identity;
-import org.bellwether.server.loop.EventLoops;
 import org.bellwether.transport.TestPeer;
 import org.bellwether.transport.Transport;
 

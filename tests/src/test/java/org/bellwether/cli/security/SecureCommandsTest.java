@@ -28,7 +28,7 @@ import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Shell;
-import org.bellwether.server.tls.ClientTls;
+import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.Terminal;
 import org.junit.jupiter.api.AfterAll;

@@ -191,119 +191,119 @@ class ArchitectureTest {
                             "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
             // A front end uses only the api.
-            module("server.connections").uses("request", "api").outside(JDK, "com.sun.management",
+            module("frontend.connections").uses("request", "api").outside(JDK, "com.sun.management",
                     "jdk.net",
                     SLF4J, NETTY),
-            module("server.security").uses("redis.glob", "request", "fields", "disk", "api")
+            module("frontend.security").uses("redis.glob", "request", "fields", "disk", "api")
                     .outside(JDK,
                             JDK_SECURITY,
                             SLF4J,
                             "io.avaje.."),
-            module("server.json").outside(JDK, "io.avaje.."),
-            module("server.tls").uses("text", "server.security", "api")
+            module("frontend.json").outside(JDK, "io.avaje.."),
+            module("frontend.tls").uses("text", "frontend.security", "api")
                     .outside(JDK, JDK_SECURITY, NETTY, SLF4J, "org.bouncycastle.."),
-            module("server.frontend").uses("request")
-                    .uses("server.connections", "server.security", "server.tls", "api")
+            module("frontend").uses("request")
+                    .uses("frontend.connections", "frontend.security", "frontend.tls", "api")
                     .outside(JDK, NETTY),
-            module("server.client").uses("server.tls", "api").outside(JDK),
-            module("server.http.exchange").uses("server.connections", "server.security", "api")
+            module("frontend.client").uses("frontend.tls", "api").outside(JDK),
+            module("http.exchange").uses("frontend.connections", "frontend.security", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
-            module("server.http.routes").uses("server.json", "server.frontend")
+            module("http.routes").uses("frontend.json", "frontend")
                     .uses("archive.backups", "archive.importing", "archive.resp", "redis",
                             "redis.toolkit")
-                    .uses("server.http.exchange", "server.client", "server.tls", "server.security",
-                            "server.connections", "api")
+                    .uses("http.exchange", "frontend.client", "frontend.tls", "frontend.security",
+                            "frontend.connections", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
-            module("server.http").uses("server.frontend")
-                    .uses("server.http.routes", "server.http.exchange", "server.connections",
-                            "server.security", "server.tls", "api")
+            module("http").uses("frontend")
+                    .uses("http.routes", "http.exchange", "frontend.connections",
+                            "frontend.security", "frontend.tls", "api")
                     .outside(JDK, NETTY),
-            respPart("server.resp.protocol").outside(NETTY),
-            respPart("server.resp.statistics"),
-            respPart("server.resp.nodes").uses("fields", "server.connections").outside(SLF4J),
-            respPart("server.resp.pubsub").uses("server.resp.nodes", "server.resp.statistics",
-                    "server.resp.protocol", "server.security", "fields"),
-            respPart("server.resp.rights").uses("server.resp.statistics", "server.resp.pubsub",
-                    "server.security"),
-            respPart("server.resp.connection")
-                    .uses("server.resp.nodes", "server.resp.statistics", "redis", "redis.stream",
+            respPart("resp.protocol").outside(NETTY),
+            respPart("resp.statistics"),
+            respPart("resp.nodes").uses("fields", "frontend.connections").outside(SLF4J),
+            respPart("resp.pubsub").uses("resp.nodes", "resp.statistics",
+                    "resp.protocol", "frontend.security", "fields"),
+            respPart("resp.rights").uses("resp.statistics", "resp.pubsub",
+                    "frontend.security"),
+            respPart("resp.connection")
+                    .uses("resp.nodes", "resp.statistics", "redis", "redis.stream",
                             "redis.dump", "archive.exporting")
-                    .uses("server.resp.rights", "server.resp.pubsub", "server.resp.protocol",
-                            "server.connections", "server.security")
+                    .uses("resp.rights", "resp.pubsub", "resp.protocol",
+                            "frontend.connections", "frontend.security")
                     .outside(SLF4J, NETTY),
-            respPart("server.resp.table").uses("server.resp.connection", "server.resp.rights",
+            respPart("resp.table").uses("resp.connection", "resp.rights",
                     "redis"),
-            respPart("server.resp.cluster").uses("redis.key", "server.resp.table",
-                    "server.resp.connection",
-                    "server.resp.rights", "server.resp.pubsub", "server.resp.protocol"),
-            respPart("server.resp.scripts").uses("server.resp.statistics")
-                    .uses("server.resp.table", "server.resp.connection", "server.resp.rights",
-                            "server.resp.pubsub", "server.resp.protocol", "server.connections",
-                            "server.security", "lua", "lua.value", "redis.rdb", "fields")
+            respPart("resp.cluster").uses("redis.key", "resp.table",
+                    "resp.connection",
+                    "resp.rights", "resp.pubsub", "resp.protocol"),
+            respPart("resp.scripts").uses("resp.statistics")
+                    .uses("resp.table", "resp.connection", "resp.rights",
+                            "resp.pubsub", "resp.protocol", "frontend.connections",
+                            "frontend.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
-            respPart("server.resp.commands")
+            respPart("resp.commands")
                     .uses("archive.backups", "archive.importing", "archive.resp")
-                    .uses("server.resp.nodes", "server.resp.statistics", "fields")
-                    .uses("server.resp.scripts", "server.resp.cluster", "server.resp.table",
-                            "server.resp.connection", "server.resp.rights", "server.resp.pubsub",
-                            "server.resp.protocol", "server.connections", "server.security",
+                    .uses("resp.nodes", "resp.statistics", "fields")
+                    .uses("resp.scripts", "resp.cluster", "resp.table",
+                            "resp.connection", "resp.rights", "resp.pubsub",
+                            "resp.protocol", "frontend.connections", "frontend.security",
                             "redis.key", "redis.dump", "archive.exporting")
                     .outside(NETTY),
-            respPart("server.resp").uses("server.resp.nodes")
-                    .uses("server.resp.commands", "server.resp.scripts", "server.resp.cluster",
-                            "server.resp.connection", "server.resp.pubsub", "server.resp.protocol",
-                            "server.connections", "server.security", "server.tls")
+            respPart("resp").uses("resp.nodes")
+                    .uses("resp.commands", "resp.scripts", "resp.cluster",
+                            "resp.connection", "resp.pubsub", "resp.protocol",
+                            "frontend.connections", "frontend.security", "frontend.tls")
                     .outside(SLF4J, NETTY),
-            module("server.loop").uses("server.frontend", "server.connections", "node.loop", "disk", "api").outside(
+            module("frontend.loop").uses("frontend", "frontend.connections", "node.loop", "disk", "api").outside(
                     JDK,
                     SLF4J,
                     NETTY),
             module("server.metrics").uses("archive.backups")
-                    .uses("server.resp.statistics", "server.connections", "storage.rocksdb", "node",
+                    .uses("resp.statistics", "frontend.connections", "storage.rocksdb", "node",
                             "api")
                     .outside(JDK, SLF4J, "io.micrometer..", "io.prometheus.."),
-            module("server.transport").uses("server.tls", "server.loop", "transport", "log", "api")
+            module("server.transport").uses("frontend.tls", "frontend.loop", "transport", "log", "api")
                     .outside(JDK, JDK_SECURITY, SLF4J, NETTY),
-            module("server.config").uses("server.frontend")
-                    .uses("server.resp.connection", "server.http", "server.tls", "server.security",
-                            "server.connections", "node.config", "storage.rocksdb", "api")
+            module("server.config").uses("frontend")
+                    .uses("resp.connection", "http", "frontend.tls", "frontend.security",
+                            "frontend.connections", "node.config", "storage.rocksdb", "api")
                     .outside(JDK, "com.sun.management.."),
             module("server.folder")
-                    .uses("server.config", "server.transport", "server.tls", "server.security",
+                    .uses("server.config", "server.transport", "frontend.tls", "frontend.security",
                             "node.state", "node.config", "transport", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J, "com.fasterxml.uuid.."),
             module("server.offline").uses("legacy", "archive.backups", "archive.backups.format")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",
-                            "server.transport", "server.security",
+                            "server.transport", "frontend.security",
                             "node.log", "node.config", "transport", "machine", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J),
             module("server").uses("legacy", "node.writes")
-                    .uses("archive.exporting", "archive.backups", "server.http.exchange",
-                            "server.resp.statistics")
+                    .uses("archive.exporting", "archive.backups", "http.exchange",
+                            "resp.statistics")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",
-                            "server.transport", "server.metrics", "server.frontend",
-                            "server.loop", "server.resp", "server.resp.connection", "server.http",
-                            "server.http.routes", "server.tls", "server.security",
-                            "server.connections", "node", "node.state", "node.log", "node.context",
+                            "server.transport", "server.metrics", "frontend",
+                            "frontend.loop", "resp", "resp.connection", "http",
+                            "http.routes", "frontend.tls", "frontend.security",
+                            "frontend.connections", "node", "node.state", "node.log", "node.context",
                             "node.config", "node.loop", "transport", "machine", "storage.rocksdb",
                             "storage", "log", "raft", "api")
                     .outside(JDK, "com.sun.management..", SLF4J, NETTY,
                             "com.fasterxml.uuid.."),
             module("etcd.proto").outside(JDK, PROTOBUF),
-            etcdPart("etcd.rpc").uses("server.frontend", "server.tls")
+            etcdPart("etcd.rpc").uses("frontend", "frontend.tls")
                     .outside(JDK_SECURITY, "javax.naming..", SLF4J, NETTY),
             etcdPart("etcd.store").uses("etcd.rpc"),
-            etcdPart("etcd.keys").uses("server.frontend", "etcd.store", "etcd.rpc"),
-            etcdPart("etcd.admin").uses("etcd.keys", "etcd.store", "etcd.rpc", "server.frontend"),
+            etcdPart("etcd.keys").uses("frontend", "etcd.store", "etcd.rpc"),
+            etcdPart("etcd.admin").uses("etcd.keys", "etcd.store", "etcd.rpc", "frontend"),
             etcdPart("etcd.importing").uses("etcd.admin", "etcd.store", "etcd.rpc",
-                    "archive.importing", "server.tls"),
+                    "archive.importing", "frontend.tls"),
             etcdPart("etcd").uses("etcd.admin", "etcd.keys", "etcd.store", "etcd.rpc",
-                    "server.frontend"),
+                    "frontend"),
             module("embedded")
-                    .uses("server", "server.folder", "server.config", "server.client", "server.tls",
-                            "server.json", "server.security", "api")
+                    .uses("server", "server.folder", "server.config", "frontend.client", "frontend.tls",
+                            "frontend.json", "frontend.security", "api")
                     .outside(JDK, JDK_SECURITY),
             module("simulation.history").outside(JDK),
             module("simulation.collections").uses("redis", "simulation.history", "api")
@@ -317,31 +317,31 @@ class ArchitectureTest {
                     .outside(JDK, SLF4J),
             module("cli.terminal").uses("server.config").outside(JDK),
             cliPart("cli.options").uses("archive.backups", "archive.backups.store")
-                    .uses("server.config", "server.tls", "server.security"),
+                    .uses("server.config", "frontend.tls", "frontend.security"),
             cliPart("cli.client")
-                    .uses("server.folder", "server.client", "server.tls", "server.json",
-                            "server.security")
+                    .uses("server.folder", "frontend.client", "frontend.tls", "frontend.json",
+                            "frontend.security")
                     .outside(JDK_SECURITY, "io.avaje.."),
             cliPart("cli.dev").uses("archive.backups", "server.offline", "storage", "raft").uses(
                     "cli.client", "cli.options", "server.folder", "server.config",
-                    "server.client", "server.tls", "disk").outside("com.sun.net.httpserver"),
+                    "frontend.client", "frontend.tls", "disk").outside("com.sun.net.httpserver"),
             cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server.folder",
-                    "server.tls"),
-            commands("cli.serve").uses("server", "server.folder", "server.config", "server.tls",
-                    "server.security", "text", "server.frontend", "etcd").outside(SLF4J),
-            commands("cli.keys").uses("server.json").outside("io.avaje.."),
+                    "frontend.tls"),
+            commands("cli.serve").uses("server", "server.folder", "server.config", "frontend.tls",
+                    "frontend.security", "text", "frontend", "etcd").outside(SLF4J),
+            commands("cli.keys").uses("frontend.json").outside("io.avaje.."),
             commands("cli.monitoring"),
             commands("cli.coordination"),
             commands("cli.membership"),
-            commands("cli.security").uses("cli.serve", "server.folder", "server.tls",
-                    "server.security", "disk"),
+            commands("cli.security").uses("cli.serve", "server.folder", "frontend.tls",
+                    "frontend.security", "disk"),
             commands("cli.backup")
                     .uses("archive.backups", "archive.backups.format", "archive.backups.store",
                             "storage", "raft")
                     .uses("server.offline", "server.folder", "server.config"),
             commands("cli.moving")
                     .uses("archive.importing", "archive.resp", "redis.dump", "redis.rdb",
-                            "server.folder", "server.tls", "etcd.importing")
+                            "server.folder", "frontend.tls", "etcd.importing")
                     .outside(JDK_SECURITY),
             cliPart("cli").uses("cli.coordination", "cli.moving", "cli.backup", "cli.security",
                     "cli.membership",
@@ -350,7 +350,7 @@ class ArchitectureTest {
                     "server.config"));
 
     private static Module etcdPart(String name) {
-        return module(name).uses("etcd.proto", "server.connections", "server.security", "api")
+        return module(name).uses("etcd.proto", "frontend.connections", "frontend.security", "api")
                 .outside(JDK, PROTOBUF);
     }
 
@@ -392,7 +392,7 @@ class ArchitectureTest {
     /// A part of the front end for Redis clients.
     private static Module respPart(String name) {
         return module(name).uses("redis.command", "redis.toolkit", "redis.glob", "machine.number",
-                "server.frontend", "api").outside(JDK);
+                "frontend", "api").outside(JDK);
     }
 
     private static Module cliPart(String name) {
@@ -451,7 +451,7 @@ class ArchitectureTest {
     @Test
     void frontEndsAskForCapabilities_andNotForVersions() {
         noClasses().that()
-                .resideInAnyPackage(ROOT + ".server.resp..", ROOT + ".server.http..",
+                .resideInAnyPackage(ROOT + ".resp..", ROOT + ".http..",
                         ROOT + ".etcd..")
                 .should().callMethod(KeyValueStore.class, "executesOnLeader").check(OURS);
     }
@@ -561,13 +561,10 @@ class ArchitectureTest {
     /// @param folder of each Maven module
     private static List<Path> sourceFiles(String folder) throws IOException {
         var files = new ArrayList<Path>();
-        try (var modules = Files.newDirectoryStream(Path.of(".."),
-                module -> Files.isDirectory(module.resolve(folder)))) {
-            for (var module : modules) {
-                try (var all = Files.walk(module.resolve(folder))) {
-                    all.filter(file -> file.toString().endsWith(".java")
-                            && !file.endsWith("package-info.java")).forEach(files::add);
-                }
+        for (var directory : MavenModules.directories(folder)) {
+            try (var all = Files.walk(directory)) {
+                all.filter(file -> file.toString().endsWith(".java")
+                        && !file.endsWith("package-info.java")).forEach(files::add);
             }
         }
         assertTrue(files.size() > 100, "only " + files.size() + " files");

@@ -38,10 +38,8 @@ class PartsTest {
 
     @BeforeEach
     void read() throws IOException {
-        try (var modules = Files.newDirectoryStream(ROOT)) {
-            for (var module : modules)
-                readSources(module.resolve("src/test/java/org/bellwether"));
-        }
+        for (var directory : MavenModules.directories("src/test/java/org/bellwether"))
+            readSources(directory);
         for (var line : Files.readAllLines(ROOT.resolve(".ci/parts"))) {
             if (line.isBlank() || line.startsWith("#")) continue;
             var words = List.of(line.strip().split(" +", -1));
@@ -51,7 +49,6 @@ class PartsTest {
     }
 
     private void readSources(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) return;
         try (var files = Files.walk(directory)) {
             for (var file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
                 var text = Files.readString(file);

@@ -17,7 +17,7 @@ import org.bellwether.etcd.proto.KeyValueEvent;
 import org.bellwether.etcd.proto.WatchCreateRequest;
 import org.bellwether.etcd.proto.WatchRequest;
 import org.bellwether.etcd.rpc.JsonMessages;
-import org.bellwether.server.json.JsonValues;
+import org.bellwether.frontend.json.JsonValues;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -28,12 +28,12 @@ import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.NodeClient.Answer;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.frontend.tls.ClientTls;
+import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
-import org.bellwether.server.tls.ClientTls;
-import org.bellwether.server.tls.InitialSecurity;
 import org.bellwether.transport.Ports;
 
 /// A cluster of node processes on loopback, numbered from 1. By default there are three; more can join, and any can

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Address;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
-import org.bellwether.server.tls.ClientTls;
+import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;

@@ -12,7 +12,7 @@ import org.bellwether.etcd.proto.PutRequest;
 import org.bellwether.etcd.rpc.RpcMethod;
 import org.bellwether.etcd.rpc.RpcRoutes;
 import org.bellwether.etcd.store.EtcdNode;
-import org.bellwether.server.security.ClusterSecurity;
+import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.tests.harness.SampleStore;
 
 /// The gRPC methods and JSON paths that the etcd port implements, and the fields of its messages.

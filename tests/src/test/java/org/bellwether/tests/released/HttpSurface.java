@@ -23,15 +23,15 @@ import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.api.NodeId;
 import org.bellwether.cli.client.NodeJson;
-import org.bellwether.server.connections.SocketLoops;
-import org.bellwether.server.frontend.FrontEnd;
-import org.bellwether.server.http.HttpServer;
-import org.bellwether.server.http.exchange.JsonObject;
-import org.bellwether.server.http.exchange.Routes;
-import org.bellwether.server.http.routes.KeyValueRoutes;
-import org.bellwether.server.http.routes.NodeSecurity;
-import org.bellwether.server.security.ClusterSecurity;
-import org.bellwether.server.tls.NodeTls;
+import org.bellwether.frontend.FrontEnd;
+import org.bellwether.frontend.connections.SocketLoops;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.frontend.tls.NodeTls;
+import org.bellwether.http.HttpServer;
+import org.bellwether.http.exchange.JsonObject;
+import org.bellwether.http.exchange.Routes;
+import org.bellwether.http.routes.KeyValueRoutes;
+import org.bellwether.http.routes.NodeSecurity;
 import org.bellwether.tests.harness.SampleStore;
 
 /// The HTTP routes, with the JSON fields of their answers, and our own headers. The answers come from an HTTP

@@ -2,7 +2,7 @@ package org.bellwether.tests.released;
 
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.bellwether.server.resp.commands.AllCommands;
+import org.bellwether.resp.commands.AllCommands;
 
 /// The Redis commands and subcommands that Bellwether serves.
 final class RedisSurface {

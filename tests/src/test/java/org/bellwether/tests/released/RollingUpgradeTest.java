@@ -30,7 +30,7 @@ import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.server.tls.ClientTls;
+import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.PlainClient;

@@ -1,0 +1,250 @@
+package org.bellwether.etcd.rpc;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.channel.Channel;
+import java.net.InetAddress;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Command;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
+import org.bellwether.frontend.connections.ClientConnection;
+import org.bellwether.frontend.connections.ClientQuota;
+import org.bellwether.frontend.connections.ClientWrites;
+import org.bellwether.frontend.connections.RequestStatistics;
+import org.bellwether.frontend.security.Login;
+import org.bellwether.frontend.security.UserStore;
+import org.bellwether.frontend.tls.TlsDetector;
+import org.jspecify.annotations.Nullable;
+
+/// One connection, whatever its protocol: its calls, its login and its memory.
+final class RpcClient implements ClientConnection {
+    /// A token that was right is checked again after this time, because it ends.
+    private static final Duration LOGIN_CHECK = Duration.ofMinutes(10);
+    private static final int STALLED_BYTES = 64 * 1024;
+    private static final Duration STALL_MAX = Duration.ofSeconds(5);
+
+    private final RpcServer server;
+    private final Channel channel;
+    private final InetAddress address;
+    private final ClientQuota quota;
+    private final ClientWrites writes;
+    private final Set<Rpc> calls = new LinkedHashSet<>();
+    private final long openedNanos = System.nanoTime();
+    private long bytes;
+    private long unsentBytes;
+    /// When the client last took a response, or had none to take.
+    private long readNanos;
+    /// The last token that was right; empty for a certificate.
+    private String token = "";
+    private long checkedNanos;
+    private @Nullable UserStore user;
+    private boolean hasCalled;
+    private boolean isFlushDue;
+    private boolean isDraining;
+
+    RpcClient(RpcServer server, Channel channel, InetAddress address) {
+        this.server = server;
+        this.channel = channel;
+        this.address = address;
+        this.quota = new ClientQuota(server.port().memory(), Long.MAX_VALUE);
+        this.writes = new ClientWrites(server.writes(), () -> {
+        });
+    }
+
+    RpcRoutes routes() {
+        return server.routes();
+    }
+
+    RequestStatistics statistics() {
+        return server.port().requests();
+    }
+
+    InetAddress address() {
+        return address;
+    }
+
+    @Override
+    public Channel channel() {
+        return channel;
+    }
+
+    /// @throws RpcError if the node is stopping, or the client must log in first
+    UserStore storeFor(@Nullable CharSequence given, boolean needsLogin) {
+        if (isDraining) throw RpcError.Known.STOPPED.error();
+        var security = server.host().security();
+        if (!needsLogin || security.settings() == null) return storeOf(security.stranger());
+        var shown = given == null ? "" : given.toString();
+        var known = user;
+        if (known != null && hasLoggedIn()
+                && System.nanoTime() - checkedNanos < LOGIN_CHECK.toNanos()
+                && MessageDigest.isEqual(shown.getBytes(UTF_8), token.getBytes(UTF_8)))
+            return known;
+        var login = shown.isEmpty() ? certifiedLogin() : security.logInWithToken(shown);
+        if (login == null) {
+            if (!shown.isEmpty()) throw RpcError.Known.INVALID_TOKEN.error();
+            if (security.requiresLogin()) throw RpcError.Known.NO_USER.error();
+            return storeOf(security.stranger());
+        }
+        token = shown;
+        checkedNanos = System.nanoTime();
+        user = storeOf(login);
+        return user;
+    }
+
+    private UserStore storeOf(Login login) {
+        return new UserStore(server.host().store(), server.host().security(), login, address);
+    }
+
+    /// As in etcd, the common name of a certificate is the user.
+    private @Nullable Login certifiedLogin() {
+        var session = TlsDetector.sessionOf(channel);
+        if (session == null) return null;
+        try {
+            var names = new LdapName(session.getPeerPrincipal().getName()).getRdns().stream()
+                    .filter(part -> part.getType().equals("CN")).toList();
+            if (names.size() != 1) return null;
+            var security = server.host().security();
+            var login = security.logInWithCertificate(names.getFirst().getValue().toString(),
+                    address);
+            if (login == null && security.requiresLogin())
+                throw RpcError.Known.PERMISSION_DENIED.error();
+            return login;
+        } catch (SSLPeerUnverifiedException | InvalidNameException none) {
+            return null;
+        }
+    }
+
+    @Override
+    public boolean hasLoggedIn() {
+        return user != null && !user.login().hasEnded();
+    }
+
+    /// The command counts as memory until its outcome, also if its call ends before.
+    void write(Command command, Duration timeout, Consumer<Outcome> done) {
+        long size = command.bytes();
+        addMemory(size);
+        writes.write(command, Ack.QUORUM, timeout, outcome -> {
+            addMemory(-size);
+            if (outcome instanceof Outcome.Refused(Refusal.OverLimit over))
+                server.port().refusedWrites().add(over.toString());
+            done.accept(outcome);
+        });
+    }
+
+    void add(Rpc call) {
+        calls.add(call);
+        onRequest();
+    }
+
+    void onRequest() {
+        hasCalled = true;
+    }
+
+    void remove(Rpc call) {
+        calls.remove(call);
+    }
+
+    /// Flushes once for all responses of this turn of the loop.
+    void flushSoon() {
+        if (isFlushDue) return;
+        isFlushDue = true;
+        channel.eventLoop().execute(() -> {
+            isFlushDue = false;
+            channel.flush();
+        });
+    }
+
+    boolean hasRoom(long more) {
+        return quota.hasRoom(more);
+    }
+
+    void addMemory(long more) {
+        bytes += more;
+        quota.add(more);
+    }
+
+    void addUnsent(long more) {
+        if (more < 0 || unsentBytes == 0) readNanos = System.nanoTime();
+        unsentBytes += more;
+        addMemory(more);
+    }
+
+    boolean isMemoryScarce() {
+        return server.port().memory().isScarce();
+    }
+
+    /// Closes the connection if its unread responses keep other clients waiting.
+    void evictIfStalled() {
+        if (unsentBytes > STALLED_BYTES && System.nanoTime() - readNanos > STALL_MAX.toNanos()
+                && isMemoryScarce())
+            evict(bytes);
+    }
+
+    @Override
+    public long recount() {
+        return quota.count(bytes);
+    }
+
+    @Override
+    public void evict(long held) {
+        server.port().logEviction(channel, held);
+        abort();
+    }
+
+    /// Closes the socket without waiting for calls, or for the client to read.
+    void abort() {
+        var first = channel.pipeline().firstContext();
+        var _ = first == null ? channel.close() : first.close();
+        closed();
+    }
+
+    void fail(Throwable cause) {
+        server.port().logFailure(channel, cause);
+        abort();
+    }
+
+    void closed() {
+        List.copyOf(calls).forEach(Rpc::cancel);
+        writes.close();
+        quota.close();
+        server.port().remove(this);
+    }
+
+    /// Whether the client has made no call since it connected, so long ago.
+    boolean isSilentFor(Duration time) {
+        return !hasCalled && System.nanoTime() - openedNanos > time.toNanos();
+    }
+
+    void checkLeader(boolean hasLeader) {
+        if (!hasLeader) List.copyOf(calls).forEach(call -> call.checkLeader(false));
+    }
+
+    /// Ends the streams, refuses new calls, and closes the connection when the others are answered.
+    void drain() {
+        if (isDraining) return;
+        isDraining = true;
+        for (var call : List.copyOf(calls)) {
+            if (call.method.shape() != RpcMethod.Shape.ONE_TO_ONE)
+                call.fail(RpcError.Known.STOPPED.error());
+        }
+        channel.flush();
+        // The handler of HTTP/2 sends GOAWAY first, and waits for its streams.
+        if (calls.isEmpty() || channel.pipeline().get(GrpcConnection.class) != null) {
+            var _ = channel.close();
+        }
+    }
+
+    boolean isDraining() {
+        return isDraining;
+    }
+}

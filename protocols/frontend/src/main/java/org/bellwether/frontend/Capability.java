@@ -1,0 +1,43 @@
+package org.bellwether.frontend;
+
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.RedisSignature;
+import org.bellwether.request.RulesVersion;
+
+/// A feature that a cluster has only after `bell upgrade`, if an earlier release has created it. Front ends
+/// ask for these, and only this class knows which version of the rules brings each.
+public enum Capability {
+    /// A request or a transaction can be larger than one log entry.
+    LARGE_REQUESTS,
+    /// Writes and transactions can contain every Redis command and option of this release.
+    ALL_COMMANDS,
+    /// The leader runs scripts in order with other writes. They can run long, and can be stopped.
+    SCRIPTS_AS_WRITES,
+    /// Loaded scripts and functions are stored with the keys.
+    STORED_SCRIPTS,
+    /// The log carries the messages that a script or a transaction publishes.
+    LOGGED_MESSAGES,
+    /// Settings and notes are stored for the whole cluster.
+    CLUSTER_SETTINGS,
+    /// Permissions can name single commands, and any pattern of keys.
+    DETAILED_PERMISSIONS,
+    /// Keys can share a time to live.
+    LEASES;
+
+    public boolean isIn(KeyValueStore cluster) {
+        return switch (this) {
+            // Version 5.
+            case LARGE_REQUESTS, ALL_COMMANDS, SCRIPTS_AS_WRITES, STORED_SCRIPTS, LOGGED_MESSAGES,
+                    CLUSTER_SETTINGS, DETAILED_PERMISSIONS, LEASES ->
+                cluster.executesOnLeader();
+        };
+    }
+
+    /// Whether the cluster's transactions can contain this Redis command with these options.
+    public static boolean hasCommand(KeyValueStore cluster, RedisSignature command,
+            List<Bytes> arguments) {
+        return ALL_COMMANDS.isIn(cluster) || command.firstVersion(arguments) <= RulesVersion.V4;
+    }
+}

@@ -1,0 +1,16 @@
+package org.bellwether.frontend.connections;
+
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+
+/// A connection of any client protocol, as its [ClientPort] sees it.
+public interface ClientConnection extends ClientMemory.Client {
+    Channel channel();
+
+    /// Whether the client has shown a password that is still right.
+    boolean hasLoggedIn();
+
+    default boolean isEncrypted() {
+        return channel().pipeline().get(SslHandler.class) != null;
+    }
+}

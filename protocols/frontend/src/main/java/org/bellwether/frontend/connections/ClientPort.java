@@ -1,0 +1,236 @@
+package org.bellwether.frontend.connections;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.codec.DecoderException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.bellwether.api.Address;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The port on which one client protocol is served, and its open connections. Limits their number and
+/// the memory that they use together.
+///
+/// All methods except [#bind] are called on the event loop.
+public final class ClientPort<C extends ClientConnection> {
+    private static final Logger log = LoggerFactory.getLogger(ClientPort.class);
+
+    private final String clients;
+    private final int connectionsMax;
+    private ClientDescriptors descriptors = new ClientDescriptors(Integer.MAX_VALUE);
+    private BooleanSupplier requiresLogin = () -> false;
+    private final Set<C> connections = new LinkedHashSet<>();
+    private final ClientMemory memory;
+    private final RateLimitedLogger evicted = new RateLimitedLogger(log);
+    private final RateLimitedLogger refusals = new RateLimitedLogger(log);
+    private @Nullable Channel listening;
+    private boolean hasStopped;
+    private final RequestStatistics requests = new RequestStatistics();
+    private final RefusedWrites refusedWrites;
+    /// Connections since the start.
+    private long accepted;
+    private long refused;
+    /// Refused connections that the log does not mention yet.
+    private long unloggedRefusals;
+    private CompletableFuture<Void> allClosed = new CompletableFuture<>();
+
+    /// @param clients        for messages, such as `HTTP clients`
+    /// @param memoryBytesMax limit for the memory of all connections together
+    public ClientPort(String clients, int connectionsMax, long memoryBytesMax) {
+        this.clients = clients;
+        this.refusedWrites = new RefusedWrites(clients);
+        this.connectionsMax = connectionsMax;
+        this.memory = new ClientMemory(memoryBytesMax, connections);
+    }
+
+    /// Limits the connections of this port and of others together, and their memory. Called before [#bind].
+    public void share(ClientDescriptors newDescriptors, SharedMemory newMemory) {
+        descriptors = newDescriptors;
+        memory.share(newMemory);
+    }
+
+    /// Opens the port. Called off the event loop; returns when clients can connect.
+    ///
+    /// @param bootstrap has the event loop, the channel factory and the handlers of the protocol
+    /// @return the address with the real port, if port 0 was given
+    /// @throws IOException if the port cannot be opened; the message names it
+    public Address bind(Address address, ServerBootstrap bootstrap) throws IOException {
+        // Netty's default for the queue of new connections is the most that the system allows. After a
+        // failover, all clients connect at once, and one that finds the queue full waits for a second.
+        var bound = bootstrap.option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                // A client may close its sending side and still wait for replies.
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+                .bind(new InetSocketAddress(address.host(), address.port()))
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException("cannot listen for " + clients + " on " + address + ": "
+                    + BindFailures.reason(bound.cause()), bound.cause());
+        }
+        listening = bound.channel();
+        return new Address(address.host(),
+                ((InetSocketAddress) bound.channel().localAddress()).getPort());
+    }
+
+    /// Tells the port whether clients must log in. Called before [#bind].
+    public void requireLoginIf(BooleanSupplier isRequired) {
+        requiresLogin = isRequired;
+    }
+
+    /// @return false if the limit is reached; the caller then closes the connection
+    public boolean add(C connection) {
+        if (isFull() && requiresLogin.getAsBoolean()) closeStrangers();
+        if (isFull()) {
+            refused++;
+            unloggedRefusals++;
+            return false;
+        }
+        accepted++;
+        descriptors.take();
+        return connections.add(connection);
+    }
+
+    private boolean isFull() {
+        return connections.size() >= connectionsMax || descriptors.isUsedUp(connections.size());
+    }
+
+    /// Makes room, so that clients without a password cannot keep users out: closes the older half
+    /// of the connections without a login from the address that has most of them.
+    private void closeStrangers() {
+        var byAddress = new LinkedHashMap<InetAddress, List<C>>();
+        for (var each : connections) {
+            if (!each.hasLoggedIn()
+                    && each.channel().remoteAddress() instanceof InetSocketAddress from)
+                byAddress.computeIfAbsent(from.getAddress(), _ -> new ArrayList<>()).add(each);
+        }
+        var most = byAddress.values().stream().max(Comparator.comparingInt(List::size))
+                .orElse(List.of());
+        for (var stranger : most.subList(0, (most.size() + 1) / 2)) {
+            remove(stranger);
+            abort(stranger.channel());
+        }
+    }
+
+    /// Closes the socket without waiting for TLS, whose handler is the first.
+    private static void abort(Channel channel) {
+        var first = channel.pipeline().firstContext();
+        var _ = first == null ? channel.close() : first.close();
+    }
+
+    /// Returns the number of connections without TLS or without a login.
+    public int openConnections() {
+        return (int) connections.stream().filter(each -> !each.hasLoggedIn() || !each.isEncrypted())
+                .count();
+    }
+
+    public void remove(C connection) {
+        if (connections.remove(connection)) descriptors.release();
+        if (connections.isEmpty()) allClosed.complete(null);
+    }
+
+    /// A copy: connections may close while the caller iterates.
+    public List<C> connections() {
+        return List.copyOf(connections);
+    }
+
+    public int connectionCount() {
+        return connections.size();
+    }
+
+    public int connectionsMax() {
+        return Math.min(connectionsMax, descriptors.max());
+    }
+
+    /// Returns the number of connections that were accepted since the start.
+    public long accepted() {
+        return accepted;
+    }
+
+    /// Returns the number of connections that were refused since the start, because too many were open.
+    public long refused() {
+        return refused;
+    }
+
+    public RequestStatistics requests() {
+        return requests;
+    }
+
+    public RefusedWrites refusedWrites() {
+        return refusedWrites;
+    }
+
+    public ClientMemory memory() {
+        return memory;
+    }
+
+    /// Logs that a connection was closed to free memory.
+    public void logEviction(Channel channel, long usedBytes) {
+        evicted.warn("closing the connection from {}, which uses {} bytes of memory: {}",
+                channel.remoteAddress(), usedBytes, memory.excess(clients));
+    }
+
+    /// Logs why a connection failed: an `IOException` is normal, anything else is a bug.
+    public void logFailure(Channel channel, Throwable cause) {
+        // The decoder of TLS wraps its errors.
+        if (cause instanceof IOException
+                || cause instanceof DecoderException && cause.getCause() instanceof IOException) {
+            log.debug("connection from {} broke: {}", channel.remoteAddress(), cause.getMessage());
+        } else {
+            log.error("closing the connection from {} after an error", channel.remoteAddress(),
+                    cause);
+        }
+    }
+
+    /// Called periodically, so that many refused connections make one line in the log.
+    public void logRefusals() {
+        if (unloggedRefusals == 0 || !refusals.isDue()) return;
+        if (descriptors.isUsedUp(connections.size())) {
+            log.warn("refused {} connections of {}: {}", unloggedRefusals, clients, descriptors);
+        } else {
+            log.warn("refused {} connections of {}: {} are open, and the limit is {}",
+                    unloggedRefusals, clients, connections.size(), connectionsMax);
+        }
+        unloggedRefusals = 0;
+    }
+
+    /// Returns a future that completes when no connection is open.
+    ///
+    /// @param most after this time, connections are closed whose clients have not read their last replies
+    public CompletableFuture<Void> closed(Duration most) {
+        for (var connection : connections) {
+            var channel = connection.channel();
+            var _ = channel.eventLoop().schedule(() -> abort(channel), most.toNanos(),
+                    TimeUnit.NANOSECONDS);
+        }
+        allClosed = new CompletableFuture<>();
+        if (connections.isEmpty()) allClosed.complete(null);
+        return allClosed;
+    }
+
+    /// Whether [#stopListening] was called. A connection can still arrive from one of the [SocketLoops].
+    public boolean hasStopped() {
+        return hasStopped;
+    }
+
+    /// Accepts no more connections; the open ones stay.
+    public void stopListening() {
+        hasStopped = true;
+        if (listening != null) {
+            var _ = listening.close();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package org.bellwether.frontend.connections;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Command;
+import org.bellwether.api.Outcome;
+import org.jspecify.annotations.Nullable;
+
+/// The writes of one connection. While one of them [is held][#isHeld], the connection starts no later request, so that its
+/// requests keep their order.
+public final class ClientWrites {
+    private static final int LARGE_BYTES = 64 * 1024;
+
+    private final WriteQueue queue;
+    private final Runnable onReleased;
+    private int held;
+    /// The last write, until it is answered.
+    private @Nullable Object last;
+    /// Whether that write takes several steps, so that a later one could overtake it.
+    private boolean isHeldBehindLast;
+    private long expectedBytes;
+    /// Size of a large request that has arrived in part.
+    private long receivedBytes;
+    private boolean paused;
+    /// Whether the current request does not pause again.
+    private boolean finishes;
+    private boolean closed;
+
+    /// @param onReleased runs after a held write was given to the store, and when the connection may read again
+    public ClientWrites(WriteQueue queue, Runnable onReleased) {
+        this.queue = queue;
+        this.onReleased = onReleased;
+    }
+
+    /// Whether a write waits because the store is busy with earlier ones.
+    public boolean isHeld() {
+        return held > 0;
+    }
+
+    /// Whether the connection reads nothing from its socket, because the store is busy with earlier writes.
+    public boolean stopsReading() {
+        return held > 0 || paused;
+    }
+
+    /// Called after each read.
+    ///
+    /// @param bytes of a request that has arrived in part
+    public void received(long bytes) {
+        long large = bytes >= LARGE_BYTES ? bytes : 0;
+        if (large == receivedBytes) return;
+        queue.countReceived(large - receivedBytes);
+        receivedBytes = large;
+        finishes &= large > 0;
+        if (large > 0 && !finishes && !paused) paused = queue.pause(this);
+    }
+
+    void resume() {
+        paused = false;
+        finishes = true;
+        onReleased.run();
+    }
+
+    /// Gives a write to the store, now or after earlier ones.
+    ///
+    /// @param timeout includes the time for which the write is held
+    public void write(Command command, Ack ack, Duration timeout,
+            Consumer<? super Outcome> reply) {
+        queue.write(this, command, ack, timeout, reply);
+    }
+
+    /// Returns the size of the values that the running writes return, at most.
+    public long expectedBytes() {
+        return expectedBytes;
+    }
+
+    void expect(long more) {
+        expectedBytes += more;
+    }
+
+    void submitted(Object write) {
+        last = write;
+    }
+
+    /// Holds the connection until this write is answered.
+    ///
+    /// @return false if a later write was submitted
+    @SuppressWarnings("ReferenceEquality")
+    boolean holdBehind(Object write) {
+        if (write != last) return false;
+        if (!isHeldBehindLast) hold();
+        isHeldBehindLast = true;
+        return true;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    void answered(Object write) {
+        if (write != last) return;
+        last = null;
+        if (!isHeldBehindLast) return;
+        isHeldBehindLast = false;
+        release();
+    }
+
+    void hold() {
+        held++;
+    }
+
+    void release() {
+        held--;
+        onReleased.run();
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /// Called when the connection has closed: the store does not get a write that is held.
+    public void close() {
+        closed = true;
+        received(0);
+    }
+}

@@ -1,0 +1,31 @@
+package org.bellwether.frontend.connections;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Counts and logs the writes of some clients that a limit has refused. Many libraries drop such an
+/// error, and their users see only that a job never runs. Used only on the event loop.
+public final class RefusedWrites {
+    private static final Logger log = LoggerFactory.getLogger(RefusedWrites.class);
+
+    private final String clients;
+    private final RateLimitedLogger lines = new RateLimitedLogger(log);
+    private long count;
+
+    /// @param clients for messages, such as `HTTP clients`
+    public RefusedWrites(String clients) {
+        this.clients = clients;
+    }
+
+    /// @param excess names the limit; it must not contain text of the client
+    public void add(String excess) {
+        count++;
+        lines.warn("a limit has refused a write of {} ({} since the start): {}", clients, count,
+                excess);
+    }
+
+    /// Returns the number of refused writes since the start.
+    public long count() {
+        return count;
+    }
+}

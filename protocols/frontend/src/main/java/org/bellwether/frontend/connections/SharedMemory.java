@@ -1,0 +1,89 @@
+package org.bellwether.frontend.connections;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.frontend.connections.ClientMemory.Client;
+import org.jspecify.annotations.Nullable;
+
+/// Limits the memory that the clients of all ports of a node use together. Each port also has a [limit of its own][ClientMemory].
+public final class SharedMemory {
+    private final long bytesMax;
+    private final List<ClientMemory> ports = new ArrayList<>();
+    private final LongValueMemory longValues = new LongValueMemory();
+    private long bytes;
+    /// Limit of the values that the running writes return.
+    private long expectedBytes;
+
+    public SharedMemory(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    void join(ClientMemory port) {
+        ports.add(port);
+    }
+
+    void add(long more) {
+        bytes += more;
+    }
+
+    boolean hasRoom(long more) {
+        return bytes + more <= bytesMax;
+    }
+
+    boolean isHalfFree() {
+        return bytes <= bytesMax / 2;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    long bytesMax() {
+        return bytesMax;
+    }
+
+    LongValueMemory longValues() {
+        return longValues;
+    }
+
+    /// Whether clients must read large replies before a write may return another one. That ends
+    /// after some seconds even if they read nothing.
+    public boolean areClientsBehind() {
+        return longValues.recentReplyBytes() >= bytesMax / 4;
+    }
+
+    void recount() {
+        ports.forEach(ClientMemory::recount);
+    }
+
+    /// While the limit is exceeded, closes the connection that uses most memory, as [ClientMemory#evictIfOverLimit] does.
+    void evictIfOverLimit() {
+        while (!hasRoom(0)) {
+            var largest = largest(false);
+            if (largest == null) largest = largest(true);
+            if (largest == null) return;
+            largest.evict(largest.recount());
+        }
+    }
+
+    private @Nullable Client largest(boolean spared) {
+        Client largest = null;
+        for (var port : ports) {
+            var its = port.largest(spared);
+            if (its != null && (largest == null || its.recount() > largest.recount()))
+                largest = its;
+        }
+        return largest;
+    }
+
+    /// Whether the running writes may return `more` bytes in addition.
+    ///
+    /// @param portBytesMax limit of the port that asks
+    boolean mayExpect(long more, long portBytesMax) {
+        return expectedBytes + more <= Math.min(bytesMax, portBytesMax) / 2;
+    }
+
+    void expect(long more) {
+        expectedBytes += more;
+    }
+}

@@ -1,0 +1,96 @@
+package org.bellwether.frontend.connections;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandler;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/// The loops that serve the sockets of clients. On a machine with cores to spare, these are further
+/// threads: they make the system calls, do the work of TLS, parse requests and write the replies to plain
+/// reads. The connections themselves stay on the node's loop (ADR 22).
+public final class SocketLoops {
+    /// System property for the number of further loops.
+    public static final String COUNT_PROPERTY = "bellwether.socketLoops";
+    private static final int COUNT_MAX = 64;
+    /// The node's loop cannot keep more of them busy.
+    private static final int USEFUL_MAX = 4;
+    /// After this time, the node's loop looks at its own sockets and timers.
+    private static final long TURN_NANOS = 2_000_000;
+
+    private final EventLoop node;
+    private final EventLoopGroup sockets;
+    /// Each socket has a few events here at most: see [ClientSocket].
+    private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+
+    /// @param sockets further loops of the same kind, or the node's loop itself
+    public SocketLoops(EventLoop node, EventLoopGroup sockets) {
+        this.node = node;
+        this.sockets = sockets;
+    }
+
+    /// Returns the number of further loops for this machine.
+    ///
+    /// @throws IllegalArgumentException if [#COUNT_PROPERTY] is invalid
+    public static int count() {
+        var forced = System.getProperty(COUNT_PROPERTY);
+        if (forced == null) return countFor(Runtime.getRuntime().availableProcessors());
+        if (forced.matches("[0-9]{1,2}") && Integer.parseInt(forced) <= COUNT_MAX)
+            return Integer.parseInt(forced);
+        throw new IllegalArgumentException(
+                COUNT_PROPERTY + " must be from 0 to " + COUNT_MAX + ", not '" + forced + "'");
+    }
+
+    /// The node's loop, the disk, RocksDB and the garbage collector come first.
+    static int countFor(int cores) {
+        return Math.clamp(cores / 2 - 1, 0, USEFUL_MAX);
+    }
+
+    /// Returns a bootstrap that accepts on the node's loop, and spreads the sockets over these loops.
+    public ServerBootstrap newBootstrap() {
+        return new ServerBootstrap().group(node, sockets);
+    }
+
+    /// Adds the last handler of a new socket. It is created and called on the node's loop, where it
+    /// must use [ClientSocket] for listeners, timers and back-pressure. Called on the socket's loop.
+    ///
+    /// @param parser runs before the connection on a further loop, and passes on one message for each
+    ///               buffer
+    public void addConnection(Channel channel, Supplier<ChannelInboundHandler> parser,
+            Supplier<ChannelInboundHandler> connection) {
+        if (node.inEventLoop()) {
+            channel.pipeline().addLast(connection.get());
+        } else {
+            channel.pipeline().addLast(parser.get(),
+                    new SocketRelay(ClientSocket.relayed(channel, node, this::run), connection));
+        }
+    }
+
+    /// Runs an event on the node's loop, after all earlier ones.
+    private void run(Runnable event) {
+        events.add(event);
+        if (!isScheduled.get() && isScheduled.compareAndSet(false, true))
+            node.execute(this::runTurn);
+    }
+
+    /// Netty runs tasks for as long as there are any, before it looks at a socket. So the next turn
+    /// begins by a timer, or busy clients would keep the loop from its peers.
+    private void runTurn() {
+        if (events.isEmpty()) {
+            isScheduled.set(false);
+            if (events.isEmpty() || !isScheduled.compareAndSet(false, true)) return;
+        }
+        var _ = node.schedule(this::runTurn, 0, TimeUnit.NANOSECONDS);
+        long began = System.nanoTime();
+        for (var event = events.poll(); event != null; event = events.poll()) {
+            event.run();
+            if (System.nanoTime() - began > TURN_NANOS) return;
+        }
+    }
+}

@@ -1,0 +1,291 @@
+package org.bellwether.frontend.connections;
+
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Command;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.PatientCaller;
+import org.bellwether.api.ReadCaller;
+import org.bellwether.api.WriteCaller;
+import org.bellwether.request.RequestDescription;
+
+/// Limits the writes of one port's clients that are in the store at the same time. Further writes
+/// wait here instead of being refused, and [ClientWrites] stops reading their connections. The
+/// queue drains whatever the clients do, because the store answers every write by its timeout.
+///
+/// Small and large writes have a limit and a queue each, so that a client with small writes does
+/// not wait for others that send megabytes. Writes that return values, such as `GETDEL`, cannot be
+/// refused once they are applied. So they start only when there is memory for the largest values,
+/// and the small ones among them have a queue of their own.
+///
+/// Incomplete large requests also take memory. Above a limit, or while complete ones wait, their
+/// connections pause, and then finish their requests a few at a time.
+public final class WriteQueue {
+    private static final int SMALL_BYTES_MAX = 16 * 1024;
+    /// Memory of a write beside its bytes.
+    private static final int OVERHEAD_BYTES = 256;
+    /// Each lane may fill a sixteenth of the store's own queue. So all ports of a node together
+    /// leave half of that queue to the writes of other nodes.
+    private static final int LANE_SHARE_DIVISOR = 16;
+    private static final long CHECK_INTERVAL_MILLIS = 100;
+    /// Incomplete large requests may take a quarter of the memory for all clients.
+    private static final int INCOMPLETE_SHARE_DIVISOR = 4;
+    /// Paused connections that continue at each check. Another one follows each large write.
+    private static final int RESUMED_MAX = 4;
+
+    private final KeyValueStore store;
+    private final EventLoop loop;
+    private final Duration timeoutMax;
+    private final boolean isPatient;
+    private final Lane small;
+    private final Lane large;
+    private final Lane returning;
+    /// Writes that the store splits into pieces.
+    private final Lane inPieces;
+    private final ClientMemory memory;
+    private final long incompleteBytesMax;
+    private long incompleteBytes;
+    private final Deque<ClientWrites> paused = new ArrayDeque<>();
+    private boolean checkScheduled;
+
+    /// @param memory    of all clients of the port
+    /// @param isPatient whether the clients choose no timeouts; see [PatientCaller]
+    public WriteQueue(KeyValueStore store, EventLoop loop, ClientMemory memory, boolean isPatient) {
+        this.isPatient = isPatient;
+        this.memory = memory;
+        this.incompleteBytesMax = memory.bytesMax() / INCOMPLETE_SHARE_DIVISOR;
+        this.store = store;
+        this.loop = loop;
+        this.timeoutMax = Duration.ofMillis(store.limits().timeoutMillisMax());
+        long bytesMax = store.limits().inboxBytesMax() / LANE_SHARE_DIVISOR;
+        this.small = new Lane(bytesMax);
+        this.large = new Lane(bytesMax);
+        this.returning = new Lane(bytesMax);
+        this.inPieces = new Lane(0);
+    }
+
+    void write(ClientWrites client, Command command, Ack ack, Duration timeout,
+            Consumer<? super Outcome> reply) {
+        if (command instanceof Command.Change) {
+            // A change of the cluster may be what the other writes wait for.
+            store.write(command, ack, timeout, reply);
+            return;
+        }
+        long bytes = command.bytes() + OVERHEAD_BYTES;
+        long valuesBytes = valuesBytesMax(command);
+        var lane = bytes > SMALL_BYTES_MAX ? large : valuesBytes > 0 ? returning : small;
+        if (lane == large && store.limits().hasLongValue(command)) lane = inPieces;
+        var limited = timeout.compareTo(timeoutMax) < 0 ? timeout : timeoutMax;
+        var write = new Write(lane, client, bytes, valuesBytes, reply);
+        if (isPatient) write.patienceNanos = timeoutMax.toNanos() - limited.toNanos();
+        client.submitted(write);
+        if (lane == inPieces) client.holdBehind(write);
+        if (lane.waiting.isEmpty() && lane.mayStart(write)) {
+            lane.start(write, command, ack, timeout);
+            return;
+        }
+        client.hold();
+        lane.waiting.addLast(new Waiting(write, command, ack, limited));
+        scheduleCheck();
+    }
+
+    /// Returns the size of the values in the result, at most. The store stops a transaction when its
+    /// result exceeds the limit.
+    private long valuesBytesMax(Command command) {
+        long valueBytesMax = store.limits().valueBytesMax();
+        return Math.min(RequestDescription.of(command).returnedValuesMax() * valueBytesMax,
+                Limits.ANSWER_BYTES_MAX + valueBytesMax);
+    }
+
+    /// The writes of one kind.
+    private final class Lane {
+        final long bytesMax;
+        final Deque<Waiting> waiting = new ArrayDeque<>();
+        /// Size of the writes that the store has not answered.
+        long bytes;
+        boolean startsWaiting;
+
+        Lane(long bytesMax) {
+            this.bytesMax = bytesMax;
+        }
+
+        /// One write may always start, even if it exceeds a limit.
+        boolean mayStart(Write next) {
+            return bytes == 0 || bytes + next.bytes <= bytesMax
+                    && (next.valuesBytes == 0 || memory.mayExpect(next.valuesBytes));
+        }
+
+        void start(Write write, Command command, Ack ack, Duration timeout) {
+            bytes += write.bytes;
+            expect(write, write.valuesBytes);
+            store.write(command, ack, timeout, write);
+        }
+
+        private void expect(Write write, long more) {
+            if (more == 0) return;
+            write.client.expect(more);
+            memory.expect(more);
+        }
+
+        void answered(Write write, Outcome outcome) {
+            bytes -= write.bytes;
+            expect(write, -write.valuesBytes);
+            write.reply.accept(outcome);
+            write.client.answered(write);
+            if (!waiting.isEmpty()) startWaiting();
+            if (this == large) resume(1);
+        }
+
+        private void startWaiting() {
+            // The store may answer a write at once, and so call this method from within it.
+            if (startsWaiting) return;
+            startsWaiting = true;
+            try {
+                while (!waiting.isEmpty() && mayStart(waiting.getFirst().write)) {
+                    var next = waiting.removeFirst();
+                    if (next.mustDrop()) {
+                        drop(next.write);
+                    } else {
+                        start(next.write, next.command, next.ack, next.timeLeft());
+                        next.write.client.release();
+                    }
+                }
+            } finally {
+                startsWaiting = false;
+            }
+        }
+
+        void expire() {
+            var dropped = new ArrayList<Waiting>(0);
+            waiting.removeIf(each -> each.mustDrop() && dropped.add(each));
+            for (var each : dropped)
+                drop(each.write);
+        }
+    }
+
+    /// Does not keep the command, which may be large.
+    private static final class Write implements WriteCaller, PatientCaller {
+        final Lane lane;
+        final ClientWrites client;
+        final long bytes;
+        /// Size of the values in the result, at most.
+        final long valuesBytes;
+        final Consumer<? super Outcome> reply;
+        long patienceNanos;
+
+        Write(Lane lane, ClientWrites client, long bytes, long valuesBytes,
+                Consumer<? super Outcome> reply) {
+            this.lane = lane;
+            this.client = client;
+            this.bytes = bytes;
+            this.valuesBytes = valuesBytes;
+            this.reply = reply;
+        }
+
+        @Override
+        public long patienceNanos() {
+            return patienceNanos;
+        }
+        @Override
+        public boolean holdLaterWrites() {
+            return client.holdBehind(this);
+        }
+
+        /// A write that has memory for its own long value must not wait for more. Only one of them runs at a time.
+        @Override
+        public boolean reserve(long valueBytes, Runnable reserved) {
+            return lane.bytesMax == 0 || !(reply instanceof ReadCaller caller)
+                    || caller.reserve(valueBytes, reserved);
+        }
+
+        @Override
+        public void accept(Outcome outcome) {
+            lane.answered(this, outcome);
+        }
+    }
+
+    private final class Waiting {
+        final Write write;
+        final Command command;
+        final Ack ack;
+        private long deadlineNanos;
+        /// The store's delay that the deadline includes.
+        private long delayNanos = store.writeDelayNanos();
+
+        Waiting(Write write, Command command, Ack ack, Duration timeout) {
+            this.write = write;
+            this.command = command;
+            this.ack = ack;
+            this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+        }
+
+        Duration timeLeft() {
+            long more = Math.min(store.writeDelayNanos() - delayNanos, write.patienceNanos);
+            delayNanos += more;
+            deadlineNanos += more;
+            write.patienceNanos -= more;
+            return Duration.ofNanos(deadlineNanos - System.nanoTime());
+        }
+
+        boolean mustDrop() {
+            return write.client.isClosed() || !timeLeft().isPositive();
+        }
+    }
+
+    /// @param more bytes of incomplete large requests; negative for fewer
+    void countReceived(long more) {
+        incompleteBytes += more;
+    }
+
+    /// @return whether the connection must pause until [ClientWrites#resume]
+    boolean pause(ClientWrites client) {
+        if (large.waiting.isEmpty() && incompleteBytes <= incompleteBytesMax) return false;
+        paused.addLast(client);
+        scheduleCheck();
+        return true;
+    }
+
+    private void resume(int countMax) {
+        for (int i = 0; i < countMax && large.waiting.isEmpty() && !paused.isEmpty(); i++)
+            paused.removeFirst().resume();
+    }
+
+    private void scheduleCheck() {
+        if (checkScheduled) return;
+        checkScheduled = true;
+        var _ = loop.schedule(() -> {
+            checkScheduled = false;
+            var lanes = List.of(small, large, returning, inPieces);
+            lanes.forEach(Lane::expire);
+            // The connections that were resumed before may be slow.
+            resume(RESUMED_MAX);
+            if (!paused.isEmpty() || lanes.stream().anyMatch(lane -> !lane.waiting.isEmpty()))
+                scheduleCheck();
+        }, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void drop(Write write) {
+        write.reply.accept(whyDropped(write));
+        write.client.answered(write);
+        write.client.release();
+    }
+
+    private Outcome whyDropped(Write write) {
+        if (write.client.isClosed())
+            return new Outcome.Overloaded(Busy.FULL, "the connection closed");
+        return store.node().leaderServes()
+                ? new Outcome.Overloaded(Busy.FULL,
+                        "earlier writes took longer than the timeout of this one")
+                : new Outcome.Overloaded(Busy.NO_LEADER, "no leader accepted the write in time");
+    }
+}

@@ -1,0 +1,245 @@
+package org.bellwether.frontend.security;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.bellwether.api.Adopt;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.KeyRange;
+import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.SettingsEdit;
+import org.bellwether.api.StoreRequest;
+import org.bellwether.api.Upload;
+import org.bellwether.request.RequestDescription;
+import org.bellwether.request.RequestPart;
+import org.jspecify.annotations.Nullable;
+
+/// Decides what a client may do, for every protocol, from the [RequestDescription].
+public final class Access {
+    /// Allows everything: for the clients of a cluster without security settings.
+    public static final Access EVERYTHING = new Access(List.of(Rule.ADMIN));
+    /// Allows nothing but requests that need no right.
+    public static final Access NOTHING = new Access(List.of());
+
+    private final List<Rule> rules;
+    private final AclRules acl;
+    private final boolean isAdmin;
+    private final Access ofRedis;
+
+    Access(List<Rule> rules) {
+        this(rules, AclRules.of(rules), false);
+    }
+
+    private Access(List<Rule> rules, AclRules acl, boolean isOfRedis) {
+        this.rules = rules;
+        this.acl = acl;
+        this.isAdmin = rules.contains(Rule.ADMIN);
+        this.ofRedis = isOfRedis || acl.commandRules().isEmpty()
+                ? this
+                : new Access(isAdmin ? rules : acl.patterns(), new AclRules(acl.patterns(),
+                        EnumSet.allOf(CommandKind.class), acl.globs(), acl.commandRules()), true);
+    }
+
+    /// Returns the rights of a Redis client. If the user has [rules for single commands][#commandRules],
+    /// those must be checked first, and only the patterns are checked here.
+    public Access ofRedis() {
+        return ofRedis;
+    }
+
+    /// See [AclRules#commandRules].
+    public List<CommandRule> commandRules() {
+        return acl.commandRules();
+    }
+
+    /// Whether the last of the [rules for commands][#commandRules] with one of these words allows.
+    public boolean hasRuleFor(Set<String> words) {
+        var rule = CommandRule.last(commandRules(), words);
+        return rule != null && rule.allows();
+    }
+
+    /// Returns what the user may do once it has logged in.
+    public static Access of(User user) {
+        return new Access(user.rules(), user.aclRules(), false);
+    }
+
+    public boolean isAdmin() {
+        return isAdmin;
+    }
+
+    boolean hasSameRules(Access other) {
+        return rules.equals(other.rules) && acl.equals(other.acl);
+    }
+
+    /// Whether the client has this right for one key or channel. The empty name stands for all.
+    public boolean allows(Right right, Bytes name) {
+        return allowsAll(right, name) || !acl.globs().isEmpty() && allows(AclRules.kind(right))
+                && acl.matches(right, name);
+    }
+
+    /// Whether this is one of the user's patterns of channels, letter by letter.
+    public boolean hasChannelPattern(Bytes pattern) {
+        return acl.globs().stream()
+                .anyMatch(glob -> glob.right() == Right.CHANNEL && glob.text().equals(pattern));
+    }
+
+    /// Whether the client has this right for every name that starts with `name`.
+    public boolean allowsAll(Right right, Bytes name) {
+        // `ACL SETUSER` can make an administrator without channels.
+        if (right == Right.CHANNEL) return allows(CommandKind.PUBSUB) && acl.covers(right, name);
+        if (isAdmin) return true;
+        for (var rule : rules)
+            if (rule.covers(right, name)) return true;
+        return false;
+    }
+
+    /// Whether there is a key that the client may write.
+    public boolean mayWriteAnyKey() {
+        return isAdmin || rules.stream().anyMatch(rule -> rule.right() == Right.WRITE)
+                || globsFor(Right.WRITE).findAny().isPresent();
+    }
+
+    /// Whether a key pattern of the user gives this right, whatever commands the user may run.
+    public boolean hasPattern(Right right, Bytes key) {
+        return isAdmin || acl.matches(right, key);
+    }
+
+    /// Whether the client may run Redis commands of this kind, on the keys and channels for which it has the right.
+    public boolean allows(CommandKind kind) {
+        return acl.commands().contains(kind);
+    }
+
+    private Stream<GlobRule> globsFor(Right right) {
+        return acl.globs().stream()
+                .filter(glob -> glob.right() == right && allows(AclRules.kind(right)));
+    }
+
+    /// Returns prefixes within which all keys lie that start with `within` and that the client may read.
+    /// They are sorted, and none starts with another. A pattern may exclude some of their keys.
+    public List<Bytes> readablePrefixes(Bytes within) {
+        if (allowsAll(Right.READ, within)) return List.of(within);
+        var sorted = Stream.concat(
+                rules.stream().filter(rule -> rule.right() == Right.READ).map(Rule::prefix),
+                globsFor(Right.READ).map(GlobRule::prefix))
+                .map(prefix -> within.startsWith(prefix) ? within : prefix)
+                .filter(prefix -> prefix.startsWith(within)).sorted().toList();
+        var prefixes = new ArrayList<Bytes>();
+        for (var prefix : sorted)
+            if (prefixes.isEmpty() || !prefix.startsWith(prefixes.getLast())) prefixes.add(prefix);
+        return prefixes;
+    }
+
+    /// Returns the prefixes for all of whose keys the client has a right, sorted.
+    public List<Bytes> prefixesWith(Right right) {
+        if (allowsAll(right, Bytes.EMPTY)) return List.of(Bytes.EMPTY);
+        return rules.stream().filter(rule -> rule.right() == right).map(Rule::prefix).distinct()
+                .sorted()
+                .toList();
+    }
+
+    /// Returns null if the client may do this. Each part of the request is checked.
+    public Refusal.@Nullable Forbidden check(StoreRequest request) {
+        if (isAdmin) return null;
+        for (var part : RequestDescription.of(request).parts()) {
+            var refusal = check(part);
+            if (refusal != null) return refusal;
+        }
+        return null;
+    }
+
+    /// A program uses no key by itself; its runner checks each step. As in Redis, scripts are
+    /// no secret, and a user that may run them may stop them.
+    private Refusal.@Nullable Forbidden check(RequestPart part) {
+        var request = part.request();
+        if (request instanceof Command.Change && !(request instanceof Command.SetScripts)
+                && !(request instanceof Command.StopProgram))
+            return forbidden("change the cluster");
+        if (request instanceof SettingsEdit || request instanceof NoteEdit
+                || request instanceof Adopt)
+            return forbidden("change the settings");
+        if (request instanceof LeaseEdit edit)
+            return edit instanceof LeaseEdit.End || !mayWriteAnyKey()
+                    ? forbidden("use leases")
+                    : null;
+        for (var use : part.rangeUses()) {
+            var refusal = check(use.writes() ? Right.WRITE : Right.READ, use.range());
+            if (refusal != null) return refusal;
+        }
+        if (request instanceof Upload) return forbidden("store pieces of values");
+        if (request instanceof Read.Scan scan) return checkListing(scan.prefix());
+        // Only Redis clients send calls, and the row of the command has checked its `CommandKind`. So
+        // the key patterns decide, also for a user that may run only the commands on one type.
+        boolean isCall = part.call() != null;
+        var use = part.keyUse();
+        var refusal = switch (use.reach()) {
+            case NAMED_KEYS -> null;
+            case READS_ANY -> check(Right.READ, Bytes.EMPTY, isCall);
+            case WRITES_ANY -> check(Right.WRITE, Bytes.EMPTY, isCall);
+            case DELETES_ALL -> allows(CommandKind.FLUSHALL) || allows(CommandKind.FLUSHDB)
+                    ? check(Right.WRITE, Bytes.EMPTY)
+                    : forbidden("delete all keys");
+        };
+        // As in Redis, `~app:* +@write` allows writes that show the value, such as `INCR`.
+        for (var key : use.read()) {
+            if (refusal == null)
+                refusal = check(Right.READ, key, isCall || request instanceof Command);
+        }
+        for (var key : use.written()) {
+            if (refusal == null) refusal = check(Right.WRITE, key, isCall);
+        }
+        return refusal;
+    }
+
+    /// @param patternSuffices whether a key pattern gives the right, whatever commands the user may run
+    private Refusal.@Nullable Forbidden check(Right right, Bytes key, boolean patternSuffices) {
+        return patternSuffices && acl.matches(right, key) ? null : check(right, key);
+    }
+
+    private Refusal.@Nullable Forbidden check(Right right, KeyRange range) {
+        if (range.isOneKey()) return check(right, range.from());
+        if (right == Right.READ) return checkListing(range.prefix());
+        return allowsAll(right, range.prefix()) ? null : forbidden("change all keys of this range");
+    }
+
+    /// Returns null if the client may read all these keys.
+    public Refusal.@Nullable Forbidden checkEach(List<Bytes> keys) {
+        if (isAdmin) return null;
+        for (var key : keys) {
+            var refusal = check(Right.READ, key);
+            if (refusal != null) return refusal;
+        }
+        return null;
+    }
+
+    /// Returns null if the client may list the keys with this prefix.
+    public Refusal.@Nullable Forbidden checkListing(Bytes prefix) {
+        if (allowsAll(Right.READ, prefix)) return null;
+        var own = rules.stream().filter(rule -> rule.right() == Right.READ)
+                .map(rule -> "\"" + rule.prefix() + "\"").toList();
+        return own.isEmpty()
+                ? forbidden("list keys")
+                : new Refusal.Forbidden("this user may only list keys that start with "
+                        + String.join(" or ", own));
+    }
+
+    /// Returns null if the client [has][#allows(Right, Bytes)] this right.
+    public Refusal.@Nullable Forbidden check(Right right, Bytes name) {
+        if (allows(right, name)) return null;
+        return forbidden(switch (right) {
+            case READ -> name.length() == 0 ? "read all keys" : "read this key";
+            case WRITE -> name.length() == 0 ? "change all keys" : "change this key";
+            case CHANNEL -> "use this channel";
+            case METRICS -> "read the metrics";
+            case ADMIN -> "administer the cluster";
+        });
+    }
+
+    private static Refusal.Forbidden forbidden(String what) {
+        return new Refusal.Forbidden("this user may not " + what);
+    }
+}

@@ -1,0 +1,103 @@
+package org.bellwether.frontend.security;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.bellwether.api.Bytes;
+
+/// The rights of a user as Redis describes them: key and channel patterns, and apart from them the allowed commands. A right
+/// needs both. Each half is kept while the other is missing, because `ACL SETUSER` can give them in separate calls.
+///
+/// @param patterns     rules with a prefix
+/// @param commands     the kinds of which all commands are allowed. They decide for HTTP
+/// @param globs        the other patterns
+/// @param commandRules in their order; empty if the kinds say all. Otherwise they decide for Redis clients
+public record AclRules(List<Rule> patterns, Set<CommandKind> commands, List<GlobRule> globs,
+        List<CommandRule> commandRules) {
+    /// The rules of a new user.
+    public static final AclRules NONE = new AclRules(List.of(), Set.of());
+    /// The patterns `~*` and `&*`.
+    static final List<Rule> ALL_PATTERNS = List.of(new Rule(Right.READ, Bytes.EMPTY),
+            new Rule(Right.WRITE, Bytes.EMPTY), new Rule(Right.CHANNEL, Bytes.EMPTY));
+    /// An administrator can read and replace all data, so the user must be allowed that anyway.
+    private static final Set<CommandKind> OF_ADMIN = Set.copyOf(EnumSet.complementOf(EnumSet.of(
+            CommandKind.PUBSUB, CommandKind.SCRIPTING, CommandKind.INFO, CommandKind.METRICS)));
+
+    public AclRules {
+        patterns = List.copyOf(patterns);
+        globs = List.copyOf(globs);
+        commandRules = List.copyOf(commandRules);
+        var copy = EnumSet.noneOf(CommandKind.class);
+        copy.addAll(commands);
+        commands = Collections.unmodifiableSet(copy);
+        if (!patterns.stream().allMatch(rule -> rule.right().hasPrefix()))
+            throw new IllegalArgumentException("a pattern needs a right with a prefix");
+    }
+
+    public AclRules(List<Rule> patterns, Set<CommandKind> commands) {
+        this(patterns, commands, List.of(), List.of());
+    }
+
+    /// Whether only programs with version 5 of the cluster's rules can read these.
+    public boolean isDetailed() {
+        return !globs.isEmpty() || !commandRules.isEmpty();
+    }
+
+    /// Whether a pattern of either form gives the right for this name, whatever commands are allowed.
+    boolean matches(Right right, Bytes name) {
+        if (covers(right, name)) return true;
+        for (var glob : globs)
+            if (glob.matches(right, name)) return true;
+        return false;
+    }
+
+    /// Describes rights that were not given by `ACL SETUSER`.
+    public static AclRules of(List<Rule> rules) {
+        var commands = EnumSet.allOf(CommandKind.class);
+        if (rules.stream().noneMatch(rule -> rule.right() == Right.METRICS))
+            commands.remove(CommandKind.METRICS);
+        if (rules.contains(Rule.ADMIN)) return new AclRules(ALL_PATTERNS, commands);
+        commands.remove(CommandKind.ADMIN);
+        return new AclRules(rules.stream().filter(rule -> rule.right().hasPrefix()).toList(),
+                commands);
+    }
+
+    /// Whether these rules make an administrator.
+    public boolean isAdmin() {
+        return commands.containsAll(OF_ADMIN) && covers(Right.READ, Bytes.EMPTY)
+                && covers(Right.WRITE, Bytes.EMPTY);
+    }
+
+    /// Whether a pattern gives the right for every name that starts with `name`, whatever commands are allowed.
+    public boolean covers(Right right, Bytes name) {
+        for (var pattern : patterns)
+            if (pattern.covers(right, name)) return true;
+        return false;
+    }
+
+    /// Returns the rights that follow from patterns and commands together.
+    List<Rule> rights() {
+        var rights = new ArrayList<Rule>();
+        if (isAdmin()) {
+            rights.add(Rule.ADMIN);
+        } else {
+            patterns.stream().filter(pattern -> commands.contains(kind(pattern.right())))
+                    .forEach(rights::add);
+        }
+        if (commands.contains(CommandKind.METRICS))
+            rights.add(new Rule(Right.METRICS, Bytes.EMPTY));
+        return rights;
+    }
+
+    static CommandKind kind(Right right) {
+        return switch (right) {
+            case READ -> CommandKind.READ;
+            case WRITE -> CommandKind.WRITE;
+            case CHANNEL -> CommandKind.PUBSUB;
+            case METRICS -> CommandKind.METRICS;
+            case ADMIN -> CommandKind.ADMIN;
+        };
+    }
+}

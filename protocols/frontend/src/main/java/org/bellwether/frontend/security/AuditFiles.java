@@ -1,0 +1,132 @@
+package org.bellwether.frontend.security;
+
+import io.avaje.json.JsonWriter;
+import io.avaje.json.stream.JsonStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Set;
+import org.bellwether.disk.Folders;
+import org.jspecify.annotations.Nullable;
+
+/// Stores the audit log in a folder: one JSON object per line. Lines are only appended. Each kind of record has a file of its
+/// own, so that a flood of logins cannot displace the changes. A full file replaces the one that was full before it.
+///
+/// Blocks, so it is not for the event loop.
+public final class AuditFiles {
+    /// In the data folder of a node.
+    public static final String FOLDER = "audit";
+    static final long FILE_BYTES_MAX = 8 << 20;
+    private static final int TAIL_BYTES = 256 * 1024;
+    private static final JsonStream JSON = JsonStream.builder().build();
+
+    private final Path folder;
+    private final long fileBytesMax;
+
+    /// The files of the audit log.
+    public enum Kind {
+        CHANGES, LOGINS;
+
+        String fileName() {
+            return name().toLowerCase(Locale.ROOT) + ".log";
+        }
+    }
+
+    /// @param dir the data folder of the node
+    public AuditFiles(Path dir) {
+        this(dir, FILE_BYTES_MAX);
+    }
+
+    AuditFiles(Path dir, long fileBytesMax) {
+        this.folder = dir.resolve(FOLDER);
+        this.fileBytesMax = fileBytesMax;
+    }
+
+    /// Appends a record. A change is durable when this returns.
+    ///
+    /// @param count how often it has happened
+    public void append(Kind kind, Instant time, AuditRecord record, long count) throws IOException {
+        Folders.create(folder);
+        var file = folder.resolve(kind.fileName());
+        var line = ByteBuffer.wrap(line(time, record, count));
+        if (Files.exists(file) && Files.size(file) + line.remaining() > fileBytesMax)
+            Files.move(file, full(kind), StandardCopyOption.REPLACE_EXISTING);
+        try (var out = FileChannel.open(file,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+                Folders.forNewFile(file))) {
+            long end = out.size();
+            try {
+                while (line.hasRemaining())
+                    out.write(line);
+            } catch (IOException noSpace) {
+                // Half a line would spoil the next one too.
+                out.truncate(end);
+                throw noSpace;
+            }
+            if (kind == Kind.CHANGES) out.force(false);
+        }
+    }
+
+    private Path full(Kind kind) {
+        return folder.resolve(kind.fileName() + ".1");
+    }
+
+    private static byte[] line(Instant time, AuditRecord record, long count) {
+        var bytes = new ByteArrayOutputStream(256);
+        try (var json = JSON.writer(bytes)) {
+            json.serializeNulls(false);
+            json.beginObject();
+            field(json, "time", time.truncatedTo(ChronoUnit.MILLIS).toString());
+            field(json, "user", record.user());
+            field(json, "from", record.from() == null ? null : record.from().getHostAddress());
+            field(json, "action", record.action());
+            field(json, "detail", record.detail());
+            field(json, "result", record.result());
+            if (count > 1) {
+                json.name("count");
+                json.value(count);
+            }
+            json.endObject();
+        }
+        bytes.write('\n');
+        return bytes.toByteArray();
+    }
+
+    private static void field(JsonWriter json, String name, @Nullable String value) {
+        if (value == null || value.isEmpty()) return;
+        json.name(name);
+        // Control characters could be commands for the terminal of the reader.
+        json.value(value.replaceAll("\\p{Cc}", "?"));
+    }
+
+    /// Returns the latest whole lines, at most 256 KiB.
+    byte[] tail(Kind kind) throws IOException {
+        byte[] newer = end(folder.resolve(kind.fileName()), TAIL_BYTES);
+        byte[] older = end(full(kind), TAIL_BYTES - newer.length);
+        byte[] both = ByteBuffer.allocate(older.length + newer.length).put(older).put(newer)
+                .array();
+        int start = 0;
+        // The first line may lack its beginning.
+        while (both.length == TAIL_BYTES && start < both.length && both[start++] != '\n') {}
+        return Arrays.copyOfRange(both, start, both.length);
+    }
+
+    private static byte[] end(Path file, int bytesMax) throws IOException {
+        try (var in = Files.newInputStream(file)) {
+            in.skipNBytes(Math.max(0, Files.size(file) - bytesMax));
+            return in.readNBytes(bytesMax);
+        } catch (NoSuchFileException none) {
+            return new byte[0];
+        }
+    }
+}

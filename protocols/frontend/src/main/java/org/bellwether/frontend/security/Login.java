@@ -1,0 +1,51 @@
+package org.bellwether.frontend.security;
+
+/// A client that has logged in. Changes of the user's rights count at once, for open connections too. When the user is
+/// deleted or switched off, or the password that the client used is removed, the login ends.
+///
+/// Used on the node's event loop.
+public final class Login {
+    /// For clients of a cluster without users.
+    public static final Login OPEN = new Login("", Access.EVERYTHING);
+    /// For clients that have not logged in.
+    public static final Login NONE = new Login("", Access.NOTHING);
+
+    private final String user;
+    private Access access;
+    private boolean ended;
+
+    Login(String user, Access access) {
+        this.user = user;
+        this.access = access;
+    }
+
+    /// Returns the name of the user; empty if there is none.
+    public String user() {
+        return user;
+    }
+
+    /// Whether the client has to log in before it may do anything.
+    public boolean isStranger() {
+        return this == NONE;
+    }
+
+    /// Returns what the client may do now.
+    public Access access() {
+        return access;
+    }
+
+    /// Whether the client must log in again.
+    public boolean hasEnded() {
+        return ended;
+    }
+
+    /// Keeps the object if the rights are the same, so that connections notice only real changes.
+    void change(Access now) {
+        if (!access.hasSameRules(now)) access = now;
+    }
+
+    void end() {
+        ended = true;
+        access = Access.NOTHING;
+    }
+}

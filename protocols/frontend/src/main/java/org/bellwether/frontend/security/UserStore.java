@@ -1,0 +1,226 @@
+package org.bellwether.frontend.security;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Backup;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.ClusterEvent;
+import org.bellwether.api.ClusterView;
+import org.bellwether.api.Command;
+import org.bellwether.api.Comparison;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Listing;
+import org.bellwether.api.NodeView;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.ReadCaller;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.ScriptRecord;
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.Settings;
+import org.bellwether.api.SettingsEdit;
+import org.bellwether.api.StoreRequest;
+import org.jspecify.annotations.Nullable;
+
+/// The store as one client may use it. Requests without the necessary right are refused. In a secure cluster, changes of
+/// the cluster and backups are noted in the audit log.
+public final class UserStore implements KeyValueStore {
+    private final KeyValueStore store;
+    private final ClusterSecurity security;
+    private final Login login;
+    private final InetAddress from;
+
+    /// @param store of the node, for all clients
+    /// @param from  the client's address
+    public UserStore(KeyValueStore store, ClusterSecurity security, Login login, InetAddress from) {
+        this.store = store;
+        this.security = security;
+        this.login = login;
+        this.from = from;
+    }
+
+    /// Returns the store for the same client, which has shown a valid invitation.
+    public UserStore invitedBy(Invitation invitation) {
+        return new UserStore(store, security,
+                new Login(JoinToken.PREFIX + invitation.id(), Access.EVERYTHING), from);
+    }
+
+    /// Notes in the audit log that the client has asked for something without the right for it.
+    ///
+    /// @param what must not contain text of the client
+    public void recordRefusal(String what) {
+        if (security.settings() == null) return;
+        security.audit().addLogin(
+                new AuditRecord(login.user(), from, "request", what, AuditRecord.REFUSED));
+    }
+
+    private void record(String action, String detail, String result) {
+        security.audit().addChange(new AuditRecord(login.user(), from, action, detail, result));
+    }
+
+    public Login login() {
+        return login;
+    }
+
+    /// Returns the name under which the client uses leases: its own, or [LeaseEdit#ANY_USER].
+    public String leaseUser() {
+        return access().isAdmin() ? LeaseEdit.ANY_USER : login.user();
+    }
+
+    public Access access() {
+        return login.access();
+    }
+
+    private static boolean isRefused(@Nullable Refusal refusal, Consumer<? super Outcome> reply) {
+        if (refusal == null) return false;
+        reply.accept(new Outcome.Refused(refusal));
+        return true;
+    }
+
+    @Override
+    public void write(Command command, Ack ack, Duration timeout,
+            Consumer<? super Outcome> reply) {
+        if (isRefused(refusalOf(command), reply)) return;
+        var before = security.settings();
+        if (!(command instanceof Command.Change change)
+                || before == null && !(change instanceof Command.SetSecurity)) {
+            store.write(command, ack, timeout, reply);
+            return;
+        }
+        store.write(command, ack, timeout, outcome -> {
+            for (var each : AuditedChange.of(change, before))
+                record(each.action(), each.detail(), AuditRecord.resultOf(outcome));
+            reply.accept(outcome);
+        });
+    }
+
+    /// Changes settings of the cluster. The front end has checked that the client may.
+    public void configure(SettingsEdit edit, Duration timeout, Consumer<? super Outcome> reply) {
+        store.write(edit, timeout, outcome -> {
+            edit.values().forEach(
+                    (setting, value) -> recordChange("setting", setting.word() + " " + value,
+                            outcome));
+            reply.accept(outcome);
+        });
+    }
+
+    /// Notes in the audit log a change that the front end has made for this client.
+    public void recordChange(String action, String detail, Outcome outcome) {
+        if (security.settings() != null) record(action, detail, AuditRecord.resultOf(outcome));
+    }
+
+    /// Returns why the client may not make this request for keys; null if it may.
+    public @Nullable Refusal refusalOf(StoreRequest request) {
+        var forbidden = access().check(request);
+        return forbidden != null ? forbidden : Limits.checkNoEmptyKey(request);
+    }
+
+    @Override
+    public void read(Read read, Consistency consistency, Duration timeout,
+            Consumer<? super Outcome> reply) {
+        if (!isRefused(refusalOf(read), reply)) store.read(read, consistency, timeout, reply);
+    }
+
+    @Override
+    public void readAll(List<Bytes> keys, Consistency consistency, Duration timeout,
+            ReadCaller reply) {
+        if (!isRefused(refusalOf(new Read.GetMany(keys)), reply))
+            store.readAll(keys, consistency, timeout, reply);
+    }
+
+    @Override
+    public void expect(List<Bytes> keys) {
+        store.expect(keys);
+    }
+
+    @Override
+    public void list(Bytes prefix, Consistency consistency, Duration timeout,
+            Consumer<? super Listing> opened, Consumer<? super Outcome> refused) {
+        if (!isRefused(access().checkListing(prefix), refused))
+            store.list(prefix, consistency, timeout, opened, refused);
+    }
+
+    /// @throws IllegalStateException if the client is no administrator, which the front end has to check first
+    @Override
+    public @Nullable Backup backup() {
+        if (!access().isAdmin())
+            throw new IllegalStateException("a backup for a client without the right for it");
+        var backup = store.backup();
+        if (security.settings() != null) {
+            record("backup", backup == null ? "" : "revision " + backup.revision(),
+                    backup == null ? AuditRecord.UNAVAILABLE : AuditRecord.OK);
+        }
+        return backup;
+    }
+
+    @Override
+    public Outcome.@Nullable Overloaded backupRefusal() {
+        return store.backupRefusal();
+    }
+
+    @Override
+    public void compare(long index, Duration timeout, Consumer<? super Comparison> opened,
+            Consumer<String> refused) {
+        if (access().isAdmin())
+            store.compare(index, timeout, opened, refused);
+        else
+            refused.accept("this user may not administer the cluster");
+    }
+
+    @Override
+    public NodeView node() {
+        return store.node();
+    }
+
+    @Override
+    public ClusterView cluster() {
+        return store.cluster();
+    }
+
+    @Override
+    public List<ClusterEvent> events(long after) {
+        return store.events(after);
+    }
+
+    @Override
+    public long clusterMillis() {
+        return store.clusterMillis();
+    }
+
+    @Override
+    public SecurityRecord security() {
+        return access().isAdmin() ? store.security() : SecurityRecord.NONE;
+    }
+
+    @Override
+    public ScriptRecord scripts() {
+        return store.scripts();
+    }
+
+    @Override
+    public @Nullable ScriptEdit scriptsAfter(long version, int length) {
+        return store.scriptsAfter(version, length);
+    }
+
+    @Override
+    public Settings settings() {
+        return store.settings();
+    }
+
+    @Override
+    public Limits limits() {
+        return store.limits();
+    }
+
+    @Override
+    public Limits writeLimits() {
+        return store.writeLimits();
+    }
+}

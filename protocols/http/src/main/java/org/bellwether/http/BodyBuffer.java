@@ -1,0 +1,82 @@
+package org.bellwether.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
+import java.util.Arrays;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.frontend.connections.LongValueQuota;
+import org.bellwether.frontend.connections.LongValueQuota.Reservation;
+import org.jspecify.annotations.Nullable;
+
+/// Collects the body of a request. Its memory grows with the bytes that arrived, not with the
+/// announced length. Only a long value gets its whole array, after it has reserved the memory.
+final class BodyBuffer {
+    private static final byte[] NOTHING = new byte[0];
+
+    private final int shortBytesMax;
+    private final LongValueQuota longValues;
+    private byte[] bytes = NOTHING;
+    private int length;
+    /// The size that the body has at most if it is a long value; otherwise 0.
+    private int longBytes;
+    private @Nullable Reservation reservation;
+
+    BodyBuffer(Limits limits, LongValueQuota longValues) {
+        this.shortBytesMax = limits.valueBytesMax();
+        this.longValues = longValues;
+    }
+
+    int length() {
+        return length;
+    }
+
+    boolean isLong() {
+        return longBytes > 0;
+    }
+
+    /// @param head of a request whose body is within the limits
+    void append(ByteBuf from, HttpRequest head) {
+        int more = from.readableBytes();
+        if (more == 0) return;
+        if (length + more > bytes.length) {
+            long known = HttpUtil.getContentLength(head,
+                    length + more > shortBytesMax ? Limits.STRING_BYTES_MAX : 0L);
+            longBytes = known > shortBytesMax ? (int) known : 0;
+            // Copying many megabytes would take too long.
+            int capacity = length + more > shortBytesMax && HttpUtil.isContentLengthSet(head)
+                    ? longBytes
+                    : Math.min(2 * bytes.length, Math.max(longBytes, shortBytesMax));
+            bytes = Arrays.copyOf(bytes, Math.max(length + more, capacity));
+        }
+        from.readBytes(bytes, length, more);
+        length += more;
+    }
+
+    /// Whether a long value must wait for memory, which this asks for.
+    ///
+    /// @param isNext whether all earlier requests are answered. They may need such memory themselves
+    boolean awaitsMemory(boolean isNext, Runnable reserved) {
+        if (reservation == null && isNext) reservation = longValues.newReservation();
+        return reservation == null || !reservation.reserve(longBytes, reserved);
+    }
+
+    /// Returns the request with its whole body, and clears the buffer.
+    HttpCall take(HttpRequest head) {
+        var call = new HttpCall(head,
+                Bytes.wrap(length == bytes.length ? bytes : Arrays.copyOf(bytes, length)), null);
+        call.reservation = reservation;
+        reservation = null;
+        clear();
+        return call;
+    }
+
+    void clear() {
+        if (reservation != null) reservation.release();
+        reservation = null;
+        bytes = NOTHING;
+        length = 0;
+        longBytes = 0;
+    }
+}

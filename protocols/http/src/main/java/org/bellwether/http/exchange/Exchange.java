@@ -1,0 +1,87 @@
+package org.bellwether.http.exchange;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.util.AsciiString;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.Once;
+import org.bellwether.api.Outcome;
+import org.bellwether.frontend.connections.ClientWrites;
+import org.bellwether.frontend.security.UserStore;
+
+/// A complete request, and the receiver of its reply. [#reply] is called once, on the event loop.
+///
+/// @param connection  identifies the connection of the request
+/// @param store       as the user of the request may use it
+/// @param writes      performs writes of keys
+/// @param memoryCheck called before a large reply is built
+public record Exchange(Object connection, UserStore store, ClientWrites writes, HttpRequest head,
+        Target target, Bytes body,
+        ReplyMemory memoryCheck,
+        Consumer<Reply> reply) {
+    private static final AsciiString IDEMPOTENCY_KEY = AsciiString.cached("Idempotency-Key");
+    private static final int IDEMPOTENCY_KEY_CHARS_MAX = 255;
+    private static final Pattern ZERO_WEIGHT = Pattern.compile("(?i)q=0(\\.0*)?");
+
+    public HttpMethod method() {
+        return head.method();
+    }
+
+    public HttpHeaders headers() {
+        return head.headers();
+    }
+
+    /// Writes keys, after earlier writes of the same connection, and only once for each `Idempotency-Key`.
+    public void write(Command asked, Ack ack, Duration timeout, Consumer<? super Outcome> done) {
+        var command = headers().contains(IDEMPOTENCY_KEY) ? once(asked) : asked;
+        var refusal = store.refusalOf(command);
+        if (refusal == null) {
+            writes.write(command, ack, timeout, done);
+        } else {
+            done.accept(new Outcome.Refused(refusal));
+        }
+    }
+
+    /// Each user has keys of its own, or one could read the outcomes of another.
+    private Command once(Command command) {
+        if (command instanceof LeaseEdit.Renew || command instanceof LeaseEdit.Describe)
+            return command;
+        var keys = headers().getAll(IDEMPOTENCY_KEY);
+        var key = keys.getFirst().strip();
+        if (keys.size() > 1 || key.isEmpty() || key.length() > IDEMPOTENCY_KEY_CHARS_MAX) {
+            throw BadRequest.of(IDEMPOTENCY_KEY + " is given once, and has 1 to "
+                    + IDEMPOTENCY_KEY_CHARS_MAX + " characters");
+        }
+        return new Once(Bytes.wrap((store.login().user() + "\n" + key).getBytes(ISO_8859_1)),
+                command);
+    }
+
+    /// Whether the client names a media type. A weight of 0 means "not acceptable" (RFC 9110 §12.4.2).
+    public boolean accepts(AsciiString type) {
+        var ranges = FieldList.of(headers(), HttpHeaderNames.ACCEPT);
+        if (ranges == null) return false;
+        for (var range : ranges) {
+            var parts = List.of(range.split(";", -1));
+            if (type.contentEqualsIgnoreCase(parts.getFirst().strip())
+                    && parts.stream()
+                            .noneMatch(part -> ZERO_WEIGHT.matcher(part.strip()).matches()))
+                return true;
+        }
+        return false;
+    }
+
+    public void answer(Reply with) {
+        reply.accept(with);
+    }
+}

@@ -1,0 +1,27 @@
+package org.bellwether.http.exchange;
+
+import java.util.function.Supplier;
+import org.bellwether.frontend.connections.ClientMemory;
+import org.bellwether.frontend.connections.LongValueQuota.Reservation;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the memory for the reply to one request.
+///
+/// @param reservation of the request, for a long value
+public record ReplyMemory(ClientMemory memory, Supplier<Reservation> reservation) {
+    /// Replies up to this size are sent even if the memory is full, such as health checks and
+    /// errors.
+    private static final int ALWAYS_ALLOWED_BYTES = 4096;
+
+    /// Returns the error to send instead of a reply of `bytes` bytes, or null if it fits.
+    public @Nullable Reply refusalOf(long bytes) {
+        return bytes <= ALWAYS_ALLOWED_BYTES || memory.hasRoom(bytes)
+                ? null
+                : ProblemResponse.memoryFull(memory.bytesMax());
+    }
+
+    /// See [org.bellwether.api.ReadCaller#reserve].
+    public boolean reserve(long bytes, Runnable reserved) {
+        return reservation.get().reserve(bytes, reserved);
+    }
+}

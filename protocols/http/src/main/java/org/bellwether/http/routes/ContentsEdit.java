@@ -1,0 +1,175 @@
+package org.bellwether.http.routes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Condition;
+import org.bellwether.api.Expiry;
+import org.bellwether.api.Item;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Step;
+import org.bellwether.api.StoreCall;
+import org.bellwether.api.Traits;
+import org.bellwether.api.Txn;
+import org.bellwether.api.Watch;
+import org.bellwether.frontend.security.Right;
+import org.bellwether.http.exchange.BadRequest;
+import org.bellwether.http.exchange.Exchange;
+import org.bellwether.http.exchange.JsonObject;
+import org.bellwether.http.exchange.Parameters;
+import org.bellwether.http.exchange.Preconditions;
+import org.bellwether.http.exchange.ProblemResponse;
+import org.bellwether.http.exchange.Reply;
+import org.bellwether.http.exchange.RouteAccess;
+import org.bellwether.http.exchange.Routes;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.redis.toolkit.Arguments;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the writes of `/v1/keys/contents`: each sets or removes one element of a key of any type, or
+/// deletes the key. Its condition and its change are one transaction.
+public final class ContentsEdit {
+    private ContentsEdit() {}
+
+    public static void addTo(Routes routes) {
+        routes.addWithParameters(HttpMethod.POST, ContentsRead.PATH, RouteAccess.STORE_DECIDES,
+                exchange -> perform(exchange,
+                        key -> editOf(key, BodyFields.parse(exchange.body().array(), "the body"))));
+        routes.addWithParameters(HttpMethod.DELETE, ContentsRead.PATH, RouteAccess.STORE_DECIDES,
+                exchange -> perform(exchange, key -> List.of(new Command.Delete(key))));
+    }
+
+    /// @param words each is [Bytes], or is sent as its text
+    static StoreCall callOf(Object... words) {
+        return RedisCommands.call(Arguments.of(Stream.of(words)
+                .map(word -> word instanceof Bytes bytes
+                        ? bytes.array()
+                        : word.toString().getBytes(UTF_8))
+                .toArray(byte[][]::new)), false);
+    }
+
+    private static void perform(Exchange exchange, Function<Bytes, List<Command.Plain>> changes) {
+        var parameters = new Parameters(exchange);
+        int database = parameters.number("database", 0, 0, Limits.DATABASES - 1);
+        var key = parameters.requiredBytes("key");
+        var timeout = parameters.remainingOptions(exchange.store()).timeout();
+        // For a call of Redis, the store would take a pattern without the right to write.
+        var forbidden = exchange.store().access().check(Right.WRITE, key);
+        if (forbidden != null) {
+            exchange.answer(ProblemResponse.of(new Outcome.Refused(forbidden)));
+            return;
+        }
+        var expected = expectedRevision(Preconditions.ofWrite(exchange.headers()));
+        exchange.write(writeOf(database, key, expected, changes.apply(key)), Ack.QUORUM, timeout,
+                outcome -> exchange.answer(replyTo(outcome)));
+    }
+
+    private static Command writeOf(int database, Bytes key, @Nullable Revision expected,
+            List<Command.Plain> changes) {
+        // Only an update keeps the lease and the content type, which only strings of database 0 have.
+        if (database == 0 && expected != null && !expected.equals(Revision.NONE)
+                && changes.getFirst() instanceof Command.Put put) {
+            var update = new Txn.Update(
+                    new Txn.Put(key, put.value(), Expiry.KEEP, Traits.NONE, false),
+                    false, true);
+            return new Txn(List.of(Txn.Compare.modifiedAt(key, expected)), List.of(update),
+                    List.of());
+        }
+        var steps = new ArrayList<Step>();
+        if (expected != null)
+            steps.add(new Read.InDatabase(database, new Read.Unchanged(new Watch(key, expected))));
+        changes.forEach(change -> steps.add(new Command.InDatabase(database, change)));
+        return new Command.Transaction(List.of(), steps);
+    }
+
+    /// Returns null for a write without a condition.
+    private static @Nullable Revision expectedRevision(Condition condition) {
+        return switch (condition) {
+            case Condition.Always _ -> null;
+            case Condition.Absent _ -> Revision.NONE;
+            case Condition.At(var revision) -> revision;
+            case Condition.Exists _, Condition.ValueIs _, Condition.ValueIsNot _ ->
+                throw BadRequest.of("If-Match takes a revision here");
+        };
+    }
+
+    private static Reply replyTo(Outcome outcome) {
+        if (!(outcome instanceof Outcome.Applied(var result, var at)))
+            return ProblemResponse.of(outcome);
+        if (result instanceof Result.Branch branch && !branch.succeeded()) {
+            return ProblemResponse.of(HttpResponseStatus.PRECONDITION_FAILED, "condition_failed",
+                    "the key does not have this revision");
+        }
+        var steps = result instanceof Result.Steps(var outcomes) ? outcomes : List.<Outcome>of();
+        return steps.stream().filter(step -> step instanceof Outcome.Refused).findFirst()
+                .map(ProblemResponse::of)
+                .orElseGet(() -> new JsonObject().with("revision", at.number()).reply());
+    }
+
+    private static List<Command.Plain> editOf(Bytes key, BodyFields body) {
+        var type = Objects.requireNonNullElse(body.text("type"), "");
+        return body.end(
+                body.flag("remove") ? removal(type, key, body) : List.of(setting(type, key, body)));
+    }
+
+    private static Command.Plain setting(String type, Bytes key, BodyFields body) {
+        return switch (type) {
+            case Item.STRING -> new Command.Put(key, body.requiredBytes("value"), Expiry.KEEP);
+            case "hash" ->
+                call("HSETEX", key, "KEEPTTL", "FIELDS", 1, body.requiredBytes("field"),
+                        body.requiredBytes("value"));
+            case "set" -> call("SADD", key, body.requiredBytes("member"));
+            case "zset" -> call("ZADD", key, score(body), body.requiredBytes("member"));
+            case "stream" ->
+                call("XADD", key, "*", body.requiredBytes("field"), body.requiredBytes("value"));
+            case "list" -> {
+                var index = body.number("index");
+                yield index == null
+                        ? call("RPUSH", key, body.requiredBytes("value"))
+                        : call("LSET", key, index, body.requiredBytes("value"));
+            }
+            default -> throw body.error("'type' must be string, hash, list, set, zset or stream");
+        };
+    }
+
+    /// Any other text could be taken for an option of `ZADD`.
+    private static String score(BodyFields body) {
+        var score = body.requiredBytes("score").toUtf8();
+        if (score.matches("[-+]?(inf|[0-9.]+([eE][-+]?[0-9]+)?)")) return score;
+        throw body.error("'score' must be a number, as text");
+    }
+
+    private static List<Command.Plain> removal(String type, Bytes key, BodyFields body) {
+        return switch (type) {
+            case "hash" -> List.of(call("HDEL", key, body.requiredBytes("field")));
+            case "set" -> List.of(call("SREM", key, body.requiredBytes("member")));
+            case "zset" -> List.of(call("ZREM", key, body.requiredBytes("member")));
+            case "stream" -> List.of(call("XDEL", key, body.requiredBytes("id")));
+            case "list" -> {
+                var index = body.number("index");
+                if (index == null) throw body.error("'index' is missing");
+                // Redis removes elements only by their value. This one is the same in a repeated request.
+                var mark = "removed 6f1c0b52-93d4-4e0a-b7a1-58c2e4d97f30";
+                yield List.of(call("LSET", key, index, mark), call("LREM", key, 1, mark));
+            }
+            default -> throw body.error("'type' must be hash, list, set, zset or stream");
+        };
+    }
+
+    private static Command.Plain call(Object... words) {
+        return new Command.DefinedCall(callOf(words));
+    }
+}

@@ -1,0 +1,139 @@
+package org.bellwether.http.routes;
+
+import io.netty.handler.codec.http.HttpMethod;
+import java.time.Duration;
+import org.bellwether.api.ClusterView;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Member;
+import org.bellwether.api.Outcome;
+import org.bellwether.archive.backups.BackupHealth;
+import org.bellwether.archive.backups.BackupNote;
+import org.bellwether.archive.backups.BackupNote.Field;
+import org.bellwether.archive.backups.BackupSchedule;
+import org.bellwether.http.exchange.BadRequest;
+import org.bellwether.http.exchange.Exchange;
+import org.bellwether.http.exchange.JsonObject;
+import org.bellwether.http.exchange.Parameters;
+import org.bellwether.http.exchange.ProblemResponse;
+import org.bellwether.http.exchange.Reply;
+import org.bellwether.http.exchange.RouteAccess;
+import org.bellwether.http.exchange.Routes;
+import org.jspecify.annotations.Nullable;
+
+/// `/v1/backups`: shows, sets and removes the schedule of backups, and asks for an upload now.
+public final class ScheduleRoutes {
+    private static final String PATH = "/v1/backups";
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final KeyValueStore store;
+
+    public ScheduleRoutes(KeyValueStore store) {
+        this.store = store;
+    }
+
+    public void addTo(Routes routes) {
+        routes.add(HttpMethod.GET, PATH, RouteAccess.ADMIN, this::show);
+        routes.addWithParameters(HttpMethod.PUT, PATH, RouteAccess.ADMIN, this::schedule);
+        routes.addWithParameters(HttpMethod.POST, PATH, RouteAccess.ADMIN, this::request);
+        routes.addWithParameters(HttpMethod.POST, PATH + "/sync", RouteAccess.ADMIN, this::sync);
+        routes.addWithParameters(HttpMethod.DELETE, PATH, RouteAccess.ADMIN,
+                exchange -> change(exchange, "off", _ -> null));
+    }
+
+    private void show(Exchange exchange) {
+        store.awaitCaughtUp(Consistency.LINEARIZABLE, TIMEOUT,
+                outcome -> exchange.answer(reply(outcome, BackupNote.of(store.settings()))));
+    }
+
+    private void schedule(Exchange exchange) {
+        var fields = TextFields.parse(exchange.body());
+        if (!BackupSchedule.NAMES.containsAll(fields.keySet()))
+            throw BadRequest
+                    .of("the fields of a schedule are " + String.join(", ", BackupSchedule.NAMES));
+        BackupSchedule schedule;
+        try {
+            schedule = BackupSchedule.of(fields);
+        } catch (IllegalArgumentException invalid) {
+            throw BadRequest.of(String.valueOf(invalid.getMessage()));
+        }
+        change(exchange, "schedule " + schedule.fields(), BackupNote.scheduling(schedule, store));
+    }
+
+    private void request(Exchange exchange) {
+        var timeout = new Parameters(exchange).remainingOptions(store).timeout();
+        BackupNote.change(store, BackupNote.requesting(store), timeout, (outcome, note) -> {
+            var answered = BackupNote.outcomeOfRequest(store, outcome, note);
+            exchange.store().recordChange("backups", "now", answered);
+            exchange.answer(reply(answered, note));
+        });
+    }
+
+    private void sync(Exchange exchange) {
+        BackupNote.change(store, BackupNote.syncing(store),
+                new Parameters(exchange).remainingOptions(store).timeout(),
+                (outcome, note) -> exchange
+                        .answer(reply(BackupNote.outcomeOfRequest(store, outcome, note), note)));
+    }
+
+    private void change(Exchange exchange, String detail, BackupNote.Edit edit) {
+        var timeout = new Parameters(exchange).remainingOptions(store).timeout();
+        BackupNote.change(store, edit, timeout, (outcome, note) -> {
+            exchange.store().recordChange("backups", detail, outcome);
+            exchange.answer(reply(outcome, note));
+        });
+    }
+
+    private Reply reply(Outcome outcome, @Nullable BackupNote note) {
+        if (!(outcome instanceof Outcome.Applied)) return ProblemResponse.of(outcome);
+        if (note == null) return new JsonObject().with("schedule", null).reply();
+        var schedule = new JsonObject();
+        note.schedule().fields().forEach(schedule::with);
+        var cluster = store.cluster();
+        var uploader = cluster.members().stream().map(ClusterView.Peer::member)
+                .filter(member -> member.id().toString().equals(note.text(Field.UPLOADER)))
+                .map(Member::name).findFirst().orElse(null);
+        long last = note.number(Field.FULL_TIME);
+        return new JsonObject().with("schedule", schedule)
+                .with("cluster_id", note.text(Field.CLUSTER))
+                .with("active", note.belongsTo(cluster.id())).with("uploader", uploader)
+                .with("in_progress", note.isInProgress())
+                .with("last_backup", time(last)).with("checked", time(note.number(Field.CHECKED)))
+                .with("next_backup", time(last == 0 ? 0 : note.schedule().nextAfter(last)))
+                .with("log_until", time(note.number(Field.LOG_TIME)))
+                .with("last_gap", time(note.number(Field.GAP)))
+                .with("health", note.health(cluster.id()).label())
+                .with("syncing", note.canSync(store.clusterMillis()) ? note.isSyncing() : null)
+                .with("error", errorOf(note)).reply();
+    }
+
+    /// Clients that do not know `health` learn of a broken chain here.
+    private static @Nullable String errorOf(BackupNote note) {
+        if (!note.error().isEmpty()) return note.error();
+        return note.isChainBroken() ? "the uploader: " + BackupHealth.BROKEN.warning() : null;
+    }
+
+    private static @Nullable Long time(long millis) {
+        return millis == 0 ? null : millis;
+    }
+
+    /// Returns the part of `/v1/cluster`; null without a schedule.
+    static @Nullable JsonObject summary(KeyValueStore store) {
+        var note = BackupNote.of(store.settings());
+        if (note == null) return null;
+        return new JsonObject()
+                .with("age_ms", note.number(Field.FULL_TIME) == 0
+                        ? null
+                        : note.age(store.clusterMillis()).toMillis())
+                .with("in_progress", note.isInProgress())
+                .with("health", note.health(store.cluster().id()).label());
+    }
+
+    /// Returns a warning for `/v1/cluster`, or null. All users read it, so it names no location.
+    static @Nullable String warning(KeyValueStore store) {
+        var note = BackupNote.of(store.settings());
+        if (note == null) return null;
+        var health = note.health(store.cluster().id());
+        return health == BackupHealth.HEALTHY ? null : health.warning();
+    }
+}

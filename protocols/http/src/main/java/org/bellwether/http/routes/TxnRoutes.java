@@ -1,0 +1,71 @@
+package org.bellwether.http.routes;
+
+import io.netty.handler.codec.http.HttpMethod;
+import java.util.function.Function;
+import org.bellwether.api.Condition;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
+import org.bellwether.api.Txn;
+import org.bellwether.http.exchange.BadRequest;
+import org.bellwether.http.exchange.Exchange;
+import org.bellwether.http.exchange.JsonObject;
+import org.bellwether.http.exchange.Options;
+import org.bellwether.http.exchange.Parameters;
+import org.bellwether.http.exchange.Preconditions;
+import org.bellwether.http.exchange.ProblemResponse;
+import org.bellwether.http.exchange.RouteAccess;
+import org.bellwether.http.exchange.Routes;
+import org.bellwether.http.exchange.Target;
+
+/// Serves `/v1/txn`, and `/v1/batch`, which is a transaction with an operation in each line.
+public final class TxnRoutes {
+    /// The loop parses a body.
+    public static final int BODY_BYTES_MAX = 4 * 1024 * 1024;
+    private static final String TXN = "/v1/txn";
+    private static final String BATCH = "/v1/batch";
+
+    private final KeyValueStore store;
+
+    public TxnRoutes(KeyValueStore store) {
+        this.store = store;
+    }
+
+    public void addTo(Routes routes) {
+        routes.addWithParameters(HttpMethod.POST, TXN, RouteAccess.STORE_DECIDES, this::txn)
+                .addWithParameters(HttpMethod.POST, BATCH, RouteAccess.STORE_DECIDES, this::batch);
+    }
+
+    /// @param uri the target of a request
+    public static boolean isItsPath(String uri) {
+        int start = Target.pathStart(uri);
+        return uri.startsWith(TXN, start) || uri.startsWith(BATCH, start);
+    }
+
+    private void txn(Exchange exchange) {
+        var txn = TxnJson.parse(exchange.body());
+        perform(exchange, txn, branch -> TxnJson.of(txn, branch));
+    }
+
+    private void batch(Exchange exchange) {
+        perform(exchange, TxnJson.parseLines(exchange.body()),
+                branch -> new JsonObject().with("operations", branch.results().size()));
+    }
+
+    private void perform(Exchange exchange, Txn txn, Function<Result.Branch, JsonObject> render) {
+        var options = Options.ofWrite(exchange, new Parameters(exchange), store.limits());
+        if (options.key() != null) throw BadRequest.of("this request takes no key");
+        if (!Preconditions.ofWrite(exchange.headers()).equals(Condition.ALWAYS))
+            throw BadRequest.of("the conditions of a transaction are in its field 'if'");
+        exchange.write(txn, options.ack(), options.timeout(), outcome -> {
+            if (!(outcome instanceof Outcome.Applied(var result, var at))) {
+                exchange.answer(ProblemResponse.of(outcome));
+                return;
+            }
+            var json = render.apply((Result.Branch) result.unwrap()).with("revision", at.number());
+            if (result instanceof Result.Replicated(var _, boolean all))
+                json.with("acked", all ? "all" : "quorum");
+            exchange.answer(json.reply().ofStoredData());
+        });
+    }
+}

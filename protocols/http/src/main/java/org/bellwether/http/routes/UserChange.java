@@ -1,0 +1,164 @@
+package org.bellwether.http.routes;
+
+import io.avaje.json.JsonException;
+import io.avaje.json.JsonReader;
+import io.avaje.json.stream.JsonStream;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import org.bellwether.api.Bytes;
+import org.bellwether.frontend.security.AclText;
+import org.bellwether.frontend.security.PasswordHash;
+import org.bellwether.frontend.security.Right;
+import org.bellwether.frontend.security.Rule;
+import org.bellwether.frontend.security.Secrets;
+import org.bellwether.frontend.security.User;
+import org.bellwether.http.exchange.BadRequest;
+import org.bellwether.http.exchange.JsonObject;
+import org.jspecify.annotations.Nullable;
+
+/// A user as clients send and get it in JSON. What a client leaves out stays as it is.
+final class UserChange {
+    private static final JsonStream STREAM = JsonStream.builder().build();
+    private static final int BODY_BYTES_MAX = 64 * 1024;
+    private static final String BASE64 = "_b64";
+
+    private @Nullable Boolean enabled;
+    private @Nullable String password;
+    private boolean wantsNewPassword;
+    private boolean keepsPasswords;
+    private @Nullable List<Rule> rules;
+
+    private UserChange() {}
+
+    /// @param body empty for no change
+    static UserChange parse(Bytes body) {
+        if (body.length() > BODY_BYTES_MAX)
+            throw BadRequest.of("a user takes at most " + BODY_BYTES_MAX + " bytes");
+        var change = new UserChange();
+        if (body.isEmpty()) return change;
+        try (var json = STREAM.reader(body.array())) {
+            json.beginObject();
+            while (json.hasNextField())
+                change.read(json.nextField(), json);
+            json.endObject();
+            return change;
+        } catch (JsonException | IllegalStateException | IllegalArgumentException malformed) {
+            // Its message could contain the password.
+            throw BadRequest.of("the body is an object like {\"password\":\"…\",\"enabled\":true,"
+                    + "\"rights\":{\"read\":[\"app:\"],\"write\":[\"app:\"],\"admin\":false}}");
+        }
+    }
+
+    private void read(String field, JsonReader json) {
+        switch (field) {
+            case "enabled" -> enabled = json.readBoolean();
+            case "password" -> password = fit(json.readString());
+            case "new_password" -> wantsNewPassword = json.readBoolean();
+            case "keep_passwords" -> keepsPasswords = json.readBoolean();
+            case "rights" -> rules = readRules(json);
+            default -> throw BadRequest.of("a user has no field '" + Bytes.utf8(field)
+                    + "', but password, new_password, keep_passwords, enabled and rights");
+        }
+    }
+
+    private static String fit(String password) {
+        try {
+            Secrets.requireFit(password);
+            return password;
+        } catch (IllegalArgumentException unfit) {
+            throw BadRequest.of(String.valueOf(unfit.getMessage()));
+        }
+    }
+
+    private static List<Rule> readRules(JsonReader json) {
+        var rules = new ArrayList<Rule>();
+        json.beginObject();
+        while (json.hasNextField()) {
+            var field = json.nextField();
+            boolean isBase64 = field.endsWith(BASE64);
+            var right = right(
+                    isBase64 ? field.substring(0, field.length() - BASE64.length()) : field);
+            if (right.hasPrefix()) {
+                json.beginArray();
+                while (json.hasNextElement()) {
+                    var prefix = json.readString();
+                    rules.add(new Rule(right, isBase64
+                            ? Bytes.wrap(Base64.getDecoder().decode(prefix))
+                            : Bytes.utf8(prefix)));
+                }
+                json.endArray();
+            } else if (json.readBoolean()) {
+                rules.add(new Rule(right, Bytes.EMPTY));
+            }
+        }
+        json.endObject();
+        return rules;
+    }
+
+    private static Right right(String name) {
+        for (var right : Right.values())
+            if (name(right).equals(name)) return right;
+        throw BadRequest.of("there is no right '" + Bytes.utf8(name)
+                + "', but read, write, channel, metrics and admin");
+    }
+
+    private static String name(Right right) {
+        return right.name().toLowerCase(Locale.ROOT);
+    }
+
+    /// Returns the new password; null if it stays.
+    @Nullable
+    String password() {
+        return password;
+    }
+
+    /// Whether the client asks for a random password.
+    boolean wantsNewPassword() {
+        return wantsNewPassword;
+    }
+
+    /// @param before null for a new user
+    /// @param hash   of the new password; null if it stays
+    User apply(String name, @Nullable User before, @Nullable PasswordHash hash) {
+        var user = before == null ? new User(name, true, List.of(), List.of()) : before;
+        if (enabled != null) user = user.withEnabled(enabled);
+        if (rules != null) user = user.withRules(rules);
+        if (hash == null) return user;
+        var passwords = new ArrayList<>(List.of(hash));
+        if (keepsPasswords) {
+            user.passwords().stream().filter(each -> !each.equals(hash))
+                    .limit(User.PASSWORDS_MAX - 1L).forEach(passwords::add);
+        }
+        return user.withPasswords(passwords);
+    }
+
+    static JsonObject json(User user) {
+        var rights = new JsonObject();
+        for (var right : Right.values()) {
+            var prefixes = user.rules().stream().filter(rule -> rule.right() == right)
+                    .map(Rule::prefix).toList();
+            if (right.hasPrefix())
+                add(rights, name(right), prefixes);
+            else
+                rights.with(name(right), !prefixes.isEmpty());
+        }
+        var acl = user.acl();
+        return new JsonObject().with("name", user.name()).with("enabled", user.enabled())
+                .with("passwords", user.passwords().size()).with("rights", rights)
+                .withPresent("acl", acl == null ? null : AclText.describe(acl));
+    }
+
+    /// Adds prefixes that are not text in a field of their own.
+    private static void add(JsonObject rights, String name, List<Bytes> prefixes) {
+        rights.with(name, prefixes.stream().filter(UserChange::isText).map(Bytes::toUtf8).toList());
+        var binary = prefixes.stream().filter(prefix -> !isText(prefix))
+                .map(prefix -> Base64.getEncoder().encodeToString(prefix.array())).toList();
+        if (!binary.isEmpty()) rights.with(name + BASE64, binary);
+    }
+
+    private static boolean isText(Bytes prefix) {
+        return Bytes.utf8(prefix.toUtf8()).equals(prefix);
+    }
+}

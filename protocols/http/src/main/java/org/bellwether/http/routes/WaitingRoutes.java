@@ -1,0 +1,58 @@
+package org.bellwether.http.routes;
+
+import io.netty.handler.codec.http.HttpMethod;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Outcome;
+import org.bellwether.frontend.security.Secrets;
+import org.bellwether.http.exchange.BadRequest;
+import org.bellwether.http.exchange.Exchange;
+import org.bellwether.http.exchange.JsonObject;
+import org.bellwether.http.exchange.Parameters;
+import org.bellwether.http.exchange.ProblemResponse;
+import org.bellwether.http.exchange.RouteAccess;
+import org.bellwether.http.exchange.Routes;
+
+/// The routes of a node that waits for a cluster, where they differ from those of a member.
+public final class WaitingRoutes {
+    private final KeyValueStore store;
+    private final ClusterFounder founder;
+
+    public WaitingRoutes(KeyValueStore store, ClusterFounder founder) {
+        this.store = store;
+        this.founder = founder;
+    }
+
+    public void replaceIn(Routes routes) {
+        routes.remove("/v1/cluster").add(HttpMethod.GET, "/v1/cluster", RouteAccess.USER,
+                this::cluster);
+        routes.remove(MembershipRoutes.INIT)
+                .add(HttpMethod.GET, MembershipRoutes.INIT, RouteAccess.ADMIN, this::state)
+                .addWithParameters(HttpMethod.POST, MembershipRoutes.INIT, RouteAccess.ADMIN,
+                        this::found);
+    }
+
+    private void cluster(Exchange exchange) {
+        exchange.answer(ProblemResponse.notReady(String.valueOf(store.node().notReady())));
+    }
+
+    private void state(Exchange exchange) {
+        exchange.answer(new JsonObject().with("waiting_id", founder.id())
+                .with("founding", founder.isFounding()).reply());
+    }
+
+    private void found(Exchange exchange) {
+        new Parameters(exchange).remainingOptions(store);
+        var chosen = SecretsBody.parse(exchange.body(), "password").password();
+        if (chosen == null) chosen = founder.adminPassword();
+        if (chosen != null && !founder.isSecure()) {
+            throw BadRequest.of("a cluster with a password needs a certificate authority: start the"
+                    + " nodes with --ca-key-file, which `bell ca create` makes");
+        }
+        var generated = chosen == null && founder.isSecure() ? Secrets.random() : null;
+        founder.found(chosen == null ? generated : chosen,
+                outcome -> exchange.answer(outcome instanceof Outcome.Applied
+                        ? new JsonObject().with("done", true).withPresent("password", generated)
+                                .reply()
+                        : ProblemResponse.of(outcome)));
+    }
+}

@@ -1,0 +1,158 @@
+package org.bellwether.http.routes;
+
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.bellwether.api.ChangesRead;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.HistoryPosition;
+import org.bellwether.api.KeyRange;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.OutcomeException;
+import org.bellwether.api.RangeRead;
+import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
+import org.bellwether.api.WatchEvent;
+import org.bellwether.frontend.connections.ClientMemory;
+import org.bellwether.frontend.security.UserStore;
+import org.bellwether.http.exchange.Exchange;
+import org.bellwether.http.exchange.JsonObject;
+import org.bellwether.http.exchange.Reply;
+import org.jspecify.annotations.Nullable;
+
+/// The body of one watch. It reads the next changes when the client has taken the last ones, so a slow
+/// client only falls behind in the history. The user's rights count at each read.
+final class WatchStream implements Reply.Stream {
+    /// An idle watch gets its position so often.
+    static final Duration PROGRESS = Duration.ofSeconds(5);
+    private static final Duration STATE_TIMEOUT = Duration.ofSeconds(60);
+    private static final long RETRY_MILLIS = 100;
+    private static final int STATE_KEYS = 256;
+    /// Watchers take turns with more than this while the memory for clients is scarce.
+    private static final int LARGE_BYTES = 32 * 1024;
+
+    private final UserStore store;
+    private final ClientMemory memory;
+    private final EventLoop loop;
+    private final WatchFormat format;
+    private final Function<Result.Changes, byte[]> texts;
+    private KeyRange range = KeyRange.ALL;
+    private HistoryPosition after = HistoryPosition.after(Revision.NONE);
+    /// The keys of the first state that the client lacks; null if it has all.
+    private @Nullable KeyRange unsent;
+    /// Comes before all that is read next.
+    private byte @Nullable [] notice;
+    private @Nullable Consumer<? super byte @Nullable []> receiver;
+    private long sentNanos;
+    private boolean isOver;
+
+    WatchStream(Exchange exchange, EventLoop loop, WatchFormat format,
+            Function<Result.Changes, byte[]> texts) {
+        this.store = exchange.store();
+        this.memory = exchange.memoryCheck().memory();
+        this.loop = loop;
+        this.format = format;
+        this.texts = texts;
+    }
+
+    /// @param withState whether the keys at that position come first
+    void begin(KeyRange keys, HistoryPosition position, boolean withState) {
+        range = keys;
+        after = position;
+        unsent = withState ? keys : null;
+        notice = withState ? format.first("reset", null) : format.first("ready", position);
+    }
+
+    @Override
+    public void next(Consumer<? super byte @Nullable []> bytes, Consumer<String> failed) {
+        receiver = bytes;
+        var text = notice;
+        notice = null;
+        if (text != null || isOver)
+            send(text);
+        else
+            read();
+    }
+
+    private void send(byte @Nullable [] text) {
+        var waiting = receiver;
+        receiver = null;
+        sentNanos = System.nanoTime();
+        if (waiting != null) waiting.accept(text);
+    }
+
+    private void read() {
+        if (isOver) return;
+        Read read = unsent == null
+                ? new ChangesRead(range, after)
+                : new RangeRead(unsent, after.revision(), STATE_KEYS, RangeRead.Shows.VALUES, false,
+                        null);
+        store.read(read, Consistency.LOCAL, unsent == null ? PROGRESS : STATE_TIMEOUT, outcome -> {
+            if (isOver) return;
+            var lost = store.refusalOf(read);
+            onOutcome(lost == null ? outcome : new Outcome.Refused(lost));
+        });
+    }
+
+    private void onOutcome(Outcome outcome) {
+        switch (outcome) {
+            case Outcome.Applied(var result, var _) when bytesOf(result) > LARGE_BYTES
+                    && memory.isScarce() ->
+                readLater();
+            case Outcome.Applied(Result.Changes changes, var _) -> onChanges(changes);
+            case Outcome.Applied(Result.Range page, var _) -> {
+                unsent = page.rest();
+                if (unsent == null) notice = format.notice("ready", after);
+                send(format.state(page.items()));
+            }
+            case Outcome.Overloaded busy when busy.cause() == Outcome.Busy.FULL -> readLater();
+            case Outcome.Refused(Refusal.Compacted(var oldest)) ->
+                end("resync", json -> json.with("compact_revision", oldest.number()));
+            case Outcome.Refused _ -> end("refused", json -> json.with("detail",
+                    new OutcomeException(outcome).getMessage()));
+            default -> end("unavailable", json -> json.with("detail",
+                    new OutcomeException(outcome).getMessage()));
+        }
+    }
+
+    private static long bytesOf(Result result) {
+        return result instanceof Result.Changes changes
+                ? changes.events().stream().mapToLong(WatchEvent::size).sum()
+                : result.valueBytes();
+    }
+
+    private void readLater() {
+        var _ = loop.schedule(this::read, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void onChanges(Result.Changes changes) {
+        after = changes.through();
+        var text = changes.events().isEmpty() ? null : texts.apply(changes);
+        if (text != null && text.length > 0)
+            send(text);
+        else if (System.nanoTime() - sentNanos >= PROGRESS.toNanos())
+            send(format.notice("progress", after));
+        else
+            read();
+    }
+
+    private void end(String event, Consumer<JsonObject> fields) {
+        isOver = true;
+        send(format.notice(event, null, fields));
+    }
+
+    @Override
+    public void endSoon() {
+        isOver = true;
+        send(null);
+    }
+
+    @Override
+    public void close() {
+        isOver = true;
+    }
+}

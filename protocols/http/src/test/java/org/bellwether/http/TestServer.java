@@ -1,0 +1,283 @@
+package org.bellwether.http;
+
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import org.bellwether.api.Address;
+import org.bellwether.api.ClusterId;
+import org.bellwether.api.Command;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Member;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.api.StoreFutures;
+import org.bellwether.disk.FolderDisk;
+import org.bellwether.frontend.loop.EventLoops;
+import org.bellwether.frontend.loop.NettyLoop;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.frontend.security.SecuritySettings;
+import org.bellwether.frontend.tls.NodeTls;
+import org.bellwether.http.exchange.JsonObject;
+import org.bellwether.http.exchange.Routes;
+import org.bellwether.http.routes.NodeSecurity;
+import org.bellwether.legacy.LegacyRules;
+import org.bellwether.log.Identity;
+import org.bellwether.log.LogConfig;
+import org.bellwether.log.SegmentedLog;
+import org.bellwether.machine.Machine;
+import org.bellwether.node.Node;
+import org.bellwether.node.NodeParts;
+import org.bellwether.node.ReplaceableParts;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.JoinRecord;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.LocalState;
+import org.bellwether.node.context.Platform;
+import org.bellwether.raft.Membership;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.storage.MemoryStorage;
+import org.bellwether.storage.Storage;
+import org.bellwether.transport.MemoryNetwork;
+
+/// A real node with a log in a real folder, and its HTTP server on a real port. It is the first of
+/// the given number of members; the others never start.
+final class TestServer implements AutoCloseable {
+    static final Duration HANG = Duration.ofSeconds(60);
+    /// Between two checks of a condition, so that they leave the processor to the server.
+    private static final long POLL_NANOS = 100_000;
+    private static final LogConfig LOG = new LogConfig(1 << 20, 0, 1 << 18);
+    private static final NodeId SELF = new NodeId(new UUID(0, 1));
+
+    final EventLoops loops;
+    final DiskThread disk = new DiskThread();
+    final FullDisk folder;
+    final Limits limits;
+    final Address address;
+    private final FolderDisk realFolder;
+    private final Node node;
+    private final NodeSecurity security;
+    private final HttpServer http;
+    final StoreFutures store;
+    private final HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+            .build();
+
+    /// @param kind of the event loop; the fastest available if not given
+    record Setup(int members, Limits limits, HttpTimeouts patience, long heldBytesMax,
+            EventLoops.Kind kind) {
+        Setup(int members, Limits limits, HttpTimeouts patience) {
+            this(members, limits, patience, FASTEST);
+        }
+
+        Setup(int members, Limits limits, HttpTimeouts patience, EventLoops.Kind kind) {
+            this(members, limits, patience, 64L << 20, kind);
+        }
+
+        /// Creates a single node whose HTTP clients can use this much memory.
+        Setup(long heldBytesMax) {
+            this(1, Limits.DEFAULT, HttpTimeouts.DEFAULT, heldBytesMax, FASTEST);
+        }
+    }
+
+    private static final EventLoops.Kind FASTEST = Arrays.stream(EventLoops.Kind.values())
+            .filter(EventLoops.Kind::isAvailable).findFirst().orElseThrow();
+
+    TestServer(Path dir) throws Exception {
+        this(dir, new Setup(1, Limits.DEFAULT, HttpTimeouts.DEFAULT));
+    }
+
+    TestServer(Path dir, Setup setup) throws Exception {
+        this(dir, setup, new MemoryStorage());
+    }
+
+    TestServer(Path dir, Setup setup, Storage tables) throws Exception {
+        int members = setup.members();
+        limits = setup.limits();
+        loops = EventLoops.open("http-test", 1, setup.kind());
+        realFolder = new FolderDisk(dir);
+        folder = new FullDisk(realFolder);
+        var all = new ArrayList<Member>();
+        for (int i = 1; i <= members; i++) {
+            all.add(new Member(new NodeId(new UUID(0, i)), "n" + i, true,
+                    new Address("memory", i), new Address("127.0.0.1", i)));
+        }
+        var membership = new Membership(new ClusterId(new UUID(0, 2)), all);
+        var identity = new Identity(SELF, membership.cluster());
+        SegmentedLog.create(folder, LOG, identity, membership.bootstrapEntry());
+        var eventLoop = loops.next();
+        var loop = new NettyLoop(eventLoop);
+        var halted = new CompletableFuture<Throwable>();
+        var random = new SplittableRandom();
+        node = new Node(new NodeParts(
+                new NodeSettings(identity, JoinRecord.of(all.getFirst()), ClusterConfig.DEFAULT,
+                        MaintenanceConfig.DEFAULT, limits),
+                new Platform(loop, disk::run, disk::run, random::nextInt, System::currentTimeMillis,
+                        () -> new NodeId(UUID.randomUUID())),
+                new SegmentedLog(folder, LOG, identity),
+                new LocalState(
+                        new Machine(tables, RedisCommands.ALL, LegacyRules.ALL, RulesVersion.NEWEST,
+                                limits),
+                        tables),
+                new MemoryNetwork(limits).transport(SELF, loop), halted::complete,
+                (_, _) -> "nowhere",
+                LegacyRules.ALL, ReplaceableParts.standard()));
+        store = new StoreFutures(node.store(), loop, Runnable::run);
+        security = new NodeSecurity(new ClusterSecurity(eventLoop, SecurityRecord.NONE, dir),
+                new NodeTls(SELF, List.of()), _ -> false, () -> 0);
+        http = new HttpServer(node.store(), eventLoop, "test", security,
+                new HttpServer.Bounds(setup.patience(), setup.heldBytesMax()));
+        http.serveMetrics((_, done) -> {
+            done.accept("text/plain", new byte[]{'#'});
+            return true;
+        }, false);
+        http.serveLoad(_ -> new JsonObject(), JsonObject::new);
+        // TLS stays optional, so that tests can look at plain bytes.
+        security.cluster().onChange(settings -> security.tls().update(settings.withRequired(false),
+                System.currentTimeMillis()));
+        loop.execute(() -> node.onSecurity(security.cluster()::apply));
+        var started = new CompletableFuture<Void>();
+        var _ = halted.thenAccept(started::completeExceptionally);
+        loop.execute(() -> node.start(() -> started.complete(null)));
+        started.get(HANG.toSeconds(), TimeUnit.SECONDS);
+        address = http.bind(new Address("127.0.0.1", 0), loops.openSockets(0));
+        if (members == 1) {
+            await("a leader that is ready", () -> {
+                var view = store.node().join();
+                return view.leads() && view.notReady() == null;
+            });
+        }
+    }
+
+    /// The disk thread, which tests can block.
+    static final class DiskThread {
+        private final ExecutorService thread = Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().name("disk").daemon().factory());
+        private final Semaphore held = new Semaphore(0);
+
+        void run(Runnable task) {
+            thread.execute(task);
+        }
+
+        void hold() {
+            thread.execute(held::acquireUninterruptibly);
+        }
+
+        void letGo() {
+            held.release();
+        }
+    }
+
+    long revision() {
+        return store.node().join().revision().number();
+    }
+
+    void bindAgain(Address to) throws IOException {
+        new HttpServer(node.store(), loops.next(), "test", security).bind(to,
+                loops.openSockets(0));
+    }
+
+    /// Sets the cluster's users.
+    void secure(SecuritySettings settings) {
+        assertInstanceOf(Outcome.Applied.class, store.write(new Command.SetSecurity(
+                store.security().join().next(settings.encode())), HANG).join());
+    }
+
+    List<Routes.Route> routes() {
+        return http.routes().all();
+    }
+
+    /// The memory that its clients use, in bytes.
+    long heldBytes() {
+        return CompletableFuture.supplyAsync(() -> {
+            http.port().memory().hasRoom(Long.MAX_VALUE / 2);
+            return http.port().memory().bytes();
+        }, loops.next()).join();
+    }
+
+    void retire() {
+        loops.next().execute(http::drain);
+    }
+
+    void allowBrowsers(BrowserAccess access) {
+        CompletableFuture.runAsync(() -> http.allowBrowsers(access), loops.next()).join();
+    }
+
+    RawClient connect() throws Exception {
+        return new RawClient(address);
+    }
+
+    URI uri(String path) {
+        return URI.create("http://" + address + path);
+    }
+
+    HttpResponse<String> send(String method, String path, String body,
+            UnaryOperator<HttpRequest.Builder> more) throws Exception {
+        var publisher = body.isEmpty()
+                ? HttpRequest.BodyPublishers.noBody()
+                : HttpRequest.BodyPublishers.ofString(body);
+        return client.send(more.apply(HttpRequest.newBuilder(uri(path)).timeout(HANG)
+                .method(method, publisher)).build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    HttpResponse<String> put(String path, String body, String... headers) throws Exception {
+        return send("PUT", path, body, with(headers));
+    }
+
+    HttpResponse<String> get(String path, String... headers) throws Exception {
+        return send("GET", path, "", with(headers));
+    }
+
+    HttpResponse<String> delete(String path, String... headers) throws Exception {
+        return send("DELETE", path, "", with(headers));
+    }
+
+    private static UnaryOperator<HttpRequest.Builder> with(String... headers) {
+        return request -> headers.length == 0 ? request : request.headers(headers);
+    }
+
+    static void await(String what, BooleanSupplier condition) {
+        long start = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - start > HANG.toNanos())
+                throw new AssertionError("waited in vain for " + what);
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    @Override
+    public void close() throws Exception {
+        client.close();
+        disk.letGo();
+        var closed = new CompletableFuture<Void>();
+        loops.next().execute(() -> node.close(() -> {
+            http.close();
+            var _ = http.port().closed(Duration.ZERO).thenRun(() -> closed.complete(null));
+        }));
+        closed.get(HANG.toSeconds(), TimeUnit.SECONDS);
+        loops.close();
+        security.cluster().close();
+        disk.thread.shutdown();
+        realFolder.close();
+    }
+}

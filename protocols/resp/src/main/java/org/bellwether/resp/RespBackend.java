@@ -1,0 +1,19 @@
+package org.bellwether.resp;
+
+import org.bellwether.resp.commands.ClusterClients;
+import org.bellwether.resp.connection.RespNode;
+
+/// The parts of a node that all its Redis ports use. Every node has them, also one without such a port.
+public record RespBackend(RespNode node, RespScripts scripts) {
+    public RespBackend {
+        scripts.setNode(node);
+    }
+
+    /// Called on the event loop when the node takes part: after its ports are made, and before they
+    /// open.
+    public void start() {
+        var clients = new ClusterClients(node);
+        node.questions().answerWith(clients::answer);
+        node.start(clients::renewMonitors);
+    }
+}

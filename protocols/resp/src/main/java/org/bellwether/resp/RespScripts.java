@@ -1,0 +1,62 @@
+package org.bellwether.resp;
+
+import java.time.Duration;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Draft;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Limits;
+import org.bellwether.api.ProgramRunner;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.redis.command.CommandTable;
+import org.bellwether.resp.commands.AllCommands;
+import org.bellwether.resp.connection.Cursors;
+import org.bellwether.resp.connection.RespNode;
+import org.bellwether.resp.connection.ServedCommand;
+import org.bellwether.resp.scripts.NodeScripts;
+import org.bellwether.resp.scripts.ScriptHost;
+import org.bellwether.resp.scripts.ScriptRunner;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the scripts of Redis clients on one node. Every node needs this, also one without a Redis port, because any node can
+/// become the leader. Used on the node's event loop.
+public final class RespScripts implements ProgramRunner {
+    private final KeyValueStore store;
+    private final ClusterSecurity security;
+    private final NodeScripts scripts;
+    private @Nullable RespNode node;
+    private @Nullable ScriptRunner runner;
+
+    public RespScripts(KeyValueStore store, ClusterSecurity security) {
+        this(store, security, Limits.PROGRAM_TIME);
+    }
+
+    /// @param timeMax after which the store stops a script, for `CONFIG GET`
+    public RespScripts(KeyValueStore store, ClusterSecurity security, Duration timeMax) {
+        this.scripts = new NodeScripts(timeMax);
+        this.store = store;
+        this.security = security;
+    }
+
+    /// Returns the commands for a Redis port of this node.
+    CommandTable<ServedCommand> newTable() {
+        return AllCommands.table(scripts);
+    }
+
+    void setNode(RespNode respNode) {
+        node = respNode;
+    }
+
+    @Override
+    public Bytes run(Bytes code, Draft draft) {
+        return draft.withLoop(this::runner).run(code, draft);
+    }
+
+    private ScriptRunner runner() {
+        if (runner == null) {
+            runner = new ScriptRunner(
+                    new ScriptHost(store, security, newTable(), node, new Cursors()),
+                    scripts);
+        }
+        return runner;
+    }
+}

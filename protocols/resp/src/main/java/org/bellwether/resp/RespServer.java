@@ -1,0 +1,156 @@
+package org.bellwether.resp;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.bellwether.api.Address;
+import org.bellwether.api.Limits;
+import org.bellwether.frontend.FrontEnd;
+import org.bellwether.frontend.connections.ClientPort;
+import org.bellwether.frontend.connections.KeepAlive;
+import org.bellwether.frontend.connections.RateLimitedLogger;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.frontend.tls.NodeTls;
+import org.bellwether.frontend.tls.TlsDetector;
+import org.bellwether.resp.cluster.ClusterCommands;
+import org.bellwether.resp.cluster.ReplicationView;
+import org.bellwether.resp.cluster.SentinelEvents;
+import org.bellwether.resp.connection.RespBounds;
+import org.bellwether.resp.connection.RespConfig;
+import org.bellwether.resp.connection.RespConnection;
+import org.bellwether.resp.connection.RespPortState;
+import org.bellwether.resp.protocol.AheadParser;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// Serves Redis clients on one port of a node. Requests, log, state and replies run on the node's own event loop. The
+/// sockets, parsing and the replies to `GET` may be on others.
+public final class RespServer implements FrontEnd {
+    private static final long SECOND_MILLIS = 1_000;
+    private static final long LEADER_CHECK_MILLIS = 10;
+
+    private static final byte[] PLAIN_REFUSED = "-ERR this port takes TLS only\r\n"
+            .getBytes(StandardCharsets.US_ASCII);
+
+    private final EventLoop loop;
+    private final RespPortState state;
+    private final SentinelEvents sentinelEvents;
+    private final RateLimitedLogger failureLog = new RateLimitedLogger(
+            LoggerFactory.getLogger(RespServer.class));
+    private List<ScheduledFuture<?>> checks = List.of();
+    private @Nullable NodeTls tls;
+
+    /// @param version of this program
+    public RespServer(RespBackend backend, String version, RespConfig config) {
+        this(backend, version, config, RespBounds.of(backend.node().store().limits()));
+    }
+
+    RespServer(RespBackend backend, String version, RespConfig config, RespBounds bounds) {
+        this.loop = backend.node().loop();
+        this.state = new RespPortState(backend.node(), new RespPortState.Setup(version, config, bounds,
+                backend.scripts().newTable(), ClusterCommands::redirection));
+        backend.node().addPort(state);
+        state.clientPort().requireLoginIf(
+                () -> config.password() != null || state.security().requiresLogin());
+        this.sentinelEvents = new SentinelEvents(state);
+    }
+
+    /// Sets the users that can log in on this port. Called before [#bind].
+    public void secure(ClusterSecurity security, NodeTls nodeTls) {
+        state.secure(security,
+                channel -> nodeTls.current() != null && TlsDetector.isPlain(channel));
+        tls = nodeTls;
+    }
+
+    @Override
+    public Address bind(Address address, Sockets sockets) throws IOException {
+        var bootstrap = sockets.loops().newBootstrap().channelFactory(sockets.channels())
+                .childHandler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        // Idle connections stay open, as in Redis; this finds those whose client is gone.
+                        KeepAlive.start(channel);
+                        if (tls != null) TlsDetector.addTo(channel, tls, PLAIN_REFUSED);
+                        sockets.loops().addConnection(channel,
+                                () -> new AheadParser(state.requestLimits(true)),
+                                RespServer.this::newConnection);
+                    }
+                });
+        var bound = state.clientPort().bind(address, bootstrap);
+        state.setPort(bound.port());
+        checks = List.of(every(SECOND_MILLIS, state::onSecond),
+                every(LEADER_CHECK_MILLIS, this::checkLeader));
+        loop.execute(() -> state.node().messages().listen(state.channels()));
+        return bound;
+    }
+
+    private RespConnection newConnection() {
+        // Otherwise the next check would close a connection that came after a lost leadership.
+        checkLeader();
+        return new RespConnection(state);
+    }
+
+    private ScheduledFuture<?> every(long millis, Runnable check) {
+        return loop.scheduleAtFixedRate(check, 0, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /// Catches all exceptions, because the event loop would not run a failed check again.
+    private void checkLeader() {
+        try {
+            var node = state.store().node();
+            boolean forCluster = state.config().cluster();
+            var leader = ReplicationView.leader(node, forCluster);
+            if (leader != null) state.setLastLeader(leader.id());
+            state.trackedKeys().checkFreshness(node, Limits.RESP_COPIES_PATIENCE);
+            // Redis Cluster clients learn of a new leader from the reply to their next request.
+            if (!forCluster) sentinelEvents.check(node);
+        } catch (RuntimeException broken) {
+            failureLog.error("could not notify Redis clients of the leader and its replicas",
+                    broken);
+        }
+    }
+
+    /// Closes each connection after its pending requests. Subscribers stay connected.
+    @Override
+    public void onLeaving() {
+        state.retireClients();
+    }
+
+    /// Subscribers can still send requests.
+    @Override
+    public void drain() {
+        state.clientPort().stopListening();
+        state.retireClients();
+    }
+
+    @Override
+    public void close() {
+        state.clientPort().stopListening();
+        checks.forEach(check -> check.cancel(false));
+        state.keyspaceEvents().setFlags("");
+        for (var connection : state.connections())
+            connection.flushAndClose();
+    }
+
+    /// The name of the port in metrics.
+    public String protocol() {
+        return switch (state.config().mode()) {
+            case "standalone" -> "redis";
+            case String mode -> "redis_" + mode;
+        };
+    }
+
+    @Override
+    public ClientPort<?> clientPort() {
+        return state.clientPort();
+    }
+
+    RespPortState state() {
+        return state;
+    }
+}

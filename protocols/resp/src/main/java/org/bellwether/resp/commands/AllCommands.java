@@ -1,0 +1,39 @@
+package org.bellwether.resp.commands;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.bellwether.api.Limits;
+import org.bellwether.redis.command.CommandTable;
+import org.bellwether.resp.cluster.ClusterCommands;
+import org.bellwether.resp.cluster.LeadershipCommands;
+import org.bellwether.resp.cluster.SentinelCommands;
+import org.bellwether.resp.cluster.WaitCommands;
+import org.bellwether.resp.connection.ServedCommand;
+import org.bellwether.resp.scripts.FunctionCommands;
+import org.bellwether.resp.scripts.NodeScripts;
+import org.bellwether.resp.scripts.ScriptCommands;
+import org.bellwether.resp.table.StoreCommands;
+
+/// The table of all commands.
+public final class AllCommands {
+    private AllCommands() {}
+
+    /// Returns a table that belongs to no node.
+    public static CommandTable<ServedCommand> table() {
+        return table(new NodeScripts(Limits.PROGRAM_TIME));
+    }
+
+    public static CommandTable<ServedCommand> table(NodeScripts scripts) {
+        return new CommandTable<>(Stream.of(
+                StoreCommands.rows(ServerCommands.subcommands()), SlowCommands.rows(),
+                ConnectionCommands.rows(), ClientCommands.rows(),
+                ScanCommands.rows(), TransactionCommands.rows(scripts), PubSubCommands.rows(),
+                ServerCommands.rows(), CommandCommand.rows(), ConfigCommand.rows(scripts),
+                InfoCommand.rows(scripts), LeadershipCommands.rows(), WaitCommands.rows(),
+                ClusterCommands.rows(), SentinelCommands.rows(), AclCommands.rows(),
+                ExportCommands.rows(scripts), ImportCommands.rows(), SaveCommands.rows(),
+                ScriptCommands.rows(scripts),
+                FunctionCommands.rows(scripts))
+                .flatMap(List::stream).toList());
+    }
+}

@@ -1,0 +1,117 @@
+package org.bellwether.resp.commands;
+
+import static org.bellwether.redis.command.CommandFlag.ADMIN;
+import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Limits;
+import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Settings;
+import org.bellwether.api.Step;
+import org.bellwether.redis.command.PlanContext;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.OutcomeErrors;
+import org.bellwether.redis.toolkit.ReplyFormats;
+import org.bellwether.resp.connection.Action;
+import org.bellwether.resp.connection.RespRequest;
+import org.bellwether.resp.connection.ServedCommand;
+import org.bellwether.resp.connection.Session;
+import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.table.CommandRow;
+import org.bellwether.resp.table.CommandRow.Group;
+
+/// `IMPORT`, through which `bell import` writes (ADR 25).
+final class ImportCommands {
+    private static final Group SERVER = new Group("server");
+    private static final String SINCE = "7.4.0";
+    private static final int FIRST_COMMAND = 4;
+
+    private ImportCommands() {}
+
+    static List<ServedCommand> rows() {
+        return List.of(SERVER.command("import", -2).subcommands(List.of(
+                row("apply", -4).exclusive(ImportCommands::apply)
+                        .cost("That of the commands.")
+                        .since(SINCE, "Performs commands and records the position, as one write."),
+                row("state", 2).exclusive(ImportCommands::state)
+                        .since(SINCE, "Returns the position of an unfinished import.")))
+                .since(SINCE, "Commands for `bell import`."));
+    }
+
+    private static CommandRow row(String name, int arity) {
+        return SERVER.command("import|" + name, arity, ADMIN, NOSCRIPT).needs(Permission.ADMIN)
+                .with(ServedCommand.Trait.NOT_IN_TRANSACTION);
+    }
+
+    private static void state(RespRequest request) {
+        var store = request.session().server().store();
+        store.awaitCaughtUp(Consistency.LINEARIZABLE, RespRequest.TIMEOUT, outcome -> {
+            var note = store.settings().note(Settings.IMPORT);
+            request.answer(outcome instanceof Outcome.Applied
+                    ? out -> out.bulkString(Bytes.utf8(note))
+                    : out -> out.error(OutcomeErrors.of(outcome)));
+        });
+    }
+
+    /// `IMPORT APPLY expected new [database count word…]…`
+    private static void apply(RespRequest request) {
+        var session = request.session();
+        var arguments = request.arguments();
+        var steps = new ArrayList<Command.Plain>();
+        for (int at = FIRST_COMMAND; at < arguments.count();) {
+            if (at + 2 >= arguments.count()) throw CommandError.syntax();
+            int database = (int) arguments.integer(at, 0, Limits.DATABASES - 1,
+                    "ERR DB index is out of range");
+            int count = (int) arguments.integer(at + 1, 1, arguments.count() - at - 2,
+                    "ERR syntax error");
+            var words = new byte[count][];
+            for (int i = 0; i < count; i++)
+                words[i] = arguments.raw(at + 2 + i);
+            if (stepOf(session, database, Arguments.of(words)) instanceof Command.Plain step)
+                steps.add(step);
+            at += 2 + count;
+        }
+        request.write(new NoteEdit(Settings.IMPORT, arguments.bytes(2).toUtf8(),
+                arguments.bytes(3).toUtf8(), steps), Duration.ofSeconds(30), ReplyFormats.OK);
+    }
+
+    private static Step stepOf(Session session, int database, Arguments words) {
+        var table = session.server().commands();
+        var command = table.find(words);
+        var refusal = table.refusal(command, words);
+        if (command == null || refusal != null) throw new CommandError(String.valueOf(refusal));
+        var planner = Action.plannerOf(command.actionFor(words));
+        if (planner == null) throw new CommandError("ERR '" + command.name() + "' changes no keys");
+        return planner.planInDatabase(new Context(database, session.clusterMillis()), words).step();
+    }
+
+    /// The source may flush and use databases, whatever this port allows.
+    private record Context(int database, long clusterMillis) implements PlanContext {
+        @Override
+        public long randomSeed() {
+            return 0;
+        }
+
+        @Override
+        public boolean isResp3() {
+            return false;
+        }
+
+        @Override
+        public boolean isOnClusterPort() {
+            return false;
+        }
+
+        @Override
+        public boolean allowsFlush() {
+            return true;
+        }
+    }
+}

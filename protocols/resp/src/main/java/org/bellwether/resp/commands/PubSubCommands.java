@@ -1,0 +1,175 @@
+package org.bellwether.resp.commands;
+
+import static org.bellwether.redis.command.CommandFlag.FAST;
+import static org.bellwether.redis.command.CommandFlag.LOADING;
+import static org.bellwether.redis.command.CommandFlag.NOSCRIPT;
+import static org.bellwether.redis.command.CommandFlag.PUBSUB;
+import static org.bellwether.redis.command.CommandFlag.STALE;
+
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Refusal;
+import org.bellwether.redis.glob.Glob;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyFormats;
+import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.resp.connection.Action;
+import org.bellwether.resp.connection.CommandContext;
+import org.bellwether.resp.connection.ServedCommand;
+import org.bellwether.resp.connection.ServedCommand.Trait;
+import org.bellwether.resp.connection.Session;
+import org.bellwether.resp.pubsub.ChannelRights;
+import org.bellwether.resp.pubsub.ShardChannels;
+import org.bellwether.resp.pubsub.SubscriberCounts;
+import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.table.CommandRow;
+import org.bellwether.resp.table.CommandRow.Group;
+
+/// `PUBLISH`, `SUBSCRIBE` and the other commands about channels. Numbers are those of all nodes.
+final class PubSubCommands {
+    private static final Group CHANNELS = new Group("pubsub");
+    private static final String PER_CHANNEL = "O(N) where N is the number of channels.";
+
+    private PubSubCommands() {}
+
+    static List<ServedCommand> rows() {
+        return List.of(
+                subscription("psubscribe", -2, Permission.PATTERNS, PubSubCommands::psubscribe)
+                        .since("2.0.0", "Subscribes to the channels that match patterns."),
+                CHANNELS.command("publish", 3, PUBSUB, LOADING, STALE, FAST)
+                        .needs(Permission.CHANNEL)
+                        .simple((context, arguments, out) -> publish(context, arguments, false,
+                                out))
+                        .cost("O(N) where N is the number of subscribers.")
+                        .since("2.0.0", "Sends a message to a channel."),
+                subscription("punsubscribe", -1, Permission.LOGIN, PubSubCommands::punsubscribe)
+                        .since("2.0.0", "Unsubscribes from patterns."),
+                CHANNELS.command("pubsub", -2).subcommands(List.of(
+                        about("channels", -2).immediate(channels(false)).cost(PER_CHANNEL)
+                                .since("2.8.0", "Returns the channels that have subscribers."),
+                        about("numpat", 2).immediate(PubSubCommands::numpat)
+                                .since("2.8.0", "Returns the number of subscribed patterns."),
+                        about("numsub", -2).immediate(numsub(false)).cost(PER_CHANNEL)
+                                .since("2.8.0", "Returns the number of subscribers of channels."),
+                        about("shardchannels", -2).immediate(channels(true)).cost(PER_CHANNEL)
+                                .since("7.0.0",
+                                        "Returns the shard channels that have subscribers."),
+                        about("shardnumsub", -2).immediate(numsub(true)).cost(PER_CHANNEL)
+                                .since("7.0.0",
+                                        "Returns the number of subscribers of shard channels.")))
+                        .help("6.2.0").since("2.8.0", "Commands about channels."),
+                CHANNELS.command("spublish", 3, PUBSUB, LOADING, STALE, FAST)
+                        .needs(Permission.CHANNEL)
+                        .simple((context, arguments, out) -> publish(context, arguments, true, out))
+                        .cost("O(N) where N is the number of subscribers.")
+                        .since("7.0.0", "Sends a message to a shard channel."),
+                subscription("ssubscribe", -2, Permission.CHANNELS, subscribe(true))
+                        .since("7.0.0", "Subscribes to shard channels."),
+                subscription("sunsubscribe", -1, Permission.LOGIN, unsubscribe(true))
+                        .since("7.0.0", "Unsubscribes from shard channels."),
+                subscription("subscribe", -2, Permission.CHANNELS, subscribe(false))
+                        .since("2.0.0", "Subscribes to channels."),
+                subscription("unsubscribe", -1, Permission.LOGIN, unsubscribe(false))
+                        .since("2.0.0", "Unsubscribes from channels."));
+    }
+
+    private static CommandRow subscription(String name, int arity, Permission permission,
+            Action.Answer answer) {
+        return CHANNELS.command(name, arity, PUBSUB, NOSCRIPT, LOADING, STALE).immediate(answer)
+                .with(Trait.WHILE_SUBSCRIBED).needs(permission)
+                .cost(PER_CHANNEL);
+    }
+
+    private static CommandRow about(String name, int arity) {
+        return CHANNELS.command("pubsub|" + name, arity, PUBSUB, LOADING, STALE)
+                .needs(Permission.LOGIN);
+    }
+
+    private static void psubscribe(Session session, Arguments arguments, ReplyWriter out) {
+        session.subscriptions().subscribePatterns(arguments.allBytes(), out);
+    }
+
+    private static void punsubscribe(Session session, Arguments arguments, ReplyWriter out) {
+        if (arguments.count() == 1) session.subscriptions().unsubscribeAllPatterns(out);
+        for (int i = 1; i < arguments.count(); i++)
+            session.subscriptions().unsubscribePattern(arguments.bytes(i), out);
+    }
+
+    private static Bytes channelOf(Bytes name, boolean isSharded) {
+        return isSharded ? ShardChannels.marked(name) : ShardChannels.unmarked(name);
+    }
+
+    private static List<Bytes> channelsIn(Arguments arguments, boolean isSharded) {
+        return arguments.allBytes().stream().map(name -> channelOf(name, isSharded)).toList();
+    }
+
+    private static Action.Answer subscribe(boolean isSharded) {
+        return (session, arguments, out) -> session.subscriptions()
+                .subscribe(channelsIn(arguments, isSharded), out);
+    }
+
+    private static Action.Answer unsubscribe(boolean isSharded) {
+        return (session, arguments, out) -> {
+            if (arguments.count() == 1) session.subscriptions().unsubscribeAll(isSharded, out);
+            for (var channel : channelsIn(arguments, isSharded))
+                session.subscriptions().unsubscribe(channel, out);
+        };
+    }
+
+    private static void publish(CommandContext context, Arguments arguments, boolean isSharded,
+            ReplyWriter out) {
+        var channel = channelOf(arguments.bytes(1), isSharded);
+        var message = arguments.bytes(2);
+        long bytes = (long) channel.length() + message.length();
+        int bytesMax = context.limits().messageBytesMax();
+        if (bytes > bytesMax) {
+            throw new CommandError("ERR message of " + bytes + " bytes, its channel included, is"
+                    + " over the limit of " + bytesMax,
+                    new Refusal.OverLimit("message", bytes, bytesMax, "bytes"));
+        }
+        out.integer(context.publish(channel, message));
+    }
+
+    private static SubscriberCounts counts(Session session) {
+        return session.server().node().subscriptions().counts();
+    }
+
+    private static Action.Answer channels(boolean isSharded) {
+        return (session, arguments, out) -> {
+            if (arguments.count() > 3) throw CommandError.subcommandSyntax(arguments);
+            var pattern = arguments.count() == 3 ? Glob.compile(arguments.raw(2)) : null;
+            var names = counts(session).channels().stream()
+                    .filter(channel -> ShardChannels.isMarked(channel) == isSharded)
+                    .map(ShardChannels::nameOf)
+                    .filter(name -> ChannelRights.maySee(session.access(), name))
+                    .filter(name -> arguments.count() == 2
+                            || pattern != null && pattern.matches(name.array()))
+                    .toList();
+            long bytes = names.stream().mapToLong(Bytes::length).sum();
+            if (bytes > Limits.RESP_REPLY_BYTES_MAX) {
+                throw new CommandError("ERR " + new Refusal.OverLimit("reply", bytes,
+                        Limits.RESP_REPLY_BYTES_MAX, "bytes"));
+            }
+            ReplyFormats.writeKeys(names, out);
+        };
+    }
+
+    private static void numpat(Session session, Arguments arguments, ReplyWriter out) {
+        out.integer(counts(session).patternCount());
+    }
+
+    private static Action.Answer numsub(boolean isSharded) {
+        return (session, arguments, out) -> {
+            out.array(2L * (arguments.count() - 2));
+            for (int i = 2; i < arguments.count(); i++) {
+                var name = arguments.bytes(i);
+                boolean isShown = ChannelRights.maySee(session.access(), name)
+                        && !ShardChannels.isMarked(name);
+                out.bulkString(name);
+                out.integer(isShown ? counts(session).subscribers(channelOf(name, isSharded)) : 0);
+            }
+        };
+    }
+}

@@ -1,0 +1,209 @@
+package org.bellwether.resp.commands;
+
+import static org.bellwether.redis.command.CommandFlag.READONLY;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
+import org.bellwether.frontend.security.Access;
+import org.bellwether.frontend.security.Right;
+import org.bellwether.redis.command.AclCategory;
+import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.glob.Glob;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyFormats;
+import org.bellwether.resp.connection.CursorSearch;
+import org.bellwether.resp.connection.KeyListing;
+import org.bellwether.resp.connection.ReadablePage;
+import org.bellwether.resp.connection.RespRequest;
+import org.bellwether.resp.connection.ServedCommand;
+import org.bellwether.resp.rights.Permission;
+import org.bellwether.resp.table.CommandRow.Group;
+import org.jspecify.annotations.Nullable;
+
+/// `SCAN`, `KEYS` and `RANDOMKEY`. The store returns keys in pages and in their order. A user gets the keys that it may read.
+final class ScanCommands {
+    private static final Group KEY = new Group("generic", AclCategory.KEYSPACE);
+    private static final int DEFAULT_COUNT = 10;
+    private static final int RANDOM_STEP_MAX = 64;
+    private static final Glob ALL = compile(new byte[]{'*'});
+
+    private ScanCommands() {}
+
+    static List<ServedCommand> rows() {
+        return List.of(
+                KEY.command("keys", 2, READONLY).in(AclCategory.DANGEROUS)
+                        .tips("request_policy:all_shards", "nondeterministic_output_order")
+                        .cost("O(N) where N is the number of keys in the database.")
+                        .needs(Permission.KEYS).exclusive(ScanCommands::keys)
+                        .inScript(ScriptScans::keys)
+                        .since("1.0.0", "Returns all keys that match a pattern."),
+                KEY.command("randomkey", 1, READONLY)
+                        .tips("request_policy:all_shards", "nondeterministic_output")
+                        .needs(Permission.KEYS).exclusive(ScanCommands::randomkey)
+                        .inScript(ScriptScans::randomkey)
+                        .since("1.0.0", "Returns a random key."),
+                KEY.command("scan", -2, READONLY)
+                        .tips("nondeterministic_output", "request_policy:special")
+                        .cost("O(1) for every call, O(N) for all of N keys.")
+                        .needs(Permission.KEYS).exclusive(ScanCommands::scan)
+                        .inScript(ScriptScans::scan)
+                        .since("2.8.0", "Returns the keys of the database in pages."));
+    }
+
+    static Glob compile(byte[] pattern) {
+        var glob = Glob.compile(pattern);
+        if (glob == null) throw new CommandError(Glob.TOO_LONG.error());
+        return glob;
+    }
+
+    private static void keys(RespRequest request) {
+        var pattern = compile(request.arguments().raw(1));
+        KeyListing.list(request, pattern.prefix(), pattern::matchesKey);
+    }
+
+    /// The arguments of `SCAN`.
+    record ScanOptions(long cursor, long count, Glob pattern, @Nullable String type) {
+        List<Bytes> matching(Result.TypedPage page) {
+            var matching = new ArrayList<Bytes>();
+            for (int i = 0; i < page.keys().size(); i++) {
+                if (type != null && !type.equalsIgnoreCase(page.types().get(i))) continue;
+                var key = page.keys().get(i);
+                if (pattern.matchesKey(key.array())) matching.add(key);
+            }
+            return matching;
+        }
+    }
+
+    static ScanOptions scanOptions(Arguments arguments) {
+        long cursor = arguments.integer(1, 0, Long.MAX_VALUE, "ERR invalid cursor");
+        long count = DEFAULT_COUNT;
+        var pattern = ALL;
+        String type = null;
+        for (int i = 2; i < arguments.count(); i += 2) {
+            boolean hasNext = i + 1 < arguments.count();
+            if (hasNext && arguments.is(i, "count")) {
+                count = arguments.integer(i + 1);
+                if (count < 1) throw CommandError.syntax();
+            } else if (hasNext && arguments.is(i, "match")) {
+                pattern = compile(arguments.raw(i + 1));
+            } else if (hasNext && arguments.is(i, "type")) {
+                type = arguments.text(i + 1);
+            } else {
+                throw CommandError.syntax();
+            }
+        }
+        return new ScanOptions(cursor, count, pattern, type);
+    }
+
+    private static void scan(RespRequest request) {
+        var options = scanOptions(request.arguments());
+        var cursors = request.session().server().cursors();
+        long cursor = options.cursor;
+        var prefix = options.pattern.prefix();
+        int pageSize = (int) Math.min(options.count, Limits.SCAN_KEYS_MAX);
+        request.setFormat((result, out) -> {
+            var page = (Result.TypedPage) result;
+            var keys = page.keys();
+            out.array(2);
+            out.bulkString(keys.size() < pageSize ? 0 : cursors.add(keys.getLast()));
+            ReplyFormats.writeKeys(options.matching(page), out);
+        });
+        Consumer<@Nullable Bytes> readPage = after -> ReadablePage.read(request,
+                new Read.Scan(prefix, after, pageSize), request);
+        var after = cursor == 0
+                ? null
+                : ifReadable(request.session().access(), cursors.key(cursor));
+        if (cursor == 0 || after != null) {
+            readPage.accept(after);
+        } else {
+            CursorSearch.start(request, prefix, cursor, readPage);
+        }
+    }
+
+    /// All users share the cursors and the last random key. Where a reply continues would tell about a key of another user.
+    static @Nullable Bytes ifReadable(Access access, @Nullable Bytes key) {
+        return key != null && access.allows(Right.READ, key) ? key : null;
+    }
+
+    /// Returns by how many keys `RANDOMKEY` advances.
+    static int randomSteps() {
+        return 1 + ThreadLocalRandom.current().nextInt(RANDOM_STEP_MAX);
+    }
+
+    /// Advances a random number of keys from the last random key. Keys are ordered, so an exact uniform choice would have
+    /// to count them; this one is uniform only over many calls.
+    private static void randomkey(RespRequest request) {
+        request.setFormat((result, out) -> {
+            var keys = ((Result.Page) result).keys();
+            if (keys.isEmpty()) {
+                out.nullBulkString();
+            } else {
+                out.bulkString(keys.getLast());
+            }
+        });
+        new RandomKey(request)
+                .readPage(ifReadable(request.session().access(),
+                        request.session().server().cursors().lastRandomKey()));
+    }
+
+    /// A page can be older than this client's last write, so it can contain deleted keys. Each candidate is therefore
+    /// checked by a second read. If it is gone, a new page from the first key is current. If all keys of that page are
+    /// gone as well, the reply is that of an empty database.
+    private static final class RandomKey {
+        private final RespRequest request;
+        private final int steps = randomSteps();
+
+        RandomKey(RespRequest request) {
+            this.request = request;
+        }
+
+        void readPage(@Nullable Bytes after) {
+            ReadablePage.read(request, new Read.Scan(after, steps), outcome -> {
+                if (outcome instanceof Outcome.Applied(Result.TypedPage page, var at)) {
+                    choose(new ArrayList<>(page.keys()), after == null, at);
+                } else {
+                    request.accept(outcome);
+                }
+            });
+        }
+
+        /// Chooses the last key of the page that still exists.
+        ///
+        /// @param page     loses the keys that turn out to be deleted
+        /// @param fromStart whether the page begins with the first key
+        /// @param at       the revision of the page
+        private void choose(List<Bytes> page, boolean fromStart, Revision at) {
+            var cursors = request.session().server().cursors();
+            if (page.isEmpty()) {
+                cursors.setLastRandomKey(null);
+                if (fromStart) {
+                    request.accept(new Outcome.Applied(new Result.Page(List.of()), at));
+                } else {
+                    readPage(null);
+                }
+                return;
+            }
+            var key = page.removeLast();
+            var exists = new Read.Count(List.of(key));
+            request.read(CommandPlan.inDatabase(request.session().database(), exists), found -> {
+                if (!(found instanceof Outcome.Applied(Result.Amount(var count), var countedAt))) {
+                    request.accept(found);
+                } else if (count > 0) {
+                    cursors.setLastRandomKey(key);
+                    request.accept(new Outcome.Applied(new Result.Page(List.of(key)), countedAt));
+                } else {
+                    choose(fromStart ? page : new ArrayList<>(), fromStart, at);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,233 @@
+package org.bellwether.resp.commands;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.bellwether.api.Command;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Result;
+import org.bellwether.api.Step;
+import org.bellwether.api.Versioned;
+import org.bellwether.api.Watch;
+import org.bellwether.frontend.Capability;
+import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.command.HandledCommand;
+import org.bellwether.redis.key.DatabaseNumbers;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.OutcomeErrors;
+import org.bellwether.redis.toolkit.ReplyFormat;
+import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.resp.connection.Action;
+import org.bellwether.resp.connection.QueuedTransaction;
+import org.bellwether.resp.connection.RespRequest;
+import org.bellwether.resp.connection.Session;
+import org.bellwether.resp.connection.WatchedKey;
+import org.bellwether.resp.scripts.ClientProgram;
+import org.bellwether.resp.scripts.NodeScripts;
+import org.bellwether.resp.scripts.ScriptCommands;
+import org.jspecify.annotations.Nullable;
+
+/// Runs `EXEC`. The queued commands become one command of the store, whose result contains a result
+/// for each of them. Commands that do not need the store, such as `PING`, run when the reply is
+/// written, in their order.
+///
+/// If a command [needs that][#needsProgram], all commands that need the store become one program
+/// instead.
+final class Transaction implements ReplyFormat {
+    /// One queued command, before the store has replied.
+    private sealed interface Part {
+        /// A step of the store's transaction.
+        record InStore(ReplyFormat format) implements Part {}
+
+        /// A command of the program.
+        record InProgram() implements Part {}
+
+        record Immediate(Action.Answer answer, Arguments arguments) implements Part {}
+
+        record Refused(String error) implements Part {}
+    }
+
+    private static final String OUT_OF_MEMORY = "ERR the replies before this one take more than "
+            + Limits.RESP_REPLY_BYTES_MAX + " bytes; nothing was done";
+    /// They are all compiled in one turn of the loop.
+    private static final int LOADED_SCRIPT_BYTES_MAX = 256 * 1024;
+
+    private final Session session;
+    private final List<Part> parts = new ArrayList<>();
+    private final List<Step> steps = new ArrayList<>();
+    /// Null unless a command needs it.
+    private final @Nullable ClientProgram program;
+    /// Whether this node publishes messages when it writes the reply.
+    private final boolean publishes;
+    private long loadedScriptBytes;
+
+    private Transaction(Session session, List<RespRequest> queued, NodeScripts scripts) {
+        this.session = session;
+        this.program = needsProgram(queued, session.server().store())
+                ? new ClientProgram(session, scripts)
+                : null;
+        // `SELECT` counts for the plans after it, but for the connection only when its reply is written.
+        int database = session.database();
+        try {
+            for (var request : queued)
+                parts.add(part(request));
+        } finally {
+            session.select(database);
+        }
+        this.publishes = parts.stream().anyMatch(part -> part instanceof Part.Immediate immediate
+                && ClientProgram.publishes(immediate.arguments));
+    }
+
+    private static boolean needsProgram(List<RespRequest> queued, KeyValueStore store) {
+        if (queued.stream().anyMatch(each -> each.action() instanceof Action.RunsScript))
+            return true;
+        return Capability.LOGGED_MESSAGES.isIn(store) && publishesInLog(queued)
+                || queued.stream().anyMatch(each -> isNewerRead(each, store));
+    }
+
+    /// The log carries the messages of a program, so they arrive in the same order as the writes. A
+    /// subscription begins only with the reply, and must get the messages after it.
+    private static boolean publishesInLog(List<RespRequest> queued) {
+        return queued.stream().anyMatch(each -> ClientProgram.publishes(each.arguments()))
+                && queued.stream().noneMatch(each -> each.name().endsWith("subscribe"));
+    }
+
+    /// The log gets only the writes of a program. So a read works there even if some nodes do not know
+    /// its options.
+    private static boolean isNewerRead(RespRequest queued, KeyValueStore store) {
+        return queued.action() instanceof Action.Reads(HandledCommand read)
+                && !Capability.hasCommand(store, read, queued.arguments().allBytes());
+    }
+
+    static void execute(RespRequest request, NodeScripts scripts) {
+        var session = request.session();
+        var multi = session.multi();
+        if (!multi.isOpen()) throw new CommandError("ERR EXEC without MULTI");
+        var watches = multi.watches();
+        var queued = multi.take();
+        // The time counts for `EXEC`.
+        var statistics = session.server().node().statistics().commands();
+        queued.forEach(each -> statistics.onAnswered(each.name(), 1, false));
+        new Transaction(session, queued, scripts).start(request, watches);
+    }
+
+    private Part part(RespRequest queued) {
+        var denial = queued.denial();
+        if (denial != null) return new Part.Refused(denial.errorInTransaction());
+        if (queued.name().equals(ScriptCommands.LOAD)) {
+            loadedScriptBytes += queued.arguments().raw(2).length;
+            if (loadedScriptBytes > LOADED_SCRIPT_BYTES_MAX) {
+                return new Part.Refused("ERR a transaction loads at most "
+                        + LOADED_SCRIPT_BYTES_MAX + " bytes of scripts");
+            }
+        }
+        if (program != null && program.add(queued)) return new Part.InProgram();
+        try {
+            if (queued.name().equals("select"))
+                session.select(DatabaseNumbers.selected(session, queued.arguments()));
+            return switch (queued.action()) {
+                case Action.Reads(var planner) ->
+                    inStore(planner.planInDatabase(session, queued.arguments()));
+                case Action.Writes(var planner, var _) ->
+                    inStore(planner.planInDatabase(session, queued.arguments()));
+                case Action.Immediate(var answer) ->
+                    new Part.Immediate(answer, queued.arguments());
+                case Action.Exclusive(var _, var inTransaction) -> new Part.Immediate(
+                        Objects.requireNonNull(inTransaction), queued.arguments());
+                case Action.RunsScript _ -> throw new IllegalStateException("no program");
+            };
+        } catch (CommandError refused) {
+            // Redis would perform the command, so the others must not run without it.
+            var limit = refused.limit();
+            if (limit != null) throw new CommandError(QueuedTransaction.abortedBy(refused.reply()), limit);
+            return new Part.Refused(refused.reply());
+        }
+    }
+
+    private Part inStore(CommandPlan plan) {
+        steps.add(plan.step());
+        return new Part.InStore(plan.format());
+    }
+
+    private void start(RespRequest request, List<WatchedKey> watches) {
+        if (program != null) {
+            request.write(new Command.Program(program.encode(watches)), this);
+            return;
+        }
+        if (steps.isEmpty() && watches.isEmpty()) {
+            request.answer(out -> write(List.of(), out));
+            return;
+        }
+        var inFirstDatabase = new ArrayList<Watch>(watches.size());
+        for (var each : watches) {
+            if (each.database() == 0)
+                inFirstDatabase.add(each.watch());
+            else
+                steps.add(each.asRead());
+        }
+        // An empty transaction must also fail if a watched key has changed.
+        if (steps.isEmpty()) steps.add(new Read.Count(List.of(inFirstDatabase.getFirst().key())));
+        request.write(new Command.Transaction(inFirstDatabase, steps), this);
+    }
+
+    @Override
+    public void applied(Result result, ReplyWriter out) {
+        if (program == null) {
+            write(((Result.Steps) result).outcomes(), out);
+        } else if (program.accept(result, out)) {
+            write(List.of(), out);
+        }
+    }
+
+    @Override
+    public void conditionFailed(@Nullable Versioned current, ReplyWriter out) {
+        out.nullArray();
+    }
+
+    /// Messages are only published if the transaction is known to be applied.
+    @Override
+    public String error(Outcome outcome) {
+        var error = OutcomeErrors.of(outcome);
+        return publishes && outcome instanceof Outcome.Unknown
+                ? error + "; nothing was published"
+                : error;
+    }
+
+    private void write(List<Outcome> outcomes, ReplyWriter out) {
+        var next = outcomes.iterator();
+        long immediateBytes = 0;
+        out.array(parts.size());
+        for (var part : parts) {
+            switch (part) {
+                case Part.InStore(var format) -> format.writeStep(next.next(), out);
+                case Part.InProgram _ -> Objects.requireNonNull(program).writeNextReply(out);
+                case Part.Immediate immediate -> {
+                    // A short command can have a reply of 100 kB, and all replies are written in one turn.
+                    int start = out.pendingBytes();
+                    if (immediateBytes > Limits.RESP_REPLY_BYTES_MAX) {
+                        out.error(OUT_OF_MEMORY);
+                    } else {
+                        write(immediate, out);
+                    }
+                    immediateBytes += out.pendingBytes() - start;
+                }
+                case Part.Refused(var error) -> out.error(error);
+            }
+        }
+    }
+
+    private void write(Part.Immediate immediate, ReplyWriter out) {
+        int start = out.pendingBytes();
+        try {
+            immediate.answer.write(session, immediate.arguments, out);
+            // `CLIENT REPLY OFF` and `SKIP` are silent, but the array has announced an element.
+            if (out.pendingBytes() == start) out.ok();
+        } catch (CommandError refused) {
+            out.error(refused.reply());
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package org.bellwether.resp.connection;
+
+import java.util.List;
+import java.util.Objects;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Result;
+import org.bellwether.frontend.security.User;
+import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.resp.rights.Denial;
+import org.bellwether.resp.statistics.AclLog.Refused;
+import org.bellwether.resp.statistics.ClientStatistics;
+
+/// Enters each answered request into the figures and the logs of its node.
+final class AnsweredRequests {
+    private static final int NANOS_PER_MICRO = 1_000;
+    /// Each key takes a read of its own, all in one turn of the loop.
+    private static final int MISSES_MAX = 1_024;
+
+    private final RespNode node;
+    private final ClientStatistics statistics;
+
+    AnsweredRequests(RespNode node) {
+        this.node = node;
+        this.statistics = node.statistics();
+    }
+
+    /// @param hasFailed whether its reply is an error
+    void add(RespRequest request, boolean hasFailed, long nowNanos) {
+        var command = request.command();
+        if (command == null) {
+            var named = request.namedCommand();
+            if (named != null) statistics.commands().onRejected(named.name());
+            return;
+        }
+        if (request.isQueued()) return;
+        var session = request.session();
+        add(session, command, request.arguments(), nowNanos - request.startedNanos(), hasFailed);
+        if (hasFailed) logIfDenied(request, command);
+        if (!hasFailed && session.server().keyspaceEvents().reportsMisses()) reportMisses(request);
+    }
+
+    /// Enters a command that has run for so long.
+    void add(Session session, ServedCommand command, Arguments arguments, long nanos,
+            boolean hasFailed) {
+        long micros = Math.max(1, nanos / NANOS_PER_MICRO);
+        statistics.commands().onAnswered(command.name(), micros, hasFailed);
+        boolean isSlow = statistics.slowLog().takes(micros);
+        // These wait because their clients have asked for it.
+        if (command.name().startsWith("wait")) return;
+        statistics.spikes().onAnswered(micros);
+        if (isSlow) {
+            statistics.slowLog().add(micros, arguments, ClientLine.remote(session),
+                    session.name());
+        }
+    }
+
+    private void logIfDenied(RespRequest request, ServedCommand command) {
+        var session = request.session();
+        var context = session.multi().isOpen() ? "multi" : "toplevel";
+        var refused = switch (statistics.commands().lastCode()) {
+            case "WRONGPASS" -> new Refused("auth", context, "AUTH", userIn(request.arguments()));
+            case "NOPERM" -> {
+                var denial = Objects.requireNonNullElse(request.denial(),
+                        Denial.ofCommand(command.name()));
+                yield command.rights().refusalOf(denial, session.access(), request.arguments())
+                        .inLog(context, session.user());
+            }
+            default -> null;
+        };
+        if (refused != null) statistics.aclLog().add(refused, ClientLine.of(session).strip());
+    }
+
+    /// Returns the user in `AUTH` or `HELLO`.
+    private static String userIn(Arguments arguments) {
+        for (int i = 0; i + 2 < arguments.count(); i++)
+            if (arguments.is(i, "auth")) return arguments.text(i + 1);
+        return User.DEFAULT;
+    }
+
+    private void reportMisses(RespRequest request) {
+        var session = request.session();
+        int database = session.database();
+        request.readKeys().limit(MISSES_MAX).forEach(key -> node.store().read(
+                CommandPlan.inDatabase(database, new Read.Count(List.of(key))), Consistency.LOCAL,
+                RespRequest.TIMEOUT, outcome -> {
+                    if (outcome instanceof Outcome.Applied(Result.Amount(long found), var _)
+                            && found == 0)
+                        session.server().keyspaceEvents().missed(database, key, node.messages());
+                }));
+    }
+}

@@ -1,0 +1,34 @@
+package org.bellwether.resp.connection;
+
+import java.util.List;
+import org.bellwether.redis.toolkit.Arguments;
+
+/// Recognizes a connection of Celery by the keys in its first requests, because Celery does not name its connections.
+///
+/// A worker of Celery exits at any error reply, but connects again after a closed connection. So its connections are closed
+/// in place of the errors of a failover. To a client, a closed connection means the same as `UNKNOWN`.
+final class CeleryDetector {
+    /// Enough for the login, the choice of a database, and the first transaction.
+    private static final int REQUESTS_MAX = 16;
+    private static final int KEYS_MAX = 2;
+    private static final int KEY_BYTES_MAX = 256;
+    /// The last one separates the name of a queue from its priority. The application may put a prefix before any key.
+    private static final List<String> PARTS_OF_KEYS = List.of("_kombu.binding.", "unacked_index",
+            "unacked_mutex", "celery-task-meta-", "\u0006\u0016");
+
+    private int requests;
+    private boolean isCelery;
+
+    void onRequest(Arguments arguments) {
+        if (requests == REQUESTS_MAX) return;
+        requests++;
+        for (int at = 1; at <= KEYS_MAX && at < arguments.count(); at++) {
+            if (arguments.raw(at).length <= KEY_BYTES_MAX)
+                isCelery |= PARTS_OF_KEYS.stream().anyMatch(arguments.text(at)::contains);
+        }
+    }
+
+    boolean isCelery() {
+        return isCelery;
+    }
+}

@@ -1,0 +1,28 @@
+package org.bellwether.resp.connection;
+
+import java.util.concurrent.ThreadLocalRandom;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.redis.command.PlanContext;
+
+/// The environment of a command that runs both for a connection and inside a script. A script may run on another node than
+/// that of its client, where there is no connection.
+public interface CommandContext extends PlanContext {
+    Limits limits();
+
+    /// Selects a database: for the connection, or until the script ends.
+    void select(int database);
+
+    /// Whether the client has subscribed to a channel or a pattern.
+    boolean hasSubscriptions();
+
+    /// Publishes a message. A script's messages are published when its writes are committed.
+    ///
+    /// @return the number of subscribers on this node
+    int publish(Bytes channel, Bytes message);
+
+    @Override
+    default long randomSeed() {
+        return ThreadLocalRandom.current().nextLong();
+    }
+}

@@ -1,0 +1,145 @@
+package org.bellwether.resp.connection;
+
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
+import org.bellwether.api.StoreCall;
+import org.bellwether.api.Wait;
+import org.bellwether.api.WaitForm;
+import org.bellwether.api.WaitingCall;
+import org.bellwether.redis.command.HandledCommand;
+import org.bellwether.redis.stream.StreamWaits;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyFormat;
+import org.jspecify.annotations.Nullable;
+
+/// The blocking command of one connection, such as `BLPOP`. It runs alone, and the requests behind it wait.
+public final class ConnectionWait {
+    /// Redis's error when a node stops being the master. Client libraries connect again after it.
+    private static final String MOVED_ON = "UNBLOCKED force unblock from blocking operation,"
+            + " instance state changed (master -> replica?)";
+    private static final ReplyFormat FORMAT = (result, out) -> {
+        if (result instanceof Result.Output(var reply)) {
+            out.encoded(reply.array());
+        } else {
+            out.nullArray();
+        }
+    };
+
+    private final RespConnection connection;
+    private final GroupReads groupReads;
+    /// Null unless a blocking command is running.
+    private @Nullable RespRequest request;
+    private Wait wait = Wait.ENDED;
+    /// Replaces the empty reply of a wait that is ended early.
+    private RespRequest.@Nullable Reply earlyReply;
+    /// Whether the connection must end, so that no later command may wait either.
+    private boolean isFinal;
+    private long secondsWithoutLeader;
+
+    ConnectionWait(RespConnection connection) {
+        this.connection = connection;
+        this.groupReads = new GroupReads(connection);
+    }
+
+    /// Returns the call of a request; null if it never waits.
+    static @Nullable StoreCall callOf(Action action, Arguments arguments, boolean isResp3) {
+        if (!(Action.plannerOf(action) instanceof HandledCommand command)) return null;
+        var call = new StoreCall(command, arguments.allBytes(), isResp3);
+        return WaitingCall.mayWait(call) ? call : null;
+    }
+
+    /// @param started [blocks][RespRequest#blocks]
+    void start(RespRequest started) {
+        var denial = started.denial();
+        if (denial != null) throw new CommandError(denial.error());
+        var session = connection.session();
+        var call = Objects
+                .requireNonNull(callOf(started.action(), started.arguments(), session.isResp3()));
+        started.expectOutcome(FORMAT);
+        request = started;
+        var waiting = new WaitingCall(session.database(), call);
+        boolean isOfGroup = call.signature().waitForm() == WaitForm.GROUP_READ;
+        if (isOfGroup) groupReads.showConsumerAlive(started, waiting);
+        secondsWithoutLeader = 0;
+        Consumer<Outcome> done = outcome -> onOutcome(started, outcome);
+        var begun = isOfGroup && StreamWaits.claims(started.arguments())
+                ? groupReads.claimOrWait(started, waiting, done)
+                : session.server().store().await(waiting, session.consistency(), done);
+        if (request == null) return;
+        wait = begun;
+        if (isFinal) wait.end();
+    }
+
+    private void onOutcome(RespRequest answered, Outcome outcome) {
+        var reply = earlyReply;
+        request = null;
+        wait = Wait.ENDED;
+        if (!isFinal) earlyReply = null;
+        if (reply != null && outcome instanceof Outcome.Applied(Result.Absent _, var _)) {
+            answered.answer(reply);
+            if (isFinal) connection.endAfterThis();
+        } else {
+            answered.accept(outcome);
+        }
+    }
+
+    /// Whether a command has found nothing, and waits.
+    public boolean isBlocked() {
+        return wait.isBlocked();
+    }
+
+    /// Ends the running command, unless the leader is taking an element for it.
+    ///
+    /// @param error the reply; null for that of a timeout
+    /// @return whether there is such a command
+    public boolean unblock(@Nullable String error) {
+        if (request == null) return false;
+        if (error != null && !isFinal) earlyReply = out -> out.error(error);
+        wait.end();
+        return true;
+    }
+
+    /// Called when the client has closed the connection, or its side of it. As in Redis, it gets no reply.
+    void onClientGone() {
+        endForever(_ -> {
+        });
+    }
+
+    /// Called when the client must continue with another node.
+    void onRetired() {
+        if (isFinal) return;
+        if (connection.hidesFailovers()) {
+            onClientGone();
+        } else {
+            endForever(out -> out.error(MOVED_ON));
+        }
+    }
+
+    private void endForever(RespRequest.Reply reply) {
+        isFinal = true;
+        earlyReply = reply;
+        wait.end();
+    }
+
+    void onSecurityChanged() {
+        if (request == null) return;
+        var denial = request.denial();
+        if (!connection.session().isAuthenticated()) {
+            unblock("NOAUTH Authentication required.");
+        } else if (denial != null) {
+            unblock(denial.error());
+        }
+    }
+
+    /// A former leader closes its connections after their replies. Their commands continue to wait, unless it finds no new leader:
+    /// it may be cut off from the other nodes.
+    void onSecond() {
+        if (request == null || !connection.isEnding()) return;
+        boolean hasLeader = connection.session().server().store().node().leaderServes();
+        secondsWithoutLeader = hasLeader ? 0 : secondsWithoutLeader + 1;
+        if (secondsWithoutLeader > RespRequest.TIMEOUT.toSeconds()) onRetired();
+    }
+}

@@ -1,0 +1,67 @@
+package org.bellwether.resp.connection;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.jspecify.annotations.Nullable;
+
+/// The cursors of `SCAN`. A cursor is a number that stands for the last key of a page. It is computed from the key, so that
+/// another node can [find the key][CursorSearch]. Only the keys of the most recently used cursors are kept.
+public final class Cursors {
+    /// Some clients keep cursors as doubles, which have 53 bits.
+    private static final int BITS = 52;
+
+    private final Map<Long, Bytes> keys = new LinkedHashMap<>(16, 0.75f, true) {
+        @java.io.Serial
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Long, Bytes> eldest) {
+            return size() > Limits.RESP_CURSORS_MAX;
+        }
+    };
+    private @Nullable Bytes latest;
+    private @Nullable Bytes lastRandomKey;
+
+    /// Returns the cursor that stands for a key, never 0. It must not change between versions of the program.
+    public static long of(byte[] key) {
+        long hash = 0xcbf29ce484222325L;
+        for (byte each : key)
+            hash = (hash ^ each & 0xff) * 0x100000001b3L;
+        hash = (hash ^ hash >>> 32) * 0x9e3779b97f4a7c15L;
+        return 1 + (hash >>> 64 - BITS);
+    }
+
+    /// Creates a cursor.
+    ///
+    /// @param key the last key of the page
+    public long add(Bytes key) {
+        long cursor = of(key.array());
+        // If two keys have the same cursor, the scan may return keys again, but must not miss any.
+        latest = keys.merge(cursor, key, (one, other) -> one.compareTo(other) < 0 ? one : other);
+        return cursor;
+    }
+
+    /// The last key of the page; null if this node does not know the cursor.
+    @Nullable
+    public Bytes key(long cursor) {
+        return keys.get(cursor);
+    }
+
+    /// The key of the cursor that was created last; null if there is none.
+    @Nullable
+    Bytes latest() {
+        return latest;
+    }
+
+    /// Where `RANDOMKEY` goes on; null for the first key.
+    @Nullable
+    public Bytes lastRandomKey() {
+        return lastRandomKey;
+    }
+
+    public void setLastRandomKey(@Nullable Bytes key) {
+        lastRandomKey = key;
+    }
+}

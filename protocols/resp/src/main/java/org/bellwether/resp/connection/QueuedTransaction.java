@@ -1,0 +1,264 @@
+package org.bellwether.resp.connection;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Refusal.OverLimit.Subject;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Watch;
+import org.bellwether.frontend.Capability;
+import org.bellwether.frontend.connections.LongValueQuota.Reservation;
+import org.bellwether.frontend.security.CommandKind;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
+import org.jspecify.annotations.Nullable;
+
+/// The commands that a connection has queued since `MULTI`, and the keys that it watches. Watching needs no state in the
+/// store: the revision of each key is remembered here, and compared when the transaction is applied.
+public final class QueuedTransaction {
+    /// A transaction leaves this fraction of the memory for clients to the others.
+    private static final int SPARED_SHARE = 8;
+
+    private final RespPortState server;
+    /// The usual limits, which watched keys have under all rules.
+    private final Limits limits;
+    private final Map<DatabaseKey, Revision> watched = new LinkedHashMap<>();
+    private List<RespRequest> queued = new ArrayList<>();
+    private int bytes;
+    /// Number and size of the queued arguments, without the names of the commands.
+    private long arguments;
+    private long argumentBytes;
+    /// Null unless the transaction is large, or is about to be.
+    private @Nullable Reservation reservation;
+    private long watchedBytes;
+    private boolean open;
+    private boolean failed;
+    /// Number of `WATCH` commands that have started and not succeeded.
+    private int unfinishedWatches;
+
+    private record DatabaseKey(int database, Bytes key) {}
+
+    QueuedTransaction(RespPortState server) {
+        this.server = server;
+        this.limits = server.store().limits();
+    }
+
+    /// The reply to an `EXEC` that is refused: it ends the transaction, too.
+    static Action.Answer aborted(String error) {
+        return (session, _, out) -> {
+            session.multi().end();
+            out.error(abortedBy(error));
+        };
+    }
+
+    /// Returns the error of an `EXEC` that has run nothing because of this error.
+    public static String abortedBy(String error) {
+        return "EXECABORT Transaction discarded because of: "
+                + (error.startsWith("ERR ") ? error.substring(4) : error);
+    }
+
+    public long heldBytes() {
+        return bytes + watchedBytes + (long) RespRequest.OBJECT_BYTES * queued.size()
+                + (long) RespRequest.KEY_BYTES * watched.size();
+    }
+
+    public boolean isOpen() {
+        return open;
+    }
+
+    /// -1 without `MULTI`, as in `CLIENT LIST`.
+    public int queuedCount() {
+        return open ? queued.size() : -1;
+    }
+
+    public void begin() {
+        if (open) throw new CommandError("ERR MULTI calls can not be nested");
+        open = true;
+    }
+
+    List<RespRequest> queued() {
+        return queued;
+    }
+
+    /// Makes `EXEC` fail, because a command of the transaction was refused.
+    void markFailed() {
+        failed = open;
+    }
+
+    /// Queues a request instead of running it.
+    void queue(RespRequest request, ReplyWriter out) {
+        try {
+            requireQueueable(request);
+            arguments += request.arguments().count() - 1;
+            argumentBytes += request.arguments().totalBytes() - request.arguments().raw(0).length;
+            if (Capability.LARGE_REQUESTS.isIn(server.store()))
+                requireRoomInLarge(request);
+            else
+                requireRoom(request);
+        } catch (CommandError refused) {
+            // A transaction counts as one refused write.
+            if (failed) request.onOverLimit(null);
+            failed = true;
+            throw refused;
+        }
+        queued.add(request);
+        request.markQueued();
+        bytes += request.bytes();
+        out.simpleString("QUEUED");
+    }
+
+    private void requireRoom(RespRequest request) {
+        if (request.bytes() > limits.respArgumentBytesMax()) requireShort(request);
+        if (queued.size() >= limits.batchCommandsMax()
+                || bytes + request.bytes() > limits.respRequestBytesMax()) {
+            refuse(request, "a transaction is over the limit of " + limits.batchCommandsMax()
+                    + " commands, or of " + limits.respRequestBytesMax() + " bytes");
+        }
+    }
+
+    private void requireRoomInLarge(RespRequest request) {
+        var raised = server.store().writeLimits();
+        long memoryBytes = server.memory().bytesMax();
+        requireAtMost(request, queued.size() + 1, raised.batchCommandsMax(), "commands");
+        requireAtMost(request, arguments, raised.argumentsMax(), "arguments");
+        requireAtMost(request, argumentBytes, raised.requestBytesMax(), "bytes");
+        requireAtMost(request, heldBytes() + request.bytes(),
+                memoryBytes - memoryBytes / SPARED_SHARE, "bytes of memory");
+    }
+
+    private static void requireAtMost(RespRequest request, long actual, long limit, String unit) {
+        if (actual > limit)
+            refuse(request,
+                    new Refusal.OverLimit(Subject.TRANSACTION, actual, limit, unit).toString());
+    }
+
+    private static void refuse(RespRequest request, String excess) {
+        request.onOverLimit(excess);
+        throw new CommandError("ERR " + excess);
+    }
+
+    /// Whether a transaction is open that may exceed the usual limits.
+    boolean mayGrowLarge() {
+        return open && Capability.LARGE_REQUESTS.isIn(server.store());
+    }
+
+    boolean isLarge() {
+        return heldBytes() > limits.respRequestBytesMax();
+    }
+
+    /// Asks for the memory of the largest transaction, so that this one can be completed.
+    ///
+    /// @return whether the memory is reserved
+    boolean reserve(RespConnection connection) {
+        if (reservation == null) reservation = connection.longValues().newReservation();
+        return reservation.reserve(server.store().writeLimits().requestBytesMax(),
+                connection::activate);
+    }
+
+    /// Keeps the reserved memory until `EXEC` is answered.
+    void passReservationTo(RespRequest exec) {
+        if (reservation != null) exec.setReservation(reservation, heldBytes());
+        reservation = null;
+    }
+
+    private static void requireQueueable(RespRequest request) {
+        var command = request.requireCommand();
+        var denial = request.denial();
+        if (denial != null) throw new CommandError(denial.error());
+        var kind = command.rights().kind();
+        if (kind == CommandKind.FLUSHALL || kind == CommandKind.FLUSHDB)
+            request.session().requireFlushAllowed();
+        if (command.is(ServedCommand.Trait.NOT_IN_TRANSACTION)
+                || request.action() instanceof Action.Exclusive(var _, var queued)
+                        && queued == null)
+            throw new CommandError("ERR Command not allowed inside a transaction");
+    }
+
+    /// The parser lets the long value of a `SET` pass, which a transaction cannot contain under
+    /// version 4 of the rules.
+    private void requireShort(RespRequest request) {
+        for (var argument : request.arguments().allBytes()) {
+            if (argument.length() > limits.respArgumentBytesMax())
+                refuse(request, String.valueOf(limits.checkValue(argument.length())));
+        }
+    }
+
+    /// Ends the transaction and stops watching.
+    ///
+    /// @return the queued requests
+    /// @throws CommandError if a command was refused, or a `WATCH` has not succeeded
+    public List<RespRequest> take() {
+        var taken = queued;
+        boolean complete = !failed && unfinishedWatches == 0;
+        end();
+        if (!complete) {
+            throw new CommandError("EXECABORT Transaction discarded because of previous errors.");
+        }
+        return taken;
+    }
+
+    public void end() {
+        open = false;
+        failed = false;
+        queued = new ArrayList<>();
+        bytes = 0;
+        arguments = 0;
+        argumentBytes = 0;
+        if (reservation != null) reservation.release();
+        reservation = null;
+        unwatch();
+    }
+
+    // Watched keys.
+
+    /// Makes `EXEC` fail until [#endWatch] is called. Clients that do not wait for the reply to `WATCH` rely on this.
+    public void beginWatch() {
+        unfinishedWatches++;
+    }
+
+    public void endWatch() {
+        unfinishedWatches--;
+    }
+
+    /// @param modified the revision of the key's last write; if the key is watched already, the first revision counts
+    public void watch(int database, Bytes key, Revision modified) {
+        if (watched.putIfAbsent(new DatabaseKey(database, key), modified) == null)
+            watchedBytes += key.length();
+    }
+
+    /// @throws CommandError if the store could not compare as many keys in one transaction
+    public void requireRoomToWatch(List<Bytes> more) {
+        int commandsMax = limits.batchCommandsMax();
+        int watchedBytesMax = limits.batchBytesMax();
+        if (watched.size() + more.size() > commandsMax)
+            throw new CommandError("ERR more than " + commandsMax + " keys would be watched");
+        long total = watchedBytes;
+        for (var key : more)
+            total += key.length();
+        if (total > watchedBytesMax) {
+            throw new CommandError("ERR keys of more than " + watchedBytesMax
+                    + " bytes together would be watched");
+        }
+    }
+
+    int watchedCount() {
+        return watched.size();
+    }
+
+    public void unwatch() {
+        watched.clear();
+        watchedBytes = 0;
+        unfinishedWatches = 0;
+    }
+
+    public List<WatchedKey> watches() {
+        var watches = new ArrayList<WatchedKey>(watched.size());
+        watched.forEach((key, modified) -> watches
+                .add(new WatchedKey(key.database, new Watch(key.key, modified))));
+        return watches;
+    }
+}

@@ -1,0 +1,15 @@
+package org.bellwether.resp.connection;
+
+import org.bellwether.archive.exporting.Export;
+import org.bellwether.redis.dump.RdbFormat;
+import org.jspecify.annotations.Nullable;
+
+/// The wishes that a client has named with `REPLCONF`, and its export once it has sent `SYNC` or `PSYNC`.
+public final class ReplicaState {
+    public boolean knowsMark;
+    public boolean wantsOnlyFile;
+    /// Null for the cluster's setting.
+    public @Nullable RdbFormat format;
+    public Export.@Nullable OneKey only;
+    public @Nullable Export export;
+}

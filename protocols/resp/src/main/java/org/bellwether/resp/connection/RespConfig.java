@@ -1,0 +1,59 @@
+package org.bellwether.resp.connection;
+
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Limits;
+import org.bellwether.frontend.security.PortPassword;
+import org.jspecify.annotations.Nullable;
+
+/// The settings of one Redis port of this node.
+///
+/// @param reads    consistency of reads, unless a client sends `READONLY` or `CLIENT READS`
+/// @param password required by `AUTH` before all other commands; null if clients need none
+/// @param cluster  whether the port serves Redis Cluster clients. They are redirected to the leader; the commands of other
+///                 clients are forwarded to it
+/// @param flushes  whether clients may delete all keys at once
+/// @param roles    how the port describes the leader and the followers to its clients
+public record RespConfig(Consistency reads, @Nullable PortPassword password, boolean cluster,
+        boolean flushes, Roles roles) {
+    /// The version that clients and scripts see when they check for features.
+    public static final String REDIS_VERSION = "7.4.0";
+    public static final RespConfig DEFAULT = new RespConfig(Consistency.LINEARIZABLE, null, false);
+
+    /// Refuses `FLUSHALL` and `FLUSHDB`.
+    public RespConfig(Consistency reads, @Nullable PortPassword password, boolean cluster) {
+        this(reads, password, cluster, false, Roles.DEFAULT);
+    }
+
+    public RespConfig withFlush() {
+        return new RespConfig(reads, password, cluster, true, roles);
+    }
+
+    public RespConfig withRoles(Roles newRoles) {
+        return new RespConfig(reads, password, cluster, flushes, newRoles);
+    }
+
+    /// Returns what clients see as the mode of this server.
+    public String mode() {
+        if (roles.sentinel()) return "sentinel";
+        return cluster ? "cluster" : "standalone";
+    }
+
+    /// How the port describes the leader and the followers to its clients.
+    ///
+    /// @param masterName  by which clients of Sentinel find the leader, beside other names
+    /// @param allMasters  whether followers say that they are masters, for clients that write only to a master
+    /// @param sentinel    whether the port says that it is a Sentinel's, for clients that ask before they look for the master
+    public record Roles(String masterName, boolean allMasters, boolean sentinel) {
+        public static final String DEFAULT_NAME = "mymaster";
+        public static final Roles DEFAULT = new Roles(DEFAULT_NAME, false, false);
+
+        /// @throws IllegalArgumentException if clients could not ask for the name
+        public Roles {
+            if (masterName.length() > Limits.RESP_NAME_BYTES_MAX || !masterName.matches("[!-~]+")) {
+                throw new IllegalArgumentException("the name of a master has 1 to "
+                        + Limits.RESP_NAME_BYTES_MAX + " characters of ASCII without spaces, got '"
+                        + masterName + "'");
+            }
+        }
+    }
+}

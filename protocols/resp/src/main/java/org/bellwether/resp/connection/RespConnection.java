@@ -1,0 +1,599 @@
+package org.bellwether.resp.connection;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.bellwether.frontend.connections.ClientConnection;
+import org.bellwether.frontend.connections.ClientMemory;
+import org.bellwether.frontend.connections.ClientQuota;
+import org.bellwether.frontend.connections.ClientSocket;
+import org.bellwether.frontend.connections.ClientWrites;
+import org.bellwether.frontend.connections.GracefulClose;
+import org.bellwether.frontend.connections.LongValueQuota;
+import org.bellwether.frontend.connections.UnreadReplies;
+import org.bellwether.frontend.security.Login;
+import org.bellwether.resp.protocol.ParseResult;
+import org.bellwether.resp.protocol.ReceivedBytes;
+import org.bellwether.resp.protocol.RequestLimits;
+import org.bellwether.resp.protocol.RespWriter;
+import org.bellwether.resp.pubsub.PushConnection;
+import org.jspecify.annotations.Nullable;
+
+/// One connection of a Redis client. It passes the requests from [RequestReader] to [RequestDispatcher], and lets
+/// [ReplySender] send the replies at the end of each turn of the event loop.
+///
+/// [Action] defines which requests run at the same time. While too much is pending, or the store is busy with earlier
+/// writes, nothing is read from the socket, so the client's send buffer fills up.
+///
+/// While the client does not read its replies, no request starts. Reading stops, too, but not for long: many clients send
+/// their whole pipeline before they read the first reply ([UnreadReplies]). [ClientMemory] limits what they can send.
+///
+/// The connection ends when a command closes it, when the client closes its side, or after a protocol error. Then it
+/// reads nothing more, answers the requests that it has, and closes after the last reply.
+public final class RespConnection extends ChannelInboundHandlerAdapter
+        implements
+            PushConnection,
+            ClientConnection {
+    private static final int BATCHED_UNSENT_BYTES_MAX = 16 * 1024;
+    /// A client whose reads did not suit [GetBatches] probably sends more of that kind.
+    private static final int BATCHES_SKIPPED = 64;
+
+    private final RespPortState server;
+    private final RequestReader reader;
+    private final PendingRequests pending;
+    private final ClientQuota quota;
+    private final ClientWrites writes;
+    private final ConnectionWait blocking = new ConnectionWait(this);
+    private final LongValueQuota longValues;
+    private final CeleryDetector celery = new CeleryDetector();
+    private @Nullable ChannelHandlerContext context;
+    private @Nullable ClientSocket socket;
+    private @Nullable RespWriter writer;
+    private @Nullable MessageOrder order;
+    private @Nullable Session session;
+    private @Nullable RequestDispatcher dispatcher;
+    private @Nullable ReplySender sender;
+
+    /// Whether a request waited for a leader until its timeout. The requests behind it then fail at once, so that the
+    /// timeouts do not add up.
+    private boolean foundNoLeader;
+    /// Whether the end of this turn will run this connection.
+    private boolean active;
+    /// Whether no request follows the pending ones.
+    private boolean ending;
+    private boolean closed;
+    /// Whether the written replies wait until other nodes know this client's subscriptions.
+    private boolean holdsReplies;
+    private boolean isStopping;
+    private int batchesToSkip;
+    private final GracefulClose gracefulClose = new GracefulClose();
+    private final UnreadReplies unreadReplies;
+    private final ConnectionTimeouts timeouts;
+
+    public RespConnection(RespPortState server) {
+        this.server = server;
+        this.reader = new RequestReader(server, this);
+        this.pending = new PendingRequests(server.bounds(), server.memory());
+        this.quota = new ClientQuota(server.memory(), server.bounds().unsentBytesMax());
+        this.writes = new ClientWrites(server.writes(), this::activate);
+        this.longValues = new LongValueQuota(server.memory(), this);
+        this.unreadReplies = new UnreadReplies(server.memory(), this, this::activate);
+        this.timeouts = new ConnectionTimeouts(this, reader, pending, gracefulClose);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        context = ctx;
+        socket = ClientSocket.of(ctx.channel());
+        var out = new RespWriter(ctx.alloc());
+        out.onErrors(server.node().statistics().commands()::onError);
+        writer = out;
+        order = new MessageOrder(out);
+        session = new Session(server, this, server.node().nextId());
+        dispatcher = new RequestDispatcher(session, pending, order);
+        sender = new ReplySender(session, pending, order, gracefulClose);
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        setLimits(session().isAuthenticated());
+        if (server.clientPort().hasStopped()) {
+            close();
+            return;
+        }
+        if (server.onOpened(this)) return;
+        ending = true;
+        out().error("ERR max number of clients reached");
+        endTurn();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        closed = true;
+        ending = true;
+        pending.dropWaiting();
+        blocking.onClientGone();
+        sender().release();
+        reader.close();
+        quota.close();
+        writes.close();
+        longValues.close();
+        server.onClosed(this);
+        activate();
+    }
+
+    // Requests.
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        var bytes = message instanceof ReceivedBytes parsed
+                ? parsed
+                : new ReceivedBytes((ByteBuf) message);
+        server.counters().receivedBytes += bytes.bytes().readableBytes();
+        timeouts.restartSilence();
+        if (bytes.hasOnlyGets() && joinsBatch(bytes)) return;
+        server.turnLimit().begin(timeouts.lastReadNanos());
+        if (pending.isEmpty()) foundNoLeader = false;
+        reader.read(bytes);
+        writes.received(reader.isReceivingLargeRequest() ? 0 : reader.heldBytes());
+        activate();
+        if (!ending && isFull()) socket().setReading(false);
+        server.onRead();
+    }
+
+    private boolean joinsBatch(ReceivedBytes gets) {
+        if (batchesToSkip > 0) {
+            batchesToSkip--;
+            return false;
+        }
+        boolean isIdle = !ending && !holdsReplies && pending.isEmpty() && !reader.hasUnparsed()
+                && !reader.isUnderway() && out().pendingBytes() == 0
+                && sender().unsentBytes() < BATCHED_UNSENT_BYTES_MAX && channel().isWritable();
+        if (!isIdle || !server.getBatches().add(this, gets, timeouts.lastReadNanos())) return false;
+        reader.beginBatch(gets);
+        return true;
+    }
+
+    boolean awaitsBatch(ReceivedBytes gets) {
+        return !closed && reader.isBatched(gets);
+    }
+
+    void onBatchAnswered() {
+        reader.endBatch(true);
+        if (gracefulClose.hasInputEnded() && !reader.hasUnparsed()) ending = true;
+        if (ending || reader.hasUnparsed() || !socket().isReading()) activate();
+    }
+
+    /// The requests are read as usual, at the end of the turn.
+    void onBatchRefused(boolean lacksLeader) {
+        reader.endBatch(false);
+        foundNoLeader = lacksLeader;
+        batchesToSkip = BATCHES_SKIPPED;
+        activate();
+    }
+
+    /// Starts the requests that wait for a batch, because the connection ends.
+    private void leaveBatch() {
+        if (!reader.isBatched()) return;
+        reader.endBatch(false);
+        reader.readOn();
+    }
+
+    /// Handles the result of parsing that follows the last request.
+    void onParsed(ParseResult parsed) {
+        switch (parsed) {
+            case ParseResult.Incomplete _, ParseResult.Request _, ParseResult.TooLarge _ -> {
+            }
+            case ParseResult.ProtocolError(var reply) -> {
+                ending = true;
+                gracefulClose.expectInput();
+                sender().setFinalError(reply);
+            }
+            case ParseResult.CrossProtocol(var name) -> {
+                server.onCrossProtocol(channel(), name);
+                close();
+            }
+        }
+    }
+
+    void onRequest(RespRequest request) {
+        request.setArrived(timeouts.lastReadNanos());
+        celery.onRequest(request.arguments());
+        pending.add(request);
+        if (!pending.hasWaiting() && mayStart(request) && pending.mayStart(request)) {
+            initialized(dispatcher).start(request);
+        } else {
+            pending.enqueue(request);
+        }
+    }
+
+    private boolean mayStart(@Nullable RespRequest next) {
+        return !holdsReplies && !server.node().pause().holds(next)
+                && !server.turnLimit().isReached() && !isClogged() && !writes.isHeld()
+                && (pending.isIdle() || !quota.isFull(writes.expectedBytes()));
+    }
+
+    @Override
+    public boolean isClogged() {
+        return sender().isClogged();
+    }
+
+    /// Whether an earlier request waited for a leader until its timeout, and there is still none.
+    boolean isLeaderless() {
+        // After the next loss of the leader, a request waits again, even if requests were pending all the time.
+        if (foundNoLeader && server.store().node().leaderServes()) foundNoLeader = false;
+        return foundNoLeader;
+    }
+
+    void onNoLeaderFound() {
+        foundNoLeader = true;
+    }
+
+    // Memory.
+
+    ClientQuota quota() {
+        return quota;
+    }
+
+    ClientWrites writes() {
+        return writes;
+    }
+
+    LongValueQuota longValues() {
+        return longValues;
+    }
+
+    @Override
+    public long recount() {
+        return quota.count(reader.heldBytes() + pending.heldBytes() + session().heldBytes()
+                + sender().unsentBytes());
+    }
+
+    @Override
+    public boolean isEvictedLast() {
+        return session().isSpared();
+    }
+
+    @Override
+    public void evict(long held) {
+        server.onEvicted(channel(), held);
+        close();
+    }
+
+    // Messages that reply to no request.
+
+    @Override
+    public boolean reserveMessage(long bytes) {
+        if (closed) return false;
+        long unsent = sender().unsentBytes();
+        if (unsent <= server.bounds().unsentMessageBytesMax()
+                && (unsent == 0 || server.memory().hasRoom(bytes))) {
+            quota.add(bytes);
+            return true;
+        }
+        server.onSlowSubscriber(channel(), unsent);
+        close();
+        return false;
+    }
+
+    @Override
+    public void push(Consumer<RespWriter> message) {
+        order().push(message);
+        activate();
+    }
+
+    @Override
+    public void writeAlways(Consumer<RespWriter> part) {
+        order().writeAlways(part);
+    }
+
+    // Replies.
+
+    @Override
+    public void activate() {
+        if (active || closed && !pending.isFirstAnswered()) return;
+        active = true;
+        server.activate(this);
+    }
+
+    /// Called when all received requests of this turn are parsed and all results of this turn have arrived.
+    void endTurn() {
+        if (!closed) {
+            try {
+                do {
+                    advance();
+                    if (reader.hasUnparsed()) readOn();
+                    send();
+                } while (pending.isFirstAnswered() && !isClogged());
+                recount();
+            } catch (Throwable broken) {
+                exceptionCaught(context(), broken);
+            }
+        } else {
+            while (pending.isFirstAnswered())
+                sender().finishWithoutClient(pending.removeFirst());
+        }
+        active = false;
+        if (closed || !pending.mayStartNext()) return;
+        // The write may have completed at once; then no event announces that requests can start again.
+        if (server.turnLimit().isReached())
+            server.turnLimit().postpone(this);
+        else if (mayStart(pending.firstWaiting())) activate();
+    }
+
+    /// Continues with the requests behind a password or a batch.
+    private void readOn() {
+        reader.readOn();
+        if (gracefulClose.hasInputEnded() && !reader.hasUnparsed()) ending = true;
+    }
+
+    /// Whether a client that has not logged in waits for a reply, which can be that to its password.
+    boolean checksPassword() {
+        return !session().isAuthenticated() && !pending.isEmpty();
+    }
+
+    private void advance() {
+        do {
+            sender().writeReplies();
+        } while (startWaiting());
+    }
+
+    /// Closes the connection without another reply.
+    void endSilently() {
+        ending = true;
+        pending.dropWaiting();
+        gracefulClose.expectInput();
+    }
+
+    /// Whether the client must see a closed connection in place of the errors of a failover.
+    boolean hidesFailovers() {
+        return celery.isCelery();
+    }
+
+    /// @return whether a request was started
+    private boolean startWaiting() {
+        boolean started = false;
+        for (var next = next(); next != null; next = next()) {
+            next.setStarted(server.turnNanos());
+            initialized(dispatcher).start(next);
+            started = true;
+        }
+        return started;
+    }
+
+    private @Nullable RespRequest next() {
+        return mayStart(pending.firstWaiting()) ? pending.next() : null;
+    }
+
+    private void send() {
+        var ctx = context();
+        holdsReplies = session().subscriptions().awaitsConfirmation() && !isStopping;
+        if (holdsReplies) return;
+        sender().send(ending && pending.isEmpty());
+        longValues.onRepliesWritten();
+        // An ending connection discards what it reads, so that a client that still sends can read the replies.
+        if ((ending || !isFull()) && !socket().isReading()
+                && ctx.channel().isActive()) {
+            timeouts.restartSilence();
+            socket().setReading(true);
+        }
+    }
+
+    /// Whether nothing more is read from the socket for the moment.
+    private boolean isFull() {
+        if (writes.stopsReading() || reader.hasUnparsed()) return true;
+        var bounds = server.bounds();
+        boolean authenticated = session().isAuthenticated();
+        // Only a connection that reads notices that its client is gone.
+        if (authenticated && (unreadReplies.letReadOn() || blocking.isBlocked())) return false;
+        if (reader.awaitsMemory(pending.isEmpty())) return true;
+        int bytesMax = authenticated
+                ? bounds.pipelineBytes()
+                : RequestLimits.beforeAuth().requestBytesMax();
+        return pending.size() >= bounds.pipelineMax() || pending.bytes() > bytesMax
+                || !channel().isWritable() || !pending.isEmpty() && server.memory().isScarce();
+    }
+
+    // The end.
+
+    /// Called when the client has closed its side. It may still read the pending replies.
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        boolean endsTls = event instanceof SslCloseCompletionEvent && !sender().hasSentLast();
+        if (!endsTls && !(event instanceof ChannelInputShutdownEvent)) return;
+        blocking.onClientGone();
+        if (gracefulClose.onInputEnd(ctx.channel())) return;
+        if (!reader.hasUnparsed()) ending = true;
+        activate();
+    }
+
+    /// Closes the connection after the reply to the running command, and drops the requests behind it.
+    public void endAfterThis() {
+        ending = true;
+        pending.dropWaiting();
+        activate();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        unreadReplies.onWritabilityChanged(ctx.channel());
+        timeouts.onWritabilityChanged();
+        activate();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        fail(cause);
+    }
+
+    @Override
+    public void fail(Throwable cause) {
+        if (closed) return;
+        server.clientPort().logFailure(channel(), cause);
+        close();
+    }
+
+    /// Closes the connection at once. Started requests continue, and their results are dropped.
+    public void close() {
+        ending = true;
+        closed = true;
+        pending.dropWaiting();
+        blocking.onClientGone();
+        quota.close();
+        writes.close();
+        var _ = channel().close();
+    }
+
+    /// Closes the connection after the replies to all requests received so far.
+    void dismiss() {
+        leaveBatch();
+        ending = true;
+        gracefulClose.expectInput();
+        activate();
+    }
+
+    /// Sends the replies that are ready, then closes the connection.
+    public void flushAndClose() {
+        isStopping = true;
+        ending = true;
+        pending.dropWaiting();
+        blocking.onRetired();
+        endTurn();
+        GracefulClose.whenSent(channel());
+    }
+
+    /// Called every second.
+    ///
+    /// @param idleTimeout zero for none
+    void closeIfStale(long nowNanos, Duration idleTimeout) {
+        blocking.onSecond();
+        if (blocking.isBlocked() && !socket().isReading()) activate();
+        if (timeouts.isExceeded(nowNanos, idleTimeout)) close();
+    }
+
+    // State for commands and subscriptions.
+
+    boolean isOpen() {
+        return !closed;
+    }
+
+    /// Whether no request follows the pending ones.
+    boolean isEnding() {
+        return ending;
+    }
+
+    @Override
+    public long id() {
+        return session().id();
+    }
+
+    @Override
+    public Login login() {
+        return session().login();
+    }
+
+    @Override
+    public boolean isResp3() {
+        return out().isResp3();
+    }
+
+    @Override
+    public boolean hasSubscriptions() {
+        return !session().subscriptions().isEmpty();
+    }
+
+    @Override
+    public long readsStarted() {
+        return pending.readsStarted();
+    }
+
+    @Override
+    public long readsAnswered() {
+        return pending.readsAnswered();
+    }
+
+    public ConnectionWait blocking() {
+        return blocking;
+    }
+
+    /// The time of a wait counts neither as idle nor as the latency of its request.
+    void onWaitEnded(RespRequest request) {
+        timeouts.restartSilence();
+        request.setArrived(timeouts.lastReadNanos());
+        pending.onWaitEnded(request);
+    }
+
+    public ScriptWindow scriptWindow() {
+        return pending.scripts();
+    }
+
+    void onReadRepeated() {
+        pending.onReadRepeated();
+    }
+
+    boolean hasRepeatedRead() {
+        return pending.hasRepeatedRead();
+    }
+
+    /// Whether a command waits for data, for replicas, or for the end of a pause.
+    public boolean isBlocked() {
+        var first = pending.first();
+        return blocking.isBlocked() || (first == null
+                ? server.node().pause().holds(pending.firstWaiting())
+                : first.name().startsWith("wait"));
+    }
+
+    public Session session() {
+        return initialized(session);
+    }
+
+    public RespWriter out() {
+        return initialized(writer);
+    }
+
+    private ReplySender sender() {
+        return initialized(sender);
+    }
+
+    private MessageOrder order() {
+        return initialized(order);
+    }
+
+    @Override
+    public boolean hasLoggedIn() {
+        return session().isAuthenticated()
+                && (login() != Login.OPEN || server.config().password() != null);
+    }
+
+    @Override
+    public Channel channel() {
+        return context().channel();
+    }
+
+    void setLimits(boolean authenticated) {
+        reader.setLimits(server.requestLimits(authenticated));
+        sender().setLimits(authenticated);
+    }
+
+    public long idleSeconds(long nowNanos) {
+        return (nowNanos - timeouts.lastReadNanos()) / 1_000_000_000;
+    }
+
+    ClientSocket socket() {
+        return initialized(socket);
+    }
+
+    ChannelHandlerContext context() {
+        return initialized(context);
+    }
+
+    private static <T> T initialized(@Nullable T part) {
+        if (part == null) throw new IllegalStateException("not in a pipeline");
+        return part;
+    }
+}

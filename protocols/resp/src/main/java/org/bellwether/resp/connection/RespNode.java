@@ -1,0 +1,223 @@
+package org.bellwether.resp.connection;
+
+import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.ChangeFeed;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyStatistics;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Messages;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Setting;
+import org.bellwether.api.Settings;
+import org.bellwether.api.SettingsEdit;
+import org.bellwether.archive.exporting.Exports;
+import org.bellwether.frontend.Capability;
+import org.bellwether.resp.nodes.NodeNotices;
+import org.bellwether.resp.nodes.NodeQueries;
+import org.bellwether.resp.pubsub.ClusterSubscriptions;
+import org.bellwether.resp.pubsub.Monitors;
+import org.bellwether.resp.statistics.ClientStatistics;
+import org.jspecify.annotations.Nullable;
+
+/// State that all Redis ports of one node share. A node without such a port has it too, because it
+/// answers other nodes and may run scripts. Used only on the node's event loop.
+public final class RespNode {
+    private static final long CHECK_MILLIS = 50;
+    /// A client's ID ends with its node's number, so that no two nodes give out the same.
+    private static final int NODE_NUMBERS = 1_000;
+    /// The subscriptions of other nodes take at most this fraction of the heap.
+    private static final int REMOTE_NAMES_SHARE = 8;
+
+    private final KeyValueStore store;
+    private final Messages messages;
+    private final ChangeFeed feed;
+    private final EventLoop loop;
+    private final List<RespPortState> ports = new ArrayList<>();
+    private final ClientStatistics statistics = new ClientStatistics();
+    private final NodeNotices notices;
+    private final NodeQueries questions;
+    private final ClusterSubscriptions subscriptions;
+    private final Monitors monitors;
+    private final ClientPause pause;
+    /// Values that hold on this node until the cluster's value changes.
+    private final Map<Setting, String> localValues = new EnumMap<>(Setting.class);
+    private Settings ofCluster = Settings.DEFAULT;
+    private Settings settings = Settings.DEFAULT;
+    private List<ScheduledFuture<?>> timers = List.of();
+    /// Whether the local values wait for the end of an upgrade.
+    private boolean awaitsUpgrade;
+    private @Nullable Exports exports;
+    private long lastId;
+    private int number;
+
+    public RespNode(KeyValueStore store, Messages messages, ChangeFeed feed, EventLoop loop) {
+        this.store = store;
+        this.messages = messages;
+        this.feed = feed;
+        this.loop = loop;
+        this.notices = new NodeNotices(messages.links());
+        this.questions = new NodeQueries(notices, loop);
+        this.subscriptions = new ClusterSubscriptions(notices, loop,
+                Runtime.getRuntime().maxMemory() / REMOTE_NAMES_SHARE);
+        this.monitors = new Monitors(notices, loop);
+        this.pause = new ClientPause(loop, () -> connections().forEach(RespConnection::activate));
+    }
+
+    /// Called when the node takes part, before its ports open.
+    ///
+    /// @param everySecond runs until this is closed
+    public void start(Runnable everySecond) {
+        notices.start();
+        configure();
+        feed.followSettings(this::onSettings);
+        timers = List.of(
+                loop.scheduleAtFixedRate(subscriptions::check, 0, CHECK_MILLIS,
+                        TimeUnit.MILLISECONDS),
+                loop.scheduleAtFixedRate(() -> {
+                    onSecond();
+                    everySecond.run();
+                }, 0, 1, TimeUnit.SECONDS));
+    }
+
+    private void onSecond() {
+        statistics.onSecond();
+        monitors.onSecond();
+        if (awaitsUpgrade && Capability.CLUSTER_SETTINGS.isIn(store)) storeLocalValues();
+        // Lets the node count its keys before the first `INFO` asks.
+        if (!ports.isEmpty()) usage();
+    }
+
+    public void close() {
+        timers.forEach(timer -> timer.cancel(false));
+        pause.end();
+    }
+
+    public void setExports(Exports ofNode) {
+        exports = ofNode;
+    }
+
+    /// Returns null if this node has none.
+    public @Nullable Exports exports() {
+        return exports;
+    }
+
+    public void addPort(RespPortState port) {
+        ports.add(port);
+    }
+
+    // Settings.
+
+    public Settings settings() {
+        return settings;
+    }
+
+    private void onSettings(Settings next) {
+        localValues.keySet().removeIf(setting -> !next.get(setting).equals(ofCluster.get(setting)));
+        ofCluster = next;
+        configure();
+    }
+
+    private void storeLocalValues() {
+        awaitsUpgrade = false;
+        var edit = new SettingsEdit(localValues);
+        store.write(edit, RespRequest.TIMEOUT, outcome -> {
+            awaitsUpgrade = !(outcome instanceof Outcome.Applied);
+            if (!awaitsUpgrade) dropLocal(edit, () -> {
+            });
+        });
+    }
+
+    /// Changes settings on this node alone. During an upgrade, they become the cluster's at its end.
+    public void setLocally(SettingsEdit edit) {
+        awaitsUpgrade |= !Capability.CLUSTER_SETTINGS.isIn(store) && !edit.values().isEmpty();
+        localValues.putAll(edit.values());
+        configure();
+    }
+
+    /// Follows the cluster again, once this node has applied the write that has stored these values.
+    public void dropLocal(SettingsEdit edit, Runnable done) {
+        store.awaitCaughtUp(Consistency.LINEARIZABLE, RespRequest.TIMEOUT, _ -> {
+            if (localValues.keySet().removeAll(edit.values().keySet())) configure();
+            done.run();
+        });
+    }
+
+    private void configure() {
+        settings = ofCluster.with(new SettingsEdit(localValues));
+        statistics.configure(settings);
+        for (var port : ports)
+            port.keyspaceEvents().setFlags(settings.get(Setting.NOTIFY_KEYSPACE_EVENTS));
+    }
+
+    // For connections and commands.
+
+    long nextId() {
+        if (number == 0) number = messages.links().nodeNumber() % (NODE_NUMBERS - 1) + 1;
+        return ++lastId * NODE_NUMBERS + number;
+    }
+
+    /// Publishes a message on all nodes, and returns the number of its receivers.
+    public int publish(Bytes channel, Bytes message) {
+        int receivers = subscriptions.counts().receivers(channel);
+        messages.publish(channel, message);
+        return receivers;
+    }
+
+    /// See [KeyStatistics#usage].
+    public KeyStatistics.@Nullable Usage usage() {
+        var keys = store.statistics();
+        return keys == null ? null : keys.usage();
+    }
+
+    /// Returns the connections of all ports.
+    public List<RespConnection> connections() {
+        return ports.stream().flatMap(port -> port.connections().stream()).toList();
+    }
+
+    public List<RespPortState> ports() {
+        return ports;
+    }
+
+    public KeyValueStore store() {
+        return store;
+    }
+
+    public Messages messages() {
+        return messages;
+    }
+
+    public ChangeFeed feed() {
+        return feed;
+    }
+
+    public EventLoop loop() {
+        return loop;
+    }
+
+    public ClientStatistics statistics() {
+        return statistics;
+    }
+
+    public NodeQueries questions() {
+        return questions;
+    }
+
+    public ClusterSubscriptions subscriptions() {
+        return subscriptions;
+    }
+
+    public Monitors monitors() {
+        return monitors;
+    }
+
+    public ClientPause pause() {
+        return pause;
+    }
+}

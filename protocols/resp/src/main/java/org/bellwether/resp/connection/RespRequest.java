@@ -1,0 +1,693 @@
+package org.bellwether.resp.connection;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.ReadCaller;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
+import org.bellwether.frontend.Capability;
+import org.bellwether.frontend.connections.LongValueQuota.Reservation;
+import org.bellwether.frontend.connections.RequestStatistics.Ending;
+import org.bellwether.frontend.connections.RequestStatistics.Operation;
+import org.bellwether.frontend.security.Right;
+import org.bellwether.redis.command.CommandFlag;
+import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.OutcomeErrors;
+import org.bellwether.redis.toolkit.ReplyFormat;
+import org.bellwether.redis.toolkit.ReplyFormats;
+import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.resp.rights.Denial;
+import org.bellwether.resp.statistics.Counters;
+import org.jspecify.annotations.Nullable;
+
+/// One request, from its arrival to its reply. It is also the callback of the store, which saves an object per request.
+///
+/// The connection writes the reply at the end of the turn. An error while a reply is written therefore cannot stop the
+/// node, which calls this object while it applies log entries.
+public final class RespRequest implements ReadCaller {
+    /// The default timeout of HTTP requests, too.
+    public static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration LONG_VALUE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Outcome NO_LEADER = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
+            "there is no leader, and an earlier request of this connection has waited for one");
+    /// Memory of a waiting request without its arguments: this object, the list of arguments, the place in a queue. A
+    /// queued `PING` takes 155 bytes in all.
+    static final int OBJECT_BYTES = 128;
+    /// Memory of an argument without its bytes: array header and reference.
+    private static final int ARGUMENT_BYTES = 24;
+    /// Memory of a key in a long reply without its bytes.
+    static final int KEY_BYTES = 48;
+
+    /// Later writes can wait until the client has read a larger reply to a write.
+    private static final int LARGE_REPLY_BYTES = 1024 * 1024;
+    private static final String EXEC = "exec";
+    private static final String WATCH = "watch";
+
+    private final RespConnection connection;
+    private Arguments arguments;
+    /// Null if the request names no command, or has the wrong number of arguments.
+    private final @Nullable ServedCommand command;
+    private final Action action;
+    /// Whether the client may cache the keys that the request names.
+    private final boolean isCacheable;
+    private boolean isQueued;
+    /// At least 1, also for commands without keys.
+    private final int keyCount;
+    private final int bytes;
+    private final boolean isExec;
+    private final boolean blocks;
+    /// The error reply if `command` is null.
+    private final @Nullable String refusal;
+
+    private @Nullable ReplyFormat format;
+    private @Nullable Outcome outcome;
+    private @Nullable Reply reply;
+    private List<Bytes> trackedKeys = List.of();
+    private boolean writes;
+    /// Null until a script starts; see [#onlyReads].
+    private @Nullable Boolean startedAsRead;
+    private boolean mute;
+    private long arrivedNanos;
+    private long startedNanos;
+    /// Null unless the client's tracking waits for the end of this write.
+    private @Nullable OwnWrite ownWrite;
+    /// Memory of the result, from its arrival until the reply is written.
+    private long replyBytes;
+    /// For a long value in the request or in its reply.
+    private @Nullable Reservation reservation;
+    /// See [#excessOfWrite].
+    private @Nullable String excess;
+
+    /// Writes a reply that is not the result of a single command of the store.
+    @FunctionalInterface
+    public interface Reply {
+        void write(ReplyWriter out);
+    }
+
+    /// @throws IllegalArgumentException if the command only has subcommands
+    RespRequest(RespConnection connection, ServedCommand command, Arguments arguments) {
+        this.connection = connection;
+        this.arguments = arguments;
+        this.command = command;
+        this.action = command.actionFor(arguments);
+        // A script reports the keys that it has read.
+        this.isCacheable = command.is(CommandFlag.READONLY)
+                && !(action instanceof Action.RunsScript) && !command.spec().keys().isEmpty();
+        this.keyCount = command.spec().repeatedKeys(arguments.count());
+        this.bytes = bytes(arguments);
+        this.isExec = command.name().equals(EXEC);
+        this.blocks = command.is(CommandFlag.BLOCKING)
+                && ConnectionWait.callOf(action, arguments, false) != null;
+        this.refusal = null;
+    }
+
+    /// Creates an invalid request.
+    ///
+    /// @param command the command that it names; null if there is none
+    /// @param refusal the error reply
+    RespRequest(RespConnection connection, @Nullable ServedCommand command, Arguments arguments,
+            String refusal) {
+        this(connection, command, arguments, refusal, (_, _, out) -> out.error(refusal));
+    }
+
+    /// Creates a request that exceeds a limit. An `EXEC` after a `WATCH` of this kind fails, because the keys are not watched.
+    static RespRequest tooLarge(RespConnection connection, ServedCommand command, Arguments names,
+            Refusal.OverLimit excess) {
+        boolean isWatch = command.name().equals(WATCH);
+        var refusal = OutcomeErrors.of(new Outcome.Refused(excess));
+        var request = new RespRequest(connection, command, names, refusal, (session, _, out) -> {
+            if (isWatch) session.multi().beginWatch();
+            out.error(refusal);
+        });
+        if (command.is(CommandFlag.WRITE) || command.action() instanceof Action.RunsScript)
+            request.excess = excess.toString();
+        return request;
+    }
+
+    private RespRequest(RespConnection connection, @Nullable ServedCommand command,
+            Arguments arguments, String refusal, Action.Answer answer) {
+        boolean isExec = command != null && command.name().equals(EXEC);
+        this.connection = connection;
+        this.arguments = arguments;
+        this.command = null;
+        this.action = new Action.Immediate(isExec ? QueuedTransaction.aborted(refusal) : answer);
+        this.isCacheable = false;
+        this.keyCount = 1;
+        this.bytes = bytes(arguments);
+        this.isExec = isExec;
+        this.blocks = false;
+        this.refusal = refusal;
+    }
+
+    private static int bytes(Arguments arguments) {
+        return arguments.totalBytes() + ARGUMENT_BYTES * arguments.count();
+    }
+
+    // For commands.
+
+    public Arguments arguments() {
+        return arguments;
+    }
+
+    /// Frees all but the first arguments, when the store has a copy of them.
+    public void keepArguments(int count) {
+        arguments = arguments.head(count);
+    }
+
+    /// Returns null if the request is invalid.
+    @Nullable
+    ServedCommand command() {
+        return command;
+    }
+
+    /// @throws CommandError if the request is invalid
+    ServedCommand requireCommand() {
+        if (command == null) throw new CommandError(String.valueOf(refusal));
+        return command;
+    }
+
+    public Session session() {
+        return connection.session();
+    }
+
+    /// Whether the reply may contain values that the client caches.
+    boolean isRead() {
+        return isCacheable || hasEffectsInReply();
+    }
+
+    /// Tracks the keys that these requests read, because the client may cache them.
+    void track(List<RespRequest> reading) {
+        var access = session().access();
+        trackedKeys = reading.stream().filter(each -> each.denialBeforeStart() == null)
+                .flatMap(RespRequest::readKeys).filter(key -> access.hasPattern(Right.READ, key))
+                .toList();
+        session().tracking().onRead(trackedKeys);
+    }
+
+    /// Whether it was put aside for an `EXEC`.
+    boolean isQueued() {
+        return isQueued;
+    }
+
+    void markQueued() {
+        isQueued = true;
+    }
+
+    Stream<Bytes> readKeys() {
+        return isCacheable && command != null
+                ? command.spec().keysIn(arguments).stream()
+                : Stream.empty();
+    }
+
+    public void write(Command command, ReplyFormat format) {
+        boolean isLong = session().limits().hasLongValue(command);
+        write(command, isLong ? LONG_VALUE_TIMEOUT : timeout(), format);
+    }
+
+    /// A request that has reserved memory is a large one.
+    private Duration timeout() {
+        return reservation == null ? TIMEOUT : LONG_VALUE_TIMEOUT;
+    }
+
+    public void write(Command command, Duration timeout, ReplyFormat format) {
+        this.format = format;
+        writes = true;
+        var denied = denied(session().access().check(command));
+        if (denied != null) {
+            accept(denied);
+            return;
+        }
+        if (command instanceof Command.Change) {
+            // The store of the user writes the audit log.
+            session().store().write(command, Ack.QUORUM, timeout, this);
+        } else if (connection.isLeaderless()) {
+            accept(NO_LEADER);
+        } else {
+            connection.writes().write(asOwnWrite(command), Ack.QUORUM, timeout, this);
+        }
+    }
+
+    private Command asOwnWrite(Command command) {
+        var tracking = session().tracking();
+        if (!tracking.sparesOwnWrites() || !Capability.LARGE_REQUESTS.isIn(session().server().store())
+                || session().limits().hasLongValue(command))
+            return command;
+        if (ownWrite == null) {
+            ownWrite = new OwnWrite(tracking);
+            tracking.onWriteStarting();
+        }
+        return ownWrite.withProbe(command);
+    }
+
+    /// Sends a request again that has run as a read, and has turned out to be a write; see [Action.ScriptStarter#mayBecomeWrite].
+    public void repeatAsWrite(Command command, ReplyFormat format) {
+        connection.onReadRepeated();
+        write(command, format);
+    }
+
+    /// Whether an earlier request that runs together with this one was [repeated][#repeatAsWrite].
+    public boolean followsRepeatedRead() {
+        return connection.hasRepeatedRead();
+    }
+
+    public void read(Read read, ReplyFormat format) {
+        this.format = format;
+        read(read, this);
+    }
+
+    /// Reads with the consistency of this connection, as one step of a longer command.
+    public void read(Read read, Consumer<? super Outcome> callback) {
+        var denied = denied(session().access().check(read));
+        if (denied != null) {
+            callback.accept(denied);
+            return;
+        }
+        readUnchecked(read, callback);
+    }
+
+    /// Like [#read(Read, Consumer)], for a caller that shows only what the client may see.
+    void readUnchecked(Read read, Consumer<? super Outcome> callback) {
+        var consistency = session().consistency();
+        if (isLeaderless(consistency)) {
+            callback.accept(NO_LEADER);
+        } else {
+            session().server().store().read(read, consistency, timeout(), callback);
+        }
+    }
+
+    private @Nullable Outcome denied(Refusal.@Nullable Forbidden why) {
+        if (why == null) return null;
+        return new Outcome.Refused(command == null
+                ? why
+                : new Refusal.Forbidden(command.rights().describe(why).text()));
+    }
+
+    private boolean isLeaderless(Consistency consistency) {
+        return consistency instanceof Consistency.Linearizable && connection.isLeaderless();
+    }
+
+    /// Sets the format of a result that the command itself passes to [#accept].
+    public void setFormat(ReplyFormat format) {
+        this.format = format;
+    }
+
+    /// Like [#setFormat], for a command that may write.
+    void expectOutcome(ReplyFormat format) {
+        this.format = format;
+        writes = mayWrite();
+    }
+
+    void perform(CommandPlan plan) {
+        // The action decides what runs at the same time, so the plan must agree with it.
+        if (action instanceof Action.Reads != plan.step() instanceof Read)
+            throw new IllegalStateException(name() + " has a plan that contradicts its action");
+        switch (plan.step()) {
+            case Command.Plain command -> write(command, plan.format());
+            case Read.GetMany(var keys) -> readAll(0, keys, plan.format());
+            case Read.InDatabase(int database, Read.GetMany(var keys)) ->
+                readAll(database, keys, plan.format());
+            case Read.Plain read -> read(read, plan.format());
+        }
+    }
+
+    /// Replies when this node is as up to date as a read of this connection would be.
+    public void answerWhenCaughtUp(Reply reply) {
+        readAll(0, List.of(), (_, out) -> reply.write(out));
+    }
+
+    private void readAll(int database, List<Bytes> keys, ReplyFormat format) {
+        this.format = format;
+        var denied = denied(session().access().checkEach(keys));
+        if (denied != null) {
+            accept(denied);
+            return;
+        }
+        var consistency = session().consistency();
+        if (isLeaderless(consistency)) {
+            accept(NO_LEADER);
+        } else if (database == 0) {
+            session().server().store().readAll(keys, consistency, timeout(), this);
+        } else {
+            session().server().store().readAll(
+                    new Read.InDatabase(database, new Read.GetMany(keys)), consistency, timeout(),
+                    this);
+        }
+    }
+
+    /// Returns why the client may not run this request; null if it may.
+    @Nullable
+    public Denial denial() {
+        return command == null
+                ? null
+                : command.denial(session().access(), session(), arguments);
+    }
+
+    /// Returns why the client may not start this request; null if it may. The keys are checked later.
+    @Nullable
+    Denial denialBeforeStart() {
+        return command == null
+                ? null
+                : command.rights().denialBeforeStart(session().access(), arguments);
+    }
+
+    public void answer(Reply reply) {
+        if (isAnswered()) throw new IllegalStateException("a request was answered twice");
+        session().tracking().onRead(trackedKeys);
+        this.reply = reply;
+        if (blocks) connection.onWaitEnded(this);
+        connection.activate();
+    }
+
+    public void refuse(CommandError error) {
+        var limit = error.limit();
+        if (limit != null && (mayWrite() || hasEffectsInReply())) onOverLimit(limit.toString());
+        answer(out -> out.error(error.reply()));
+    }
+
+    /// Notes that a limit has refused this write, or has stopped this script.
+    ///
+    /// @param what null to take that back
+    public void onOverLimit(@Nullable String what) {
+        excess = what;
+    }
+
+    /// Returns the limit that has refused this write; null if none has, or this is a read.
+    @Nullable
+    String excessOfWrite() {
+        return (writes || hasEffectsInReply())
+                && outcome instanceof Outcome.Refused(Refusal.OverLimit over)
+                        ? over.toString()
+                        : excess;
+    }
+
+    /// Whether the client is still connected.
+    public boolean isWanted() {
+        return connection.isOpen();
+    }
+
+    /// Whether the connection closes after this request. Its client may be gone, so the request must not wait without a
+    /// limit.
+    public boolean isLastOfClient() {
+        return connection.isEnding();
+    }
+
+    /// Reserves memory for the reply.
+    ///
+    /// @return false if the clients already hold too much
+    boolean reserve(long bytes) {
+        if (!connection.quota().tryAddReply(bytes)) return false;
+        replyBytes += bytes;
+        return true;
+    }
+
+    /// The outcome of a read whose result does not fit into memory.
+    Outcome outOfMemory() {
+        return new Outcome.Overloaded(Outcome.Busy.FULL, "replies and requests of all Redis clients"
+                + " take more than " + session().server().memory().bytesMax() + " bytes");
+    }
+
+    @Override
+    public @Nullable Outcome refusal() {
+        return isWanted() && !connection.quota().isMemoryNearlyFull() ? null : outOfMemory();
+    }
+
+    @Override
+    public @Nullable Outcome refusal(long valueBytes) {
+        if (valueBytes > Limits.RESP_REPLY_BYTES_MAX) {
+            int bytesMax = Math.max(Limits.RESP_REPLY_BYTES_MAX,
+                    session().server().store().writeLimits().batchBytesMax());
+            if (valueBytes > bytesMax)
+                return new Outcome.Refused(
+                        new Refusal.OverLimit("reply", valueBytes, bytesMax, "bytes"));
+        }
+        return connection.quota().hasRoom(valueBytes) ? null : outOfMemory();
+    }
+
+    @Override
+    public boolean reserve(long valueBytes, Runnable reserved) {
+        if (reservation == null) reservation = connection.longValues().newReservation();
+        return reservation.reserve(valueBytes, reserved);
+    }
+
+    /// Takes over the memory that was reserved while this request, or its transaction, arrived.
+    ///
+    /// @param usedBytes the rest is released
+    void setReservation(Reservation arrived, long usedBytes) {
+        if (reservation != null) reservation.release();
+        reservation = arrived;
+        arrived.shrinkTo(usedBytes);
+    }
+
+    /// Called when the request is answered or dropped.
+    void releaseLongValue() {
+        if (reservation != null) connection.longValues().releaseAfterReply(reservation);
+    }
+
+    @Override
+    public Object connection() {
+        return connection;
+    }
+
+    @Override
+    public void accept(Outcome ofStore) {
+        if (isAnswered()) throw new IllegalStateException("a request was answered twice");
+        var result = ownWrite == null ? ofStore : ownWrite.withoutProbe(ofStore);
+        var kept = writes && format != ReplyFormats.VALUE ? withoutValue(result) : result;
+        long more = bytes(kept) - replyBytes;
+        if (writes) {
+            connection.quota().addReply(more);
+            replyBytes += more;
+            if (replyBytes > LARGE_REPLY_BYTES) holdLargeReply();
+        } else if (!reserve(more)) {
+            // A read can fail at this point, because it has changed nothing.
+            kept = outOfMemory();
+        }
+        outcome = kept;
+        if (blocks) connection.onWaitEnded(this);
+        if (kept instanceof Outcome.Applied(var found, var _)) counters().countLookups(found);
+        session().tracking().onRead(trackedKeys);
+        connection.activate();
+    }
+
+    private void holdLargeReply() {
+        if (reservation == null) reservation = connection.longValues().newReservation();
+        reservation.takeForReply(replyBytes);
+    }
+
+    private Counters counters() {
+        return session().server().counters();
+    }
+
+    /// Drops the current value from a failed condition if the reply does not show it.
+    private static Outcome withoutValue(Outcome result) {
+        if (!(result instanceof Outcome.Refused(Refusal.ConditionFailed(var current, var at)))
+                || current == null)
+            return result;
+        return new Outcome.Refused(
+                new Refusal.ConditionFailed(ReplyFormats.withoutValue(current), at));
+    }
+
+    private static long bytes(Outcome result) {
+        long bytes = result.valueBytes();
+        if (!(result instanceof Outcome.Applied(var found, var _))) return bytes;
+        return found instanceof Result.TypedPage page
+                ? bytes + (long) KEY_BYTES * page.keys().size()
+                : bytes;
+    }
+
+    // For the connection.
+
+    public Action action() {
+        return action;
+    }
+
+    /// Whether the request waits for data, outside of a transaction. It then runs alone.
+    boolean blocks() {
+        return blocks;
+    }
+
+    /// Whether the request runs together with reads. For a script, the answer can change until it has started.
+    public boolean onlyReads() {
+        if (!(action instanceof Action.RunsScript(var starter)))
+            return action instanceof Action.Reads;
+        return startedAsRead == null ? starter.onlyReads(session(), arguments) : startedAsRead;
+    }
+
+    /// Whether the request may turn out to be a write after it has started as a read.
+    boolean mayBecomeWrite() {
+        return action instanceof Action.RunsScript(var starter)
+                && starter.mayBecomeWrite(session());
+    }
+
+    /// Whether the request runs together with writes.
+    boolean runsAsWrite() {
+        return action instanceof Action.Writes
+                || action instanceof Action.RunsScript && !onlyReads();
+    }
+
+    /// Fixes the answer of [#onlyReads].
+    void onScriptStarting() {
+        startedAsRead = onlyReads();
+    }
+
+    /// Whether commands such as `PUBLISH` may run while the reply is written.
+    boolean hasEffectsInReply() {
+        return isExec || action instanceof Action.RunsScript;
+    }
+
+    /// The command's name, or `NULL` for an invalid request, as `CLIENT LIST` shows it.
+    public String name() {
+        return command == null ? "NULL" : command.name();
+    }
+
+    public boolean mayWrite() {
+        return command != null && command.is(CommandFlag.WRITE);
+    }
+
+    /// Null if the command has no keys.
+    public byte @Nullable [] firstKey() {
+        if (command == null || command.spec().keys().isEmpty()) return null;
+        var spec = command.spec().keys().getFirst();
+        if (spec.isFixed()) return arguments.raw(spec.first());
+        var keys = command.spec().keysIn(arguments);
+        return keys.isEmpty() ? null : keys.getFirst().array();
+    }
+
+    /// Memory of the arguments, in bytes.
+    int bytes() {
+        return bytes;
+    }
+
+    /// Memory of the result, in bytes, until the reply is written.
+    long replyBytes() {
+        return replyBytes;
+    }
+
+    int keyCount() {
+        return keyCount;
+    }
+
+    /// Whether the request is an `EXEC`, valid or not.
+    boolean isExec() {
+        return isExec;
+    }
+
+    void setArrived(long nanos) {
+        arrivedNanos = nanos;
+        startedNanos = nanos;
+    }
+
+    /// Called if the request has waited behind others.
+    void setStarted(long nanos) {
+        startedNanos = Math.max(startedNanos, nanos);
+    }
+
+    long startedNanos() {
+        return startedNanos;
+    }
+
+    /// Returns the command that an invalid request names, or null.
+    @Nullable
+    ServedCommand namedCommand() {
+        return session().server().commands().find(arguments);
+    }
+
+    /// Whether the errors in the reply are those of single commands of a transaction.
+    boolean hasPartlyFailed() {
+        return isExec && outcome instanceof Outcome.Applied;
+    }
+
+    long arrivedNanos() {
+        return arrivedNanos;
+    }
+
+    Operation operation() {
+        // Called for every reply; a switch over the types takes longer.
+        if (action instanceof Action.Reads) return Operation.READ;
+        if (action instanceof Action.Writes) return Operation.WRITE;
+        return hasEffectsInReply() ? Operation.TRANSACTION : Operation.OTHER;
+    }
+
+    /// Returns how the request ended if its reply has an error.
+    Ending failure() {
+        return switch (outcome) {
+            case Outcome.NotLeader _, Outcome.Overloaded _ -> Ending.UNAVAILABLE;
+            case Outcome.Unknown _ -> Ending.UNKNOWN;
+            // A command of the transaction has failed.
+            case Outcome.Applied _ when isExec -> Ending.OK;
+            case null, default -> Ending.REFUSED;
+        };
+    }
+
+    /// Whether the request has failed because of a failover or an overload.
+    boolean isInterrupted() {
+        return failure() == Ending.UNKNOWN || failure() == Ending.UNAVAILABLE;
+    }
+
+    /// Drops the reply, because the client has switched replies off.
+    void mute() {
+        mute = true;
+    }
+
+    boolean isMute() {
+        return mute;
+    }
+
+    boolean foundNoLeader() {
+        return isNoLeader(outcome);
+    }
+
+    static boolean isNoLeader(@Nullable Outcome outcome) {
+        return outcome instanceof Outcome.Overloaded(var cause, var _)
+                && cause == Outcome.Busy.NO_LEADER;
+    }
+
+    boolean isAnswered() {
+        return outcome != null || reply != null;
+    }
+
+    void writeReply(ReplyWriter out) {
+        if (reply != null) {
+            reply.write(out);
+        } else {
+            writeOutcome(out);
+        }
+        if (ownWrite != null) {
+            session().tracking().onWriteEnded(
+                    outcome instanceof Outcome.Applied applied ? applied.at() : Revision.NONE);
+        }
+    }
+
+    private void writeOutcome(ReplyWriter out) {
+        var format = this.format;
+        var result = outcome;
+        if (format == null || result == null) throw new IllegalStateException("not answered");
+        switch (result) {
+            case Outcome.Applied(var value, var at) -> {
+                session().onSeen(at, writes);
+                format.applied(value, out);
+            }
+            case Outcome.Refused(Refusal.ConditionFailed(var current, var at)) -> {
+                session().onSeen(at, false);
+                format.conditionFailed(current, out);
+            }
+            // Redis clients always wait for a majority.
+            case Outcome.Accepted _ -> throw new IllegalStateException(
+                    "a write was accepted without a majority");
+            case Outcome.Refused _, Outcome.NotLeader _, Outcome.Overloaded _, Outcome.Unknown _ ->
+                out.error(format.error(result));
+        }
+    }
+}

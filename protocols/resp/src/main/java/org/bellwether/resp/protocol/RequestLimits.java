@@ -1,0 +1,35 @@
+package org.bellwether.resp.protocol;
+
+import org.bellwether.api.Limits;
+
+/// The size limits of a request. A size that a client announces is checked before the data arrives.
+///
+/// @param argumentsMax     number of arguments, including the command's name
+/// @param argumentBytesMax size of one argument
+/// @param requestBytesMax  size of all arguments together
+/// @param inlineBytesMax   size of an inline command
+/// @param shortValueBytesMax a longer value of `SET` is exempt from the other limits, up to [Limits#STRING_BYTES_MAX]
+/// @param unauthenticated  whether the client is not authenticated yet
+public record RequestLimits(int argumentsMax, int argumentBytesMax, int requestBytesMax,
+        int inlineBytesMax, int shortValueBytesMax, boolean unauthenticated) {
+    /// Creates limits without an exception for long values.
+    public RequestLimits(int argumentsMax, int argumentBytesMax, int requestBytesMax,
+            int inlineBytesMax, boolean unauthenticated) {
+        this(argumentsMax, argumentBytesMax, requestBytesMax, inlineBytesMax, Integer.MAX_VALUE,
+                unauthenticated);
+    }
+
+    public static RequestLimits of(Limits limits) {
+        return new RequestLimits(Limits.RESP_ARGUMENTS_MAX, limits.respArgumentBytesMax(),
+                limits.respRequestBytesMax(), Limits.RESP_INLINE_BYTES_MAX, limits.valueBytesMax(),
+                false);
+    }
+
+    /// Before authentication: large enough for `AUTH`, too small to fill the memory (CVE-2021-32675).
+    public static RequestLimits beforeAuth() {
+        return new RequestLimits(Limits.RESP_STRANGER_ARGUMENTS_MAX,
+                Limits.RESP_STRANGER_ARGUMENT_BYTES_MAX,
+                Limits.RESP_STRANGER_ARGUMENTS_MAX * Limits.RESP_STRANGER_ARGUMENT_BYTES_MAX,
+                Limits.RESP_INLINE_BYTES_MAX, true);
+    }
+}

@@ -1,0 +1,5 @@
+/// Which commands, keys and channels a user may name, in the terms of Redis's ACL.
+@NullMarked
+package org.bellwether.resp.rights;
+
+import org.jspecify.annotations.NullMarked;

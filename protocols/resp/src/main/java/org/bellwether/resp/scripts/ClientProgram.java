@@ -1,0 +1,190 @@
+package org.bellwether.resp.scripts;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
+import org.bellwether.frontend.Capability;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.resp.connection.Action;
+import org.bellwether.resp.connection.RespRequest;
+import org.bellwether.resp.connection.Session;
+import org.bellwether.resp.connection.WatchedKey;
+
+/// A program on the node that its client has asked: one script, or the commands of an `EXEC` with scripts. It makes the code, and
+/// later writes the replies and does what had to wait for the commit.
+public final class ClientProgram {
+    private static final String UNREADABLE = "UNKNOWN this node cannot read the leader's reply;"
+            + " the script may have run";
+    private static final String NO_SCRIPT = " (a transaction runs as a script if it has an option"
+            + " such as WITHSCORE; send that command by itself)";
+
+    private static final List<String> PUBLISHING = List.of("publish", "spublish");
+
+    private final Session session;
+    private final KeyValueStore store;
+    private final NodeScripts scripts;
+    private final List<ProgramCode.Call> calls = new ArrayList<>(1);
+    /// The texts of `SCRIPT LOAD` earlier in the transaction, by their SHA-1.
+    private Map<Bytes, Bytes> loadedTexts = Map.of();
+    /// The SHA-1 of each script whose text is in one of the calls.
+    private final Set<Bytes> sentTexts = new HashSet<>();
+    private List<ProgramOutput.CallReply> replies = List.of();
+    private int repliesWritten;
+    private boolean hasScript;
+    private final boolean runsAsWrite;
+
+    public ClientProgram(Session session, NodeScripts scripts) {
+        this.session = session;
+        this.store = session.server().store();
+        this.scripts = scripts;
+        this.runsAsWrite = Capability.SCRIPTS_AS_WRITES.isIn(store);
+    }
+
+    /// Adds a request if it needs the store. `PUBLISH` does if the log can carry its message.
+    ///
+    /// @return whether the program runs the request
+    public boolean add(RespRequest request) {
+        var arguments = request.arguments();
+        var action = request.action();
+        if (action instanceof Action.RunsScript(EvalCommand command)) {
+            calls.add(scriptCall(command, arguments));
+            hasScript = true;
+        } else if (action instanceof Action.Reads || action instanceof Action.Writes
+                || Capability.LOGGED_MESSAGES.isIn(store) && publishes(arguments)) {
+            calls.add(new ProgramCode.Call(session.database(), arguments, Bytes.EMPTY, null));
+        } else {
+            if (request.name().equals(ScriptCommands.LOAD)) rememberText(arguments.bytes(2));
+            return false;
+        }
+        return true;
+    }
+
+    /// Whether this is `PUBLISH` or `SPUBLISH`.
+    public static boolean publishes(Arguments arguments) {
+        return PUBLISHING.stream().anyMatch(name -> arguments.is(0, name));
+    }
+
+    private void rememberText(Bytes text) {
+        if (loadedTexts.isEmpty()) loadedTexts = new HashMap<>();
+        loadedTexts.put(Script.sha1(text.array()), text);
+    }
+
+    private ProgramCode.Call scriptCall(EvalCommand command, Arguments arguments) {
+        var sha = switch (command.source()) {
+            case TEXT -> Script.sha1(arguments.raw(1));
+            case SHA -> Script.normalize(arguments.raw(1));
+            case FUNCTION -> Bytes.EMPTY;
+        };
+        if (command.source() != EvalCommand.Source.SHA || scripts.loaded(store).script(sha) != null)
+            return new ProgramCode.Call(session.database(), arguments, sha, null);
+        var local = scripts.find(store, sha);
+        if (local != null) scripts.onCarried(store, local);
+        var text = local == null ? loadedTexts.get(sha) : local.text();
+        // A transaction may call one long script a thousand times.
+        boolean isRepeated = text != null && !sentTexts.add(sha);
+        return new ProgramCode.Call(session.database(), arguments, sha, isRepeated ? null : text);
+    }
+
+    /// Afterwards this keeps only the arguments that the replies need: a name, and a script or a
+    /// channel. The heap may have no room for another copy of the others.
+    public Bytes encode(List<WatchedKey> watches) {
+        var options = new ProgramCode.Options(session.connection().isResp3(),
+                session.allowsFlush(), session.isOnClusterPort(),
+                session.tracking().isTrackingReads(), runsAsWrite);
+        var user = session.server().security().nameOf(session.login());
+        var code = new ProgramCode(options, user, watches, calls).encode();
+        calls.replaceAll(call -> new ProgramCode.Call(call.database(), call.arguments().head(2),
+                call.sha(), call.text()));
+        return code;
+    }
+
+    /// Takes the result of the store.
+    ///
+    /// @return true if each command has a reply; otherwise this has written one reply for all of them
+    public boolean accept(Result result, ReplyWriter out) {
+        return accept(decode(result), out);
+    }
+
+    private boolean accept(ProgramOutput output, ReplyWriter out) {
+        switch (output) {
+            case ProgramOutput.Timed(var time, var before, var after, var inner) -> {
+                if (inner instanceof ProgramOutput.Finished)
+                    session.tracking().onOwnRevisions(before, after);
+                if (hasScript && calls.size() == 1)
+                    session.connection().scriptWindow().onRan(calls.getFirst().arguments(), time);
+                return accept(inner, out);
+            }
+            case ProgramOutput.Finished(var all, var _, var _) when all.size() != calls.size() ->
+                out.error(UNREADABLE);
+            case ProgramOutput.Finished(var all, var readKeys, var readAt) -> {
+                replies = all;
+                if (!readKeys.isEmpty()) track(readKeys, readAt);
+                return true;
+            }
+            case ProgramOutput.WatchFailed() -> out.nullArray();
+            case ProgramOutput.Stopped(var error) -> {
+                report(error.replaceAll("[^ -~]", "?"));
+                out.error(hasScript || runsAsWrite ? error : error + NO_SCRIPT);
+            }
+        }
+        return false;
+    }
+
+    /// Some libraries repeat a script for ever, and show its error nowhere.
+    private void report(String error) {
+        if (error.startsWith(ScriptStoppedException.OVER_LIMIT))
+            session.server().clientPort().refusedWrites().add(error.substring("ERR ".length()));
+        else
+            scripts.logStopped(error);
+    }
+
+    /// Whether the program has met a limit, or an error that Redis does not have.
+    static boolean wasStopped(Outcome outcome) {
+        return outcome instanceof Outcome.Applied(Result.Output(var bytes), var _)
+                ? ProgramOutput.isStopped(bytes)
+                : outcome instanceof Outcome.Refused(Refusal.OverLimit _);
+    }
+
+    private static ProgramOutput decode(Result result) {
+        try {
+            return ProgramOutput.decode(((Result.Output) result).bytes());
+        } catch (IllegalArgumentException garbled) {
+            return new ProgramOutput.Stopped(UNREADABLE);
+        }
+    }
+
+    /// The keys are known only now, so a change that this node has applied since the script read them was not noticed.
+    private void track(List<Bytes> keys, Revision readAt) {
+        if (store.node().revision().compareTo(readAt) > 0)
+            session.tracking().onStaleRead(keys);
+        else
+            session.tracking().onRead(keys);
+    }
+
+    /// Writes the reply to the next command that was [added][#add], and publishes its messages.
+    public void writeNextReply(ReplyWriter out) {
+        var call = calls.get(repliesWritten);
+        var reply = replies.get(repliesWritten++);
+        // Then `EVALSHA` works on this node after the leader has changed.
+        if (reply.hasCompiled() && call.text() == null && isEval(call.arguments())
+                && scripts.find(store, call.sha()) == null)
+            scripts.keep(store, Script.of(call.arguments().bytes(1)));
+        for (var each : reply.messages())
+            session.publish(each.channel(), each.message());
+        out.encoded(reply.reply().array());
+    }
+
+    private static boolean isEval(Arguments arguments) {
+        return arguments.is(0, "eval") || arguments.is(0, "eval_ro");
+    }
+}

@@ -1,0 +1,143 @@
+package org.bellwether.resp.scripts;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.bellwether.api.Command;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.frontend.Capability;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyFormat;
+import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.resp.connection.Action;
+import org.bellwether.resp.connection.RespRequest;
+import org.bellwether.resp.connection.Session;
+import org.jspecify.annotations.Nullable;
+
+/// One of the six commands that run a script.
+///
+/// @param isReadOnly whether its name ends with `_RO`
+record EvalCommand(NodeScripts scripts, Source source,
+        boolean isReadOnly) implements Action.ScriptStarter {
+    static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
+    static final int FIRST_KEY = 3;
+
+    /// The meaning of the first argument.
+    enum Source {
+        TEXT, SHA, FUNCTION
+    }
+
+    @Override
+    public boolean onlyReads(Session session, Arguments arguments) {
+        var store = session.server().store();
+        // Only a write can carry so much.
+        if (arguments.totalBytes() > store.limits().valueBytesMax() && Capability.LARGE_REQUESTS.isIn(store))
+            return false;
+        if (isReadOnly) return true;
+        var flags = flags(store, arguments);
+        return flags != null && flags.contains(ScriptFlag.NO_WRITES);
+    }
+
+    @Override
+    public boolean mayBecomeWrite(Session session) {
+        return source == Source.FUNCTION && !isReadOnly
+                || Capability.SCRIPTS_AS_WRITES.isIn(session.server().store());
+    }
+
+    private @Nullable Set<ScriptFlag> flags(KeyValueStore store, Arguments arguments) {
+        return switch (source) {
+            case TEXT -> {
+                try {
+                    yield Script.flagsOf(arguments.raw(1));
+                } catch (CommandError repeatedWhenItRuns) {
+                    yield null;
+                }
+            }
+            case SHA -> {
+                var script = scripts.find(store, Script.normalize(arguments.raw(1)));
+                yield script == null ? null : script.flags();
+            }
+            case FUNCTION -> {
+                var callable = scripts.loaded(store).libraries().function(arguments.text(1));
+                yield callable == null ? null : callable.function().flags();
+            }
+        };
+    }
+
+    @Override
+    public void start(RespRequest request) {
+        // An unknown function is reported first, and only the runner knows all functions.
+        if (source != Source.FUNCTION) keyCount(request.arguments());
+        var program = new ClientProgram(request.session(), scripts);
+        program.add(request);
+        var code = program.encode(List.of());
+        var format = new ScriptReply(request, program);
+        if (!request.onlyReads()) {
+            request.keepArguments(FIRST_KEY);
+            request.write(new Command.Program(code), format);
+        } else if (mayBecomeWrite(request.session())) {
+            request.setFormat(format);
+            request.read(new Read.Program(code), (Outcome read) -> {
+                if (mustRepeatAsWrite(request, read))
+                    request.repeatAsWrite(new Command.Program(code), format);
+                else
+                    request.accept(read);
+            });
+        } else {
+            request.read(new Read.Program(code), format);
+        }
+    }
+
+    private record ScriptReply(RespRequest request, ClientProgram program) implements ReplyFormat {
+        @Override
+        public void applied(Result result, ReplyWriter out) {
+            if (program.accept(result, out)) program.writeNextReply(out);
+        }
+
+        /// A script that the store has stopped reports no time.
+        @Override
+        public String error(Outcome outcome) {
+            if (outcome instanceof Outcome.Refused(Refusal.OverLimit over)
+                    && over.unit().equals("ms")) {
+                request.session().connection().scriptWindow().onRan(request.arguments(),
+                        Duration.ofMillis(over.limit()));
+            }
+            return ReplyFormat.super.error(outcome);
+        }
+    }
+
+    /// Called when a read has run. It has waited until this node was up to date, so the function may be newer than the one whose
+    /// flags made it a read. Later calls of the connection follow it, because they must see its writes.
+    ///
+    /// A read has the small limits of the event loop, and cannot list keys. The leader runs it
+    /// again with the limits of a write, and it stays unable to write there.
+    private boolean mustRepeatAsWrite(RespRequest request, Outcome read) {
+        if (ClientProgram.wasStopped(read) && Capability.SCRIPTS_AS_WRITES.isIn(request.session().server().store()))
+            return true;
+        return read instanceof Outcome.Applied && (request.followsRepeatedRead()
+                || !onlyReads(request.session(), request.arguments()));
+    }
+
+    /// @throws CommandError if the arguments are invalid
+    int keyCount(Arguments arguments) {
+        if (source == Source.SHA && arguments.raw(1).length != Script.SHA_DIGITS)
+            throw new CommandError(NO_SCRIPT);
+        long count;
+        try {
+            count = arguments.integer(2);
+        } catch (CommandError none) {
+            throw source == Source.FUNCTION
+                    ? new CommandError("ERR Bad number of keys provided")
+                    : none;
+        }
+        if (count > arguments.count() - FIRST_KEY)
+            throw new CommandError("ERR Number of keys can't be greater than number of args");
+        if (count < 0) throw new CommandError("ERR Number of keys can't be negative");
+        return (int) count;
+    }
+}

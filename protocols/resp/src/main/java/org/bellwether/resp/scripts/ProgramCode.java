@@ -1,0 +1,88 @@
+package org.bellwether.resp.scripts;
+
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Watch;
+import org.bellwether.fields.FieldReader;
+import org.bellwether.fields.FieldWriter;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.resp.connection.WatchedKey;
+import org.jspecify.annotations.Nullable;
+
+/// Commands of one client that run as one program, with all that another node needs to run them. `docs/formats.md` has the
+/// encoding.
+///
+/// @param user see [ClusterSecurity#nameOf]
+record ProgramCode(Options options, String user, List<WatchedKey> watches, List<Call> calls) {
+    private static final int FORMAT = 1;
+
+    /// The settings of the client and its port.
+    ///
+    /// @param tracksReads whether the output must name the keys that scripts have read
+    /// @param isTimed     whether it must tell the time of the run; needs version 5 of the rules
+    record Options(boolean isResp3, boolean allowsFlush, boolean isOnClusterPort,
+            boolean tracksReads, boolean isTimed) {
+        private int bits() {
+            return (isResp3 ? 1 : 0) | (allowsFlush ? 2 : 0) | (isOnClusterPort ? 4 : 0)
+                    | (tracksReads ? 8 : 0) | (isTimed ? 16 : 0);
+        }
+
+        private static Options of(int bits) {
+            if (bits >= 32) throw new IllegalArgumentException("unknown options " + bits);
+            return new Options((bits & 1) != 0, (bits & 2) != 0, (bits & 4) != 0, (bits & 8) != 0,
+                    (bits & 16) != 0);
+        }
+    }
+
+    /// One command, as the client has sent it.
+    ///
+    /// @param sha  of its script; empty for other commands
+    /// @param text of the script that `EVALSHA` names; null if all nodes have it, an earlier call has it, or the asked node does not
+    record Call(int database, Arguments arguments, Bytes sha, @Nullable Bytes text) {}
+
+    Bytes encode() {
+        int size = 14 + user.length();
+        for (var call : calls) {
+            size += 10 + 4 * call.arguments.count() + call.arguments.totalBytes()
+                    + call.sha.length()
+                    + (call.text == null ? 0 : 4 + call.text.length());
+        }
+        var out = new FieldWriter(size).u8(FORMAT).u8(options.bits()).text(user)
+                .i32(watches.size());
+        for (var each : watches)
+            out.u8(each.database()).bytes(each.watch().key()).i64(each.watch().modified().number());
+        out.i32(calls.size());
+        for (var call : calls) {
+            out.u8(call.database).i32(call.arguments.count());
+            for (int i = 0; i < call.arguments.count(); i++)
+                out.bytes(call.arguments.raw(i));
+            out.bytes(call.sha).bool(call.text != null);
+            if (call.text != null) out.bytes(call.text);
+        }
+        return Bytes.wrap(out.toBytes());
+    }
+
+    /// @throws IllegalArgumentException if the code is not valid
+    static ProgramCode decode(Bytes code) {
+        var in = new FieldReader(code.array());
+        int format = in.u8();
+        if (format != FORMAT) {
+            throw new IllegalArgumentException(
+                    "a program of version " + format + "; this node runs version " + FORMAT);
+        }
+        var program = new ProgramCode(Options.of(in.u8()), in.text(),
+                in.list(13, "watched keys",
+                        () -> new WatchedKey(in.u8(), new Watch(in.bytes(), in.revision()))),
+                in.list(14, "commands", () -> readCall(in)));
+        in.end("the program");
+        return program;
+    }
+
+    private static Call readCall(FieldReader in) {
+        int database = in.u8();
+        var arguments = in.list(4, "arguments", () -> in.bytes().array());
+        return new Call(database, Arguments.of(arguments.toArray(new byte[0][])), in.bytes(),
+                in.bool() ? in.bytes() : null);
+    }
+}

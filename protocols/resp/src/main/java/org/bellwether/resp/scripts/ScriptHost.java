@@ -1,0 +1,28 @@
+package org.bellwether.resp.scripts;
+
+import java.util.List;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.redis.command.CommandTable;
+import org.bellwether.resp.connection.Cursors;
+import org.bellwether.resp.connection.RespNode;
+import org.bellwether.resp.connection.RespPortState;
+import org.bellwether.resp.connection.ServedCommand;
+import org.jspecify.annotations.Nullable;
+
+/// The parts of a node that the commands of a script use.
+///
+/// @param node null if the store serves no Redis clients
+/// @param cursors of the scans in all scripts
+public record ScriptHost(KeyValueStore store, ClusterSecurity security,
+        CommandTable<ServedCommand> commands,
+        @Nullable RespNode node, Cursors cursors) {
+    List<RespPortState> ports() {
+        return node == null ? List.of() : node.ports();
+    }
+
+    /// Returns the memory that the clients of this node hold.
+    long clientBytes() {
+        return ports().isEmpty() ? 0 : ports().getFirst().memory().bytesOfAllPorts();
+    }
+}

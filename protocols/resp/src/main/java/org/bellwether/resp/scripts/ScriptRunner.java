@@ -1,0 +1,130 @@
+package org.bellwether.resp.scripts;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.function.UnaryOperator;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Draft;
+import org.bellwether.api.ProgramRunner;
+import org.bellwether.redis.toolkit.Arguments;
+import org.bellwether.redis.toolkit.CommandError;
+import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.resp.connection.Action;
+import org.bellwether.resp.protocol.RespWriter;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the programs that [ClientProgram] makes. Several runs may overlap on different threads.
+public final class ScriptRunner implements ProgramRunner {
+    /// Decoding an argument, and making a Lua string of it.
+    private static final int ARGUMENT_STEPS = 4;
+    /// Bytes that one step hashes.
+    private static final int HASHED_BYTES_PER_STEP = 8;
+
+    private final ScriptHost host;
+    private final NodeScripts scripts;
+
+    public ScriptRunner(ScriptHost host, NodeScripts scripts) {
+        this.host = host;
+        this.scripts = scripts;
+    }
+
+    @Override
+    public Bytes run(Bytes code, Draft draft) {
+        var program = ProgramCode.decode(code);
+        long startNanos = program.options().isTimed() ? System.nanoTime() : 0;
+        var before = draft.revision();
+        UnaryOperator<ProgramOutput> withTime = output -> program.options().isTimed()
+                ? new ProgramOutput.Timed(Duration.ofNanos(System.nanoTime() - startNanos), before,
+                        draft.revision(), output)
+                : output;
+        var run = new ProgramRun(host, program, code.length(), draft);
+        try {
+            var output = withTime.apply(runAll(program, run)).encode();
+            if (output.length() > run.bytesMax())
+                throw ScriptStoppedException.output(run.bytesMax());
+            return output;
+        } catch (ScriptStoppedException stopped) {
+            draft.discard();
+            return withTime.apply(new ProgramOutput.Stopped(stopped.reply())).encode();
+        }
+    }
+
+    private ProgramOutput runAll(ProgramCode program, ProgramRun run) {
+        for (var watch : program.watches())
+            if (!run.isUnchanged(watch)) return new ProgramOutput.WatchFailed();
+        var out = RespWriter.onHeap();
+        out.setResp3(program.options().isResp3());
+        var replies = new ArrayList<ProgramOutput.CallReply>(program.calls().size());
+        var texts = new HashMap<Bytes, Bytes>();
+        for (var call : program.calls()) {
+            if (call.text() != null) texts.put(call.sha(), call.text());
+            run.charge((long) ARGUMENT_STEPS * call.arguments().count());
+            boolean hasCompiled = false;
+            try {
+                hasCompiled = runCall(call, texts.get(call.sha()), run, out);
+            } catch (CommandError refused) {
+                out.error(refused.reply());
+            }
+            run.addOutput(out.pendingBytes());
+            replies.add(new ProgramOutput.CallReply(Bytes.wrap(out.takeBytes()), hasCompiled,
+                    run.takeMessages()));
+        }
+        return run.finish(replies);
+    }
+
+    /// Writes the reply to one command.
+    ///
+    /// @param sentText of the call's script, from this call or an earlier one
+    /// @return whether it has a script without syntax errors
+    private boolean runCall(ProgramCode.Call call, @Nullable Bytes sentText, ProgramRun run,
+            ReplyWriter out) {
+        run.select(call.database());
+        var arguments = call.arguments();
+        var command = host.commands().find(arguments);
+        var refusal = host.commands().refusal(command, arguments);
+        if (command == null || refusal != null) throw new CommandError(String.valueOf(refusal));
+        var denial = command.rights().denialBeforeStart(run.access(), arguments);
+        if (denial != null) throw new CommandError(denial.error());
+        if (!(command.action() instanceof Action.RunsScript(EvalCommand eval))) {
+            run.performQueued(command, arguments, out);
+            return false;
+        }
+        if (eval.source() == EvalCommand.Source.FUNCTION) {
+            runFunction(eval, arguments, run, out);
+            return false;
+        }
+        int keyCount = eval.keyCount(arguments);
+        var script = script(call.sha(),
+                eval.source() == EvalCommand.Source.TEXT ? arguments.bytes(1) : sentText, run);
+        return scripts.withEngine(engine -> {
+            var chunk = engine.compile(script, run);
+            run.withLoop(() -> scripts.keep(host.store(), script));
+            run.beginScript(script.flags(), eval.isReadOnly());
+            engine.runScript(chunk, new ScriptCall(script.sha(), arguments, keyCount, run), out);
+            return true;
+        });
+    }
+
+    private Script script(Bytes sha, @Nullable Bytes text, ProgramRun run) {
+        var known = run.withLoop(() -> scripts.find(host.store(), sha));
+        if (known != null) return known;
+        if (text == null) throw new CommandError(EvalCommand.NO_SCRIPT);
+        run.charge(text.length() / HASHED_BYTES_PER_STEP);
+        return Script.of(text);
+    }
+
+    private void runFunction(EvalCommand eval, Arguments arguments, ProgramRun run,
+            ReplyWriter out) {
+        var name = arguments.text(1);
+        var callable = run.withLoop(() -> scripts.loaded(host.store()).libraries().function(name));
+        if (callable == null) throw new CommandError("ERR Function not found");
+        int keyCount = eval.keyCount(arguments);
+        run.beginScript(callable.function().flags(), eval.isReadOnly());
+        var call = new ScriptCall(Bytes.utf8(callable.function().name()), arguments, keyCount, run);
+        scripts.withEngine(engine -> {
+            engine.runFunction(callable, call, out);
+            return true;
+        });
+    }
+}

@@ -1,0 +1,5 @@
+/// Builds the table of all commands that a connection serves.
+@NullMarked
+package org.bellwether.resp.table;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,78 @@
+package org.bellwether.resp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import org.bellwether.api.Limits;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Blocking commands on a node.
+class BlockingTest extends BlockingContract {
+    private FakeNode node;
+
+    @BeforeAll
+    void start() throws Exception {
+        node = new FakeNode();
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        node.close();
+    }
+
+    @Override
+    RespClient connect() throws IOException {
+        return new RespClient(node.address);
+    }
+
+    @Test
+    void clientWithAFullPipeline_isNoticedWhenItCloses() throws Exception {
+        var waiter = block("BRPOPLPUSH q out 0");
+        waiter.raw("PING\r\n".repeat(2 * Limits.RESP_PIPELINE_MAX)).close();
+        awaitBlocked(0);
+    }
+
+    @Test
+    void commandWithTooManyKeys_isRefused() throws Exception {
+        var reply = client.say("BLPOP " + "q ".repeat(Limits.WAIT_KEYS_MAX + 1) + "0");
+        assertTrue(reply.toString().startsWith("-ERR") && reply.toString().contains("1024"),
+                reply.toString());
+    }
+
+    @Test
+    void userThatLosesTheRight_isUnblocked_andSoIsEveryClientWhenTheNodeStops() throws Exception {
+        try (var secure = new FakeNode();
+                var admin = secure.connect();
+                var app = secure.connect()) {
+            secure.set(UsersTest.with(UsersTest.ADMIN));
+            admin.say("AUTH admin pw");
+            assertEquals("+OK", admin.say("ACL SETUSER app on >long-enough ~q* +@all"));
+            app.say("AUTH app long-enough");
+            assertTrue(app.say("BLPOP other 0").toString().startsWith("-NOPERM"));
+            app.line("BLPOP q 0");
+            FakeNode.await("a blocked client", () -> blockedClients(admin) == 1);
+            admin.say("ACL SETUSER app resetkeys ~other*");
+            assertTrue(app.read().toString().startsWith("-NOPERM"));
+            app.line("BLPOP other 0");
+            FakeNode.await("a blocked client", () -> blockedClients(admin) == 1);
+            secure.letGoAndStop();
+            assertTrue(app.read().toString().startsWith("-UNBLOCKED"));
+            app.assertEnded();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void idleTimeout_sparesABlockedClient() throws Exception {
+        try (var own = new FakeNode(); var waiter = own.connect(); var idle = own.connect()) {
+            assertEquals("+OK", idle.say("CONFIG SET timeout 1"));
+            assertEquals("null array", waiter.say("BLPOP q 3"));
+            idle.assertEnded();
+            assertEquals("+PONG", waiter.say("PING"));
+        }
+    }
+}

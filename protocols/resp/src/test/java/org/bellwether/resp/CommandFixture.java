@@ -1,0 +1,22 @@
+package org.bellwether.resp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+/// Sends commands to a simulated node and checks their replies.
+abstract class CommandFixture extends FakeNodeFixture {
+    void expect(Object reply, String line) throws Exception {
+        assertEquals(reply, client.say(line), line);
+    }
+
+    /// When a node loses leadership, it closes the connections of its clients.
+    void loseLeadership() throws Exception {
+        node.store(it -> it.leads = false);
+        client.assertEnded();
+        client.close();
+        client = node.connect();
+    }
+
+    String text(String line) throws Exception {
+        return (String) client.say(line);
+    }
+}

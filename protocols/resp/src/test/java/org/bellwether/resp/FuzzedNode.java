@@ -1,0 +1,40 @@
+package org.bellwether.resp;
+
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import org.bellwether.api.Address;
+
+/// A node in its own process. It prints its port, exits at the end of its standard input, and prints the used heap in bytes
+/// for every line that it reads.
+public final class FuzzedNode {
+    private FuzzedNode() {}
+
+    /// @param args the folder of a real node; none for a [FakeNode]
+    public static void main(String[] args) throws Exception {
+        if (args.length == 0) {
+            try (var node = new FakeNode()) {
+                serve(node.address);
+            }
+        } else {
+            try (var node = new RealNode(Path.of(args[0]))) {
+                serve(node.address);
+            }
+        }
+    }
+
+    private static void serve(Address address) throws Exception {
+        System.out.println(address.port());
+        for (int read = System.in.read(); read >= 0; read = System.in.read()) {
+            if (read == '\n') System.out.println(usedBytes());
+        }
+    }
+
+    /// The used heap after a garbage collection.
+    private static long usedBytes() {
+        var memory = ManagementFactory.getMemoryMXBean();
+        // The second collection frees objects that the first one has released.
+        memory.gc();
+        memory.gc();
+        return memory.getHeapMemoryUsage().getUsed();
+    }
+}

@@ -1,0 +1,87 @@
+package org.bellwether.resp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.io.IOException;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `WITHSCORE` is newer than Redis 7.0, with which other tests compare, and than version 4 of
+/// the rules.
+@Timeout(120)
+class RankWithScoreTest {
+    private RealNode node;
+    private RespClient client;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws Exception {
+        node = new RealNode(dir);
+        client = node.connect();
+        assertEquals(3L, client.say("ZADD z 1 a 2.5 b 3 c"));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        client.close();
+        node.close();
+    }
+
+    @Test
+    void replyHasTheRankAndTheScore() throws Exception {
+        assertEquals(List.of(1L, "2.5"), client.say("ZRANK z b WITHSCORE"));
+        assertEquals(List.of(2L, "1"), client.say("ZREVRANK z a withscore"));
+        assertEquals(List.of(2L, "3"),
+                client.eval("return redis.call('ZRANK', 'z', 'c', 'WITHSCORE')"));
+        assertEquals("-ERR syntax error", client.say("ZRANK z b WITHSCORES"));
+        assertEquals("-ERR wrong number of arguments for 'zrank' command",
+                client.say("ZRANK z b WITHSCORE x"));
+    }
+
+    @Test
+    void inATransaction_itSeesTheWritesBeforeIt() throws Exception {
+        client.say("MULTI");
+        client.say("ZADD z 0.5 c");
+        client.say("ZRANK z c WITHSCORE");
+        client.say("SET k v");
+        assertEquals(List.of(0L, List.of(0L, "0.5"), "+OK"), client.say("EXEC"));
+        assertEquals("v", client.say("GET k"));
+    }
+
+    private static Object execWithLongString(RespClient client) throws IOException {
+        assertEquals(2L << 20, client.say("SETRANGE long " + ((2 << 20) - 1) + " v"));
+        client.say("MULTI");
+        client.say("SET k v");
+        client.say("GET long");
+        client.say("ZRANK z c WITHSCORE");
+        return client.say("EXEC");
+    }
+
+    @Test
+    void transactionHasTheUsualLimits() throws Exception {
+        assertEquals(List.of("+OK", "\0".repeat((2 << 20) - 1) + "v", List.of(2L, "3")),
+                execWithLongString(client));
+    }
+
+    @Test
+    void underVersion4_transactionAboveTheLimitsOfAScriptChangesNothing_andSaysWhy()
+            throws Exception {
+        try (var older = new FakeNode(); var other = older.connect()) {
+            var error = (String) execWithLongString(other);
+            assertTrue(error.contains("nothing was changed") && error.contains("WITHSCORE"), error);
+            assertEquals(0L, other.say("EXISTS k"));
+        }
+    }
+
+    @Test
+    void missingMemberIsAMissingArray() throws Exception {
+        var missingArray = client.say("LPOP absent 2");
+        assertEquals(missingArray, client.say("ZRANK z x WITHSCORE"));
+        assertEquals(missingArray, client.say("ZREVRANK absent x WITHSCORE"));
+    }
+}

@@ -1,0 +1,76 @@
+package org.bellwether.resp;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.locks.LockSupport;
+import org.bellwether.api.Address;
+import org.bellwether.transport.Ports;
+import org.jspecify.annotations.Nullable;
+
+/// A `redis-server` from the `PATH` with one database and without persistence.
+public final class RealRedis implements AutoCloseable {
+    private final Process process;
+    final Address address;
+
+    /// @param dir for its log
+    public RealRedis(Path dir) throws IOException {
+        this(dir, "redis-server");
+    }
+
+    public RealRedis(Path dir, String program) throws IOException {
+        int port = Ports.row(1);
+        address = new Address("127.0.0.1", port);
+        process = new ProcessBuilder(program, "--port", Integer.toString(port), "--bind",
+                "127.0.0.1", "--save", "", "--dir", dir.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(dir.resolve("redis.log").toFile()).start();
+        while (!isListening()) {
+            if (!process.isAlive()) throw new IOException("redis-server ended");
+        }
+    }
+
+    /// Returns the program of Redis 8.8, which the variable `TEST_REDIS_8` names; null without it.
+    /// `.ci/run redis` installs it.
+    public static @Nullable String version8() {
+        return System.getenv("TEST_REDIS_8");
+    }
+
+    public static boolean hasVersion8() {
+        return version8() != null;
+    }
+
+    /// A condition for JUnit, which skips the tests if Redis is not installed.
+    public static boolean isInstalled() {
+        for (var folder : System.getenv("PATH").split(File.pathSeparator, -1)) {
+            if (Files.isExecutable(Path.of(folder, "redis-server"))) return true;
+        }
+        return false;
+    }
+
+    private boolean isListening() throws IOException {
+        try (var _ = new Socket(address.host(), address.port())) {
+            return true;
+        } catch (ConnectException notYet) {
+            LockSupport.parkNanos(1_000_000);
+            return false;
+        }
+    }
+
+    public RespClient connect() throws IOException {
+        return new RespClient(address);
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly();
+        try {
+            process.waitFor();
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package org.bellwether.resp.collections;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.bellwether.resp.collections.DocumentedCommand.Parameter;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Runs the random conversations of the differential tests with Redis 8.8, which adds its newer commands
+/// and options to them.
+@Tag("long")
+@Timeout(600)
+@EnabledIf(value = "org.bellwether.resp.RealRedis#hasVersion8",
+        disabledReason = "TEST_REDIS_8 does not name a redis-server 8.8")
+class RecentRedisTest {
+    static List<Named<CollectionDifferential>> families() {
+        return List.of(Named.of("strings", new Strings()),
+                Named.of("streams", new StreamDifferentialTest()),
+                Named.of("hashes", new Hashes()), Named.of("lists", new Lists()),
+                Named.of("bitmaps", new BitmapDifferentialTest()),
+                Named.of("sorted sets", new SortedSetDifferentialTest()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("families")
+    void everyCommandAndOptionRepliesAsInRedis(CollectionDifferential family, @TempDir Path dir)
+            throws Exception {
+        family.isRecent = true;
+        try {
+            family.start(dir);
+            family.compareAll();
+        } finally {
+            family.stop();
+        }
+    }
+
+    /// Redis 8.8 takes the extreme indexes of `LSET` for small ones, and refuses the least count.
+    private static final class Lists extends ListDifferentialTest {
+        @Override
+        String value(String command, Parameter parameter) {
+            var value = super.value(command, parameter);
+            return command.matches("lset|lpos|lrem") && value.matches("-?[0-9]{19}") ? "0" : value;
+        }
+
+        /// For `SORT`, an element that is empty or begins with a space is a number in Redis 7.0 and in
+        /// our releases, but not in Redis 8.8. The superclass compares such lists with Redis 7.0.
+        @Override
+        @Nullable
+        List<String> adjusted(List<String> request) {
+            boolean differs = request.getFirst().startsWith("sort") && request.size() > 1
+                    && askRedis("LRANGE", request.get(1), "0", "-1") instanceof List<?> elements
+                    && elements.stream().anyMatch(element -> element.toString().matches("| .*"));
+            return differs ? null : super.adjusted(request);
+        }
+    }
+
+    /// Small sets of texts have another order than in Redis 7.0.
+    private static final class Hashes extends HashAndSetDifferentialTest {
+        @Override
+        boolean includes(DocumentedCommand command) {
+            return command.group().equals("hash")
+                    && !command.name().matches("h.*(expire|ttl|etex).*");
+        }
+    }
+
+    private static final class Strings extends StringDifferentialTest {
+        @Override
+        boolean includes(DocumentedCommand command) {
+            return List.of("increx", "digest", "msetex", "delex", "substr")
+                    .contains(command.name());
+        }
+
+        @Override
+        List<String> setUp() {
+            return List.of("SET k1 " + random.nextInt(9), "SET k2 hello", "RPUSH k3 a");
+        }
+
+        @Override
+        String value(String command, Parameter parameter) {
+            if (parameter.name().endsWith("digest"))
+                return oneOf(List.of("9555e8555c62dcfd", "9555e8555c62dcfe", "x"));
+            if (parameter.name().contains("seconds")) return oneOf(List.of("0", "9000000000000"));
+            if (parameter.name().endsWith("bound")) return Integer.toString(random.nextInt(-3, 9));
+            return parameter.type().equals("double")
+                    ? oneOf(List.of("0", "1.5", "-2", "inf"))
+                    : super.value(command, parameter);
+        }
+    }
+}

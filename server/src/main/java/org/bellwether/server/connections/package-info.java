@@ -1,5 +1,0 @@
-/// The layer that all client protocols share: limits on connections and on the memory that clients use.
-@NullMarked
-package org.bellwether.server.connections;
-
-import org.jspecify.annotations.NullMarked;

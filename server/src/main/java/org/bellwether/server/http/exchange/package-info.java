@@ -1,5 +1,0 @@
-/// One request and its reply, as a route sees them: target, parameters, login, errors.
-@NullMarked
-package org.bellwether.server.http.exchange;
-
-import org.jspecify.annotations.NullMarked;

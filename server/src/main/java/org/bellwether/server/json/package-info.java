@@ -1,5 +1,0 @@
-/// Reads the JSON that nodes send, for the programs that ask them.
-@NullMarked
-package org.bellwether.server.json;
-
-import org.jspecify.annotations.NullMarked;

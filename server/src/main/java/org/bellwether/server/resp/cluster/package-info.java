@@ -1,5 +1,0 @@
-/// The cluster as clients of Redis Cluster and Redis Sentinel see it.
-@NullMarked
-package org.bellwether.server.resp.cluster;
-
-import org.jspecify.annotations.NullMarked;

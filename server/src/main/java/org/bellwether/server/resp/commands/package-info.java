@@ -1,5 +1,0 @@
-/// The commands of Redis, translated into those of the package `api`.
-@NullMarked
-package org.bellwether.server.resp.commands;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The front end for Redis clients. `docs/redis-compatibility.md` lists the differences from Redis.
-@NullMarked
-package org.bellwether.server.resp;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The Redis protocol: parses requests and writes replies.
-@NullMarked
-package org.bellwether.server.resp.protocol;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Messages that reply to no request: channels, keyspace events, and invalidations of cached keys.
-@NullMarked
-package org.bellwether.server.resp.pubsub;
-
-import org.jspecify.annotations.NullMarked;

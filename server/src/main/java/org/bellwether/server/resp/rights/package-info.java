@@ -1,5 +1,0 @@
-/// Which commands, keys and channels a user may name, in the terms of Redis's ACL.
-@NullMarked
-package org.bellwether.server.resp.rights;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Builds the table of all commands that a connection serves.
-@NullMarked
-package org.bellwether.server.resp.table;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Certificates of the cluster, and TLS between nodes and for clients.
-@NullMarked
-package org.bellwether.server.tls;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,261 @@
+package org.bellwether.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.avaje.jsonb.JsonType;
+import io.avaje.jsonb.Jsonb;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
+import org.bellwether.storage.MemoryStorage;
+import org.bellwether.storage.Storage;
+import org.bellwether.storage.rocksdb.RocksConfig;
+import org.bellwether.storage.rocksdb.RocksStorage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// `GET /v1/kv` without a key lists keys in pages, as of one moment.
+class ListingHttpTest {
+    private static final JsonType<Object> JSON = Jsonb.builder().build().type(Object.class);
+    private static final TestServer.Setup ONE_NODE = new TestServer.Setup(64L << 20);
+
+    @TempDir
+    Path folder;
+
+    enum Kind {
+        ROCKSDB, MEMORY;
+
+        Storage open(Path folder) {
+            return switch (this) {
+                case ROCKSDB -> RocksStorage.open(folder, RocksConfig.DEFAULT);
+                case MEMORY -> new MemoryStorage();
+            };
+        }
+    }
+
+    /// One response, decoded.
+    record Page(long revision, List<Map<?, ?>> items, String next) {
+        static Page of(HttpResponse<String> response) {
+            assertEquals(200, response.statusCode(), response.body());
+            var fields = assertInstanceOf(Map.class, JSON.fromJson(response.body()));
+            var items = new ArrayList<Map<?, ?>>();
+            for (var item : assertInstanceOf(List.class, fields.get("items")))
+                items.add(assertInstanceOf(Map.class, item));
+            var next = fields.get("next");
+            return new Page(assertInstanceOf(Number.class, fields.get("revision")).longValue(),
+                    items,
+                    next == null ? "" : next.toString());
+        }
+
+        List<Bytes> keys() {
+            return items.stream().map(item -> bytes(item, "key")).toList();
+        }
+    }
+
+    private static Bytes bytes(Map<?, ?> item, String field) {
+        return item.get(field) instanceof String text
+                ? Bytes.utf8(text)
+                : Bytes.wrap(Base64.getDecoder().decode((String) item.get(field + "_b64")));
+    }
+
+    private static String escape(Bytes key) {
+        var escaped = new StringBuilder();
+        for (byte each : key.array())
+            escaped.append("%%%02x".formatted(each));
+        return escaped.toString();
+    }
+
+    private static Page list(TestServer server, String query) throws Exception {
+        return Page.of(server.get("/v1/kv?" + query));
+    }
+
+    private static void refuse(TestServer server, int status, String query, String why)
+            throws Exception {
+        var response = server.get("/v1/kv?" + query);
+        assertEquals(status, response.statusCode(), response.body());
+        assertTrue(response.body().contains(why), response.body());
+    }
+
+    /// Writes and deletes keys that share prefixes; many are not UTF-8.
+    private static final class Writer {
+        private final TestServer server;
+        private final SplittableRandom random;
+        final TreeMap<Bytes, Bytes> model = new TreeMap<>();
+
+        Writer(TestServer server, long seed) {
+            this.server = server;
+            this.random = new SplittableRandom(seed);
+        }
+
+        Bytes key(int bytesMin) {
+            var key = new byte[random.nextInt(bytesMin, 5)];
+            for (int i = 0; i < key.length; i++)
+                key[i] = new byte[]{0, 'a', 'b', (byte) 0xff}[random.nextInt(4)];
+            return Bytes.wrap(key);
+        }
+
+        void write(int times) throws Exception {
+            for (int i = 0; i < times; i++) {
+                var key = key(1);
+                if (random.nextInt(4) == 0) {
+                    server.delete("/v1/kv/" + escape(key));
+                    model.remove(key);
+                } else {
+                    var value = "v" + random.nextInt(1_000);
+                    server.put("/v1/kv/" + escape(key), value);
+                    model.put(key, Bytes.utf8(value));
+                }
+            }
+        }
+
+        NavigableMap<Bytes, Bytes> withPrefix(Bytes prefix) {
+            var found = new TreeMap<Bytes, Bytes>();
+            model.forEach((key, value) -> {
+                if (escape(key).startsWith(escape(prefix))) found.put(key, value);
+            });
+            return found;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void allPagesShowTheMomentOfTheFirstRequest(Kind kind) throws Exception {
+        long seed = System.nanoTime();
+        try (var tables = kind.open(folder.resolve("tables"));
+                var server = new TestServer(folder.resolve("log"), ONE_NODE, tables)) {
+            var writer = new Writer(server, seed);
+            writer.write(200);
+            for (int round = 0; round < 30; round++) {
+                var prefix = writer.key(0);
+                var expected = writer.withPrefix(prefix);
+                long revision = server.revision();
+                int limit = writer.random.nextInt(1, 30);
+                var listed = new TreeMap<Bytes, Bytes>();
+                var query = "prefix=" + escape(prefix);
+                while (!query.isEmpty()) {
+                    var page = list(server, query + "&limit=" + limit);
+                    assertEquals(revision, page.revision);
+                    assertTrue(page.items.size() <= limit);
+                    for (var item : page.items) {
+                        var key = bytes(item, "key");
+                        assertTrue(listed.isEmpty() || listed.lastKey().compareTo(key) < 0);
+                        listed.put(key, bytes(item, "value"));
+                    }
+                    query = page.next.isEmpty() ? "" : "cursor=" + page.next;
+                    writer.write(3);
+                }
+                assertEquals(expected, listed, "seed " + seed);
+            }
+        }
+    }
+
+    @Test
+    void itemHasTheFieldsOfASingleKey() throws Exception {
+        try (var server = new TestServer(folder)) {
+            TestServer.await("a version that supports expiry", () -> {
+                try {
+                    return server.put("/v1/kv/a?ttl=60s", "1").statusCode() == 201;
+                } catch (Exception broken) {
+                    throw new AssertionError(broken);
+                }
+            });
+            server.put("/v1/kv/%ff", "2");
+            var alone = server.get("/v1/kv/a", "Accept", "application/json").body();
+            var binary = server.get("/v1/kv/%ff", "Accept", "application/json").body();
+            var all = server.get("/v1/kv");
+            assertEquals("{\"revision\":" + server.revision() + ",\"items\":[" + alone + ","
+                    + binary + "]}", all.body());
+            assertEquals("linearizable", all.headers().firstValue("KV-Consistency").orElse(""));
+            assertEquals("sandbox",
+                    all.headers().firstValue("Content-Security-Policy").orElse(""));
+            var keysOnly = list(server, "keys_only=true").items.getFirst();
+            assertFalse(keysOnly.containsKey("value"));
+            assertNotNull(keysOnly.get("expires"));
+        }
+    }
+
+    private static int keysIn(HttpResponse<String> page) {
+        assertEquals(200, page.statusCode(), page.body());
+        return page.body().split("\"key\":", -1).length - 1;
+    }
+
+    @Test
+    void pageIsLimitedInBytes() throws Exception {
+        try (var server = new TestServer(folder)) {
+            for (int i = 0; i < 7; i++)
+                server.put("/v1/kv/k" + i, "v".repeat(300_000));
+            assertEquals(3, keysIn(server.get("/v1/kv")));
+            // The largest value still fits into a page of its own.
+            server.put("/v1/kv/a", "\0".repeat(Limits.DEFAULT.valueBytesMax()));
+            assertEquals(1, keysIn(server.get("/v1/kv")));
+            assertEquals(7, list(server, "keys_only=true&prefix=k").items.size());
+        }
+    }
+
+    @Test
+    void pageCanBeRequestedAgain() throws Exception {
+        try (var server = new TestServer(folder)) {
+            for (var key : List.of("a", "b", "c"))
+                server.put("/v1/kv/" + key, key);
+            var first = list(server, "limit=1");
+            server.delete("/v1/kv/b");
+            var rest = "cursor=" + first.next;
+            assertEquals("", server.send("HEAD", "/v1/kv?" + rest, "", it -> it).body());
+            for (int i = 0; i < 2; i++)
+                assertEquals(List.of(Bytes.utf8("b"), Bytes.utf8("c")), list(server, rest).keys());
+            // Clients may repeat the parameters of the first request.
+            assertEquals(List.of(Bytes.utf8("b")), list(server,
+                    rest + "&prefix=&limit=1&consistency=local&timeout=1s").keys());
+        }
+    }
+
+    @Test
+    void endedListingIsGone() throws Exception {
+        try (var server = new TestServer(folder)) {
+            for (var key : List.of("a", "b"))
+                server.put("/v1/kv/" + key, key);
+            var oldest = "cursor=" + list(server, "limit=1").next;
+            for (int i = 0; i < Limits.LISTINGS_MAX; i++) {
+                // Neither a complete listing nor a HEAD request takes a place.
+                list(server, "");
+                server.send("HEAD", "/v1/kv?limit=1", "", it -> it);
+                assertEquals(1, list(server, oldest).items.size());
+            }
+            for (int i = 0; i < Limits.LISTINGS_MAX; i++)
+                list(server, "limit=1");
+            refuse(server, 410, oldest, "\"code\":\"cursor_gone\"");
+            refuse(server, 410, oldest, "a request without cursor starts a new one");
+        }
+    }
+
+    @Test
+    void badRequestsAreExplained() throws Exception {
+        try (var server = new TestServer(folder)) {
+            for (var key : List.of("aa", "ab"))
+                server.put("/v1/kv/" + key, key);
+            refuse(server, 400, "limit=0", "limit is a number from 1 to 10000");
+            refuse(server, 400, "limit=10001", "limit is a number from 1 to 10000");
+            refuse(server, 400, "keys_only=yes", "keys_only is true or false");
+            refuse(server, 400, "cursor=abc", "the cursor is not one that a node has returned");
+            refuse(server, 400, "curser=abc", "unknown query parameter 'curser'");
+            refuse(server, 400, "key=", "the key is empty");
+            refuse(server, 414, "prefix=" + "a".repeat(8_193), "over the limit of 8192");
+            var next = list(server, "prefix=a&limit=1").next;
+            refuse(server, 400, "prefix=b&cursor=" + next, "with the prefix 'a', not 'b'");
+        }
+    }
+}

@@ -1,0 +1,52 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>org.bellwether</groupId>
+    <artifactId>bellwether-parent</artifactId>
+    <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>bellwether-machine</artifactId>
+  <name>Bellwether · machine</name>
+  <description>The state machine: executes commands on the tables. No I/O, clock or thread.</description>
+  <properties>
+    <tests.jar.phase>package</tests.jar.phase>
+    <repository.root>../..</repository.root>
+    <maven.deploy.skip>false</maven.deploy.skip>
+    <java.module.name>org.bellwether.machine</java.module.name>
+  </properties>
+  <dependencies>
+    <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-fields</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bellwether</groupId>
+      <artifactId>bellwether-storage</artifactId>
+    </dependency>
+  </dependencies>
+  <profiles>
+    <!-- Fixtures of other modules, which exist only where tests are compiled. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-storage</artifactId>
+          <type>test-jar</type>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>
