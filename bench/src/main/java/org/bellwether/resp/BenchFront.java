@@ -134,8 +134,9 @@ public final class BenchFront {
             var arrived = (ByteBuf) message;
             try {
                 var in = ByteBuffer.wrap(ByteBufUtil.getBytes(arrived));
-                for (var next = parser.next(in); next != ParseResult.Incomplete.INSTANCE; next = parser
-                        .next(in)) {
+                for (var next = parser
+                        .next(in); next != ParseResult.Incomplete.INSTANCE; next = parser
+                                .next(in)) {
                     if (!(next instanceof ParseResult.Request request)) {
                         var _ = from.close();
                         return;

@@ -89,7 +89,8 @@ final class FullBackupTask extends UploadTask {
             // Only a listing has its size.
             return archive.list(backup.index()).checked().stream()
                     .filter(each -> each.name().equals(backup.name())).findAny()
-                    .orElseThrow(() -> new IOException(backup.name() + " is gone after its upload"));
+                    .orElseThrow(
+                            () -> new IOException(backup.name() + " is gone after its upload"));
         } finally {
             node.releaseBackup();
         }

@@ -55,7 +55,8 @@ record AofManifest(Path path, List<Path> files) {
                 .filter(file -> !nameOf(file).matches("(temp-|\\.).*")).toList();
         // An AOF stays when it is turned off, and an RDB file too.
         if (found.size() > 1)
-            throw ImportException.refused("any of " + found + " may have the newest data; name one");
+            throw ImportException
+                    .refused("any of " + found + " may have the newest data; name one");
         if (found.size() == 1 && isOne(found.getFirst())) return found.getFirst();
         throw new NoSuchFileException(directory.resolve("*" + SUFFIX).toString());
     }

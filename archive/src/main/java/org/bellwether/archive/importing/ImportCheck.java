@@ -101,7 +101,8 @@ public final class ImportCheck {
             for (var name : names) {
                 var key = new RdbKey(database, name, RdbKey.NEVER);
                 var why = whyUnfit == null ? KeyRules.whyUnfit(key) : whyUnfit;
-                if (why != null) onUnfit(KeyRules.doesNotFit(key, why));
+                if (why != null)
+                    onUnfit(KeyRules.doesNotFit(key, why));
                 else if (write.name().equals("restore")) checkPayload(key, write.payload());
             }
         }

@@ -164,7 +164,8 @@ public final class LiveImport implements AutoCloseable {
         while (true) {
             run.tasks.sleep(REPORT);
             reporter.progress("following: %,d %s behind".formatted(
-                    run.feeds.stream().mapToLong(ShardFeed::lag).sum(), run.feeds.getFirst().lagUnit()));
+                    run.feeds.stream().mapToLong(ShardFeed::lag).sum(),
+                    run.feeds.getFirst().lagUnit()));
         }
     }
 

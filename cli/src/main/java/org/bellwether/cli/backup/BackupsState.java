@@ -56,7 +56,8 @@ record BackupsState(Map<?, ?> fields, @Nullable String whyUnchecked) {
     private BackupsState ofEarlierVersion() {
         System.err.println(
                 "bell: warning: the backups were not checked just now, and may lack the writes since "
-                        + uploadedUntil() + ": a node runs an earlier version, or the uploader has not started");
+                        + uploadedUntil()
+                        + ": a node runs an earlier version, or the uploader has not started");
         return this;
     }
 

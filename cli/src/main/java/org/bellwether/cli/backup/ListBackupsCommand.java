@@ -77,7 +77,9 @@ final class ListBackupsCommand implements Runnable {
                 else if (!unreadable.isEmpty())
                     problems.add("cluster " + cluster + " has unreadable objects");
             }
-            if (isEmpty) problems.add(location + " has no backups" + (wanted.isEmpty() ? "" : " of this cluster"));
+            if (isEmpty)
+                problems.add(location + " has no backups"
+                        + (wanted.isEmpty() ? "" : " of this cluster"));
             if (!problems.isEmpty()) throw new Failure(Exit.NO, String.join("\n", problems));
         } catch (IOException failed) {
             throw new Failure(Exit.UNAVAILABLE, String.valueOf(failed.getMessage()));

@@ -52,8 +52,9 @@ public final class RespServer implements FrontEnd {
 
     RespServer(RespBackend backend, String version, RespConfig config, RespBounds bounds) {
         this.loop = backend.node().loop();
-        this.state = new RespPortState(backend.node(), new RespPortState.Setup(version, config, bounds,
-                backend.scripts().newTable(), ClusterCommands::redirection));
+        this.state = new RespPortState(backend.node(),
+                new RespPortState.Setup(version, config, bounds,
+                        backend.scripts().newTable(), ClusterCommands::redirection));
         backend.node().addPort(state);
         state.clientPort().requireLoginIf(
                 () -> config.password() != null || state.security().requiresLogin());

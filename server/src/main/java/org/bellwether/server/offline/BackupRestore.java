@@ -248,7 +248,9 @@ public final class BackupRestore {
             FoundedTables.raiseRules(storage);
             replay.configure(
                     settings -> settings.withNote(BackupNote.NAME, "").withNote(Settings.IMPORT,
-                            as.holdsExpiry() && !settings.isImporting() ? HELD : settings.note(Settings.IMPORT)));
+                            as.holdsExpiry() && !settings.isImporting()
+                                    ? HELD
+                                    : settings.note(Settings.IMPORT)));
         } catch (IllegalStateException | IllegalArgumentException unfit) {
             throw new IOException(
                     "entry " + (storage.appliedIndex() + 1) + " cannot be applied: "

@@ -254,15 +254,17 @@ class ArchitectureTest {
                             "resp.connection", "resp.pubsub", "resp.protocol",
                             "frontend.connections", "frontend.security", "frontend.tls")
                     .outside(SLF4J, NETTY),
-            module("frontend.loop").uses("frontend", "frontend.connections", "node.loop", "disk", "api").outside(
-                    JDK,
-                    SLF4J,
-                    NETTY),
+            module("frontend.loop")
+                    .uses("frontend", "frontend.connections", "node.loop", "disk", "api").outside(
+                            JDK,
+                            SLF4J,
+                            NETTY),
             module("server.metrics").uses("archive.backups")
                     .uses("resp.statistics", "frontend.connections", "storage.rocksdb", "node",
                             "api")
                     .outside(JDK, SLF4J, "io.micrometer..", "io.prometheus.."),
-            module("server.transport").uses("frontend.tls", "frontend.loop", "transport", "log", "api")
+            module("server.transport")
+                    .uses("frontend.tls", "frontend.loop", "transport", "log", "api")
                     .outside(JDK, JDK_SECURITY, SLF4J, NETTY),
             module("server.config").uses("frontend")
                     .uses("resp.connection", "http", "frontend.tls", "frontend.security",
@@ -286,7 +288,8 @@ class ArchitectureTest {
                             "server.transport", "server.metrics", "frontend",
                             "frontend.loop", "resp", "resp.connection", "http",
                             "http.routes", "frontend.tls", "frontend.security",
-                            "frontend.connections", "node", "node.state", "node.log", "node.context",
+                            "frontend.connections", "node", "node.state", "node.log",
+                            "node.context",
                             "node.config", "node.loop", "transport", "machine", "storage.rocksdb",
                             "storage", "log", "raft", "api")
                     .outside(JDK, "com.sun.management..", SLF4J, NETTY,
@@ -302,7 +305,8 @@ class ArchitectureTest {
             etcdPart("etcd").uses("etcd.admin", "etcd.keys", "etcd.store", "etcd.rpc",
                     "frontend"),
             module("embedded")
-                    .uses("server", "server.folder", "server.config", "frontend.client", "frontend.tls",
+                    .uses("server", "server.folder", "server.config", "frontend.client",
+                            "frontend.tls",
                             "frontend.json", "frontend.security", "api")
                     .outside(JDK, JDK_SECURITY),
             module("simulation.history").outside(JDK),

@@ -28,7 +28,8 @@ class InternalTypesTest {
     @Test
     void apiGetsNoMoreOfThem() throws IOException {
         var types = internalTypes();
-        assertEquals(RELEASED, types.size(), "a new internal type belongs to another module: " + types);
+        assertEquals(RELEASED, types.size(),
+                "a new internal type belongs to another module: " + types);
     }
 
     @Test

@@ -71,7 +71,8 @@ class BackupHealthTest extends SingleNodeFixture {
         Files.write(objects("full-[\\d-]+").getLast(), new byte[5]);
         try (var _ = start(1 << 30)) {
             Await.until("the check", () -> Typed
-                    .run("backups", "--node", Restores.address(port).toString()).contains("last gap"));
+                    .run("backups", "--node", Restores.address(port).toString())
+                    .contains("last gap"));
             awaitHealthy();
         }
         assertSays(", 1 keys", restore(Exit.OK, ""));

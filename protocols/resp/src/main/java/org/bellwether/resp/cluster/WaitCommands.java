@@ -158,7 +158,8 @@ public final class WaitCommands implements ReplicaWaits.Wait {
             if (peer.member().voter()) voters++;
             boolean leads = peer.member().id().equals(cluster.leader());
             boolean hasApplied = index > 0 && peer.appliedIndex() >= index;
-            if (!leads && hasApplied && (wrote || ReplicationView.isOnline(cluster, peer))) applied++;
+            if (!leads && hasApplied && (wrote || ReplicationView.isOnline(cluster, peer)))
+                applied++;
         }
         return wrote ? Math.max(voters / 2, applied) : applied;
     }

@@ -345,7 +345,8 @@ final class AclCommands {
         SecuritySettings applyTo(SecuritySettings settings) {
             var server = request.session().server();
             var user = new AclChange(server.commands(), settings, name).apply(rules, hashes);
-            if (user.aclRules().isDetailed() && !Capability.DETAILED_PERMISSIONS.isIn(server.store())) {
+            if (user.aclRules().isDetailed()
+                    && !Capability.DETAILED_PERMISSIONS.isIn(server.store())) {
                 throw new IllegalArgumentException(
                         "single commands, and patterns other than a prefix"
                                 + " with a star, need version 5 of the cluster's rules; see `bell upgrade`");

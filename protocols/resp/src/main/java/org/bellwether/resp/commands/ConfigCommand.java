@@ -164,8 +164,9 @@ final class ConfigCommand {
         var node = session.server().node();
         var edit = editIn(session, arguments);
         setLocally(node, edit);
-        if (Capability.CLUSTER_SETTINGS.isIn(node.store())) store(session, edit, _ -> node.dropLocal(edit, () -> {
-        }));
+        if (Capability.CLUSTER_SETTINGS.isIn(node.store()))
+            store(session, edit, _ -> node.dropLocal(edit, () -> {
+            }));
         out.ok();
     }
 
@@ -178,9 +179,10 @@ final class ConfigCommand {
         edit.values().forEach((setting, value) -> {
             if (setting.word().startsWith("maxmemory")
                     && !value.equals(node.settings().get(setting))) {
-                throw new CommandError(failed(setting.word(), Capability.CLUSTER_SETTINGS.isIn(node.store())
-                        ? "it cannot be changed inside a transaction"
-                        : "this needs version 5 of the cluster's rules; see `bell upgrade`"));
+                throw new CommandError(failed(setting.word(),
+                        Capability.CLUSTER_SETTINGS.isIn(node.store())
+                                ? "it cannot be changed inside a transaction"
+                                : "this needs version 5 of the cluster's rules; see `bell upgrade`"));
             }
         });
         node.setLocally(edit);

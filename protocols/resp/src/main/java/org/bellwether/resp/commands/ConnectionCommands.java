@@ -217,7 +217,8 @@ final class ConnectionCommands {
         out.bulkString("mode");
         out.bulkString(session.mode());
         out.bulkString("role");
-        out.bulkString(ReplicationView.asSeenBy(session.server()).isMaster() ? "master" : "replica");
+        out.bulkString(
+                ReplicationView.asSeenBy(session.server()).isMaster() ? "master" : "replica");
         out.bulkString("modules");
         out.array(0);
     }

@@ -143,7 +143,8 @@ final class ExportCommands {
     }
 
     private static String clusterOf(Session session) {
-        return ReplicationView.redisId(ReplicationView.asSeenBy(session.server()).cluster().id().uuid());
+        return ReplicationView
+                .redisId(ReplicationView.asSeenBy(session.server()).cluster().id().uuid());
     }
 
     private static Export.Request requestOf(Session session, boolean isPartial) {

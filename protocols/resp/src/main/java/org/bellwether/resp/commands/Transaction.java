@@ -143,7 +143,8 @@ final class Transaction implements ReplyFormat {
         } catch (CommandError refused) {
             // Redis would perform the command, so the others must not run without it.
             var limit = refused.limit();
-            if (limit != null) throw new CommandError(QueuedTransaction.abortedBy(refused.reply()), limit);
+            if (limit != null)
+                throw new CommandError(QueuedTransaction.abortedBy(refused.reply()), limit);
             return new Part.Refused(refused.reply());
         }
     }

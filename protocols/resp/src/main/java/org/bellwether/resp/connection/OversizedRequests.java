@@ -55,7 +55,8 @@ final class OversizedRequests {
         return excessOfUsual(command, request, server.store().limits());
     }
 
-    private static Refusal.OverLimit excessOfLarge(ServedCommand command, ParseResult.TooLarge request,
+    private static Refusal.OverLimit excessOfLarge(ServedCommand command,
+            ParseResult.TooLarge request,
             Limits limits) {
         int length = request.longArgumentBytes();
         if (request.count() - 1 > limits.argumentsMax()) {
@@ -77,7 +78,8 @@ final class OversizedRequests {
                 && command.rights().kind() != CommandKind.RESTORE;
     }
 
-    private static Refusal.OverLimit excessOfUsual(ServedCommand command, ParseResult.TooLarge request,
+    private static Refusal.OverLimit excessOfUsual(ServedCommand command,
+            ParseResult.TooLarge request,
             Limits limits) {
         int length = request.longArgumentBytes();
         if (request.longArgument() >= 0) {

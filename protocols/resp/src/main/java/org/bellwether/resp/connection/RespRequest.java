@@ -241,7 +241,8 @@ public final class RespRequest implements ReadCaller {
 
     private Command asOwnWrite(Command command) {
         var tracking = session().tracking();
-        if (!tracking.sparesOwnWrites() || !Capability.LARGE_REQUESTS.isIn(session().server().store())
+        if (!tracking.sparesOwnWrites()
+                || !Capability.LARGE_REQUESTS.isIn(session().server().store())
                 || session().limits().hasLongValue(command))
             return command;
         if (ownWrite == null) {

@@ -36,7 +36,8 @@ record EvalCommand(NodeScripts scripts, Source source,
     public boolean onlyReads(Session session, Arguments arguments) {
         var store = session.server().store();
         // Only a write can carry so much.
-        if (arguments.totalBytes() > store.limits().valueBytesMax() && Capability.LARGE_REQUESTS.isIn(store))
+        if (arguments.totalBytes() > store.limits().valueBytesMax()
+                && Capability.LARGE_REQUESTS.isIn(store))
             return false;
         if (isReadOnly) return true;
         var flags = flags(store, arguments);
@@ -117,7 +118,8 @@ record EvalCommand(NodeScripts scripts, Source source,
     /// A read has the small limits of the event loop, and cannot list keys. The leader runs it
     /// again with the limits of a write, and it stays unable to write there.
     private boolean mustRepeatAsWrite(RespRequest request, Outcome read) {
-        if (ClientProgram.wasStopped(read) && Capability.SCRIPTS_AS_WRITES.isIn(request.session().server().store()))
+        if (ClientProgram.wasStopped(read)
+                && Capability.SCRIPTS_AS_WRITES.isIn(request.session().server().store()))
             return true;
         return read instanceof Outcome.Applied && (request.followsRepeatedRead()
                 || !onlyReads(request.session(), request.arguments()));

@@ -83,7 +83,9 @@ public final class NodeScripts {
     /// its arguments, so a script that is carried often is replicated, as by `SCRIPT LOAD`.
     void onCarried(KeyValueStore store, Script script) {
         carriedBytes += script.text().length();
-        if (carriedBytes < CARRIED_BYTES_MAX || isReplicating || !Capability.STORED_SCRIPTS.isIn(store)) return;
+        if (carriedBytes < CARRIED_BYTES_MAX || isReplicating
+                || !Capability.STORED_SCRIPTS.isIn(store))
+            return;
         isReplicating = true;
         changes.make(store, edited -> {
             // After `SCRIPT FLUSH`, the script must stay unknown.

@@ -45,9 +45,10 @@ public final class Conversation {
                     return this;
                 }
                 case ParseResult.Request(var arguments) -> heard.add(text(arguments));
-                case ParseResult.TooLarge large -> heard.add("%s: argument %d of %d bytes; %d, %d bytes"
-                        .formatted(text(large.names()), large.longArgument(),
-                                large.longArgumentBytes(), large.count(), large.bytes()));
+                case ParseResult.TooLarge large ->
+                    heard.add("%s: argument %d of %d bytes; %d, %d bytes"
+                            .formatted(text(large.names()), large.longArgument(),
+                                    large.longArgumentBytes(), large.count(), large.bytes()));
                 case ParseResult.ProtocolError(var reply) -> {
                     refused = true;
                     heard.add("-" + reply);
