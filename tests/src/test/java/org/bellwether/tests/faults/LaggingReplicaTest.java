@@ -26,12 +26,17 @@ class LaggingReplicaTest {
     private static final String LARGE = "v".repeat(500_000);
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private static void fill(TestCluster cluster, int through, int count) throws Exception {
+    private static void fill(TestCluster cluster, int through, int count) {
         for (int i = 0; i < count; i++) {
             var uri = URI.create("http://" + cluster.http(through) + "/v1/kv/large-" + i % 40);
-            var answer = HTTP.send(HttpRequest.newBuilder(uri).PUT(BodyPublishers.ofString(LARGE))
-                    .build(), BodyHandlers.ofString());
-            assertTrue(answer.statusCode() < 300, answer.body());
+            var put = HttpRequest.newBuilder(uri).PUT(BodyPublishers.ofString(LARGE)).build();
+            // A busy machine can cause an election. The write is idempotent.
+            Await.until("a write to " + uri, () -> {
+                var answer = HTTP.sendAsync(put, BodyHandlers.ofString()).join();
+                if (answer.statusCode() == 503 || answer.statusCode() == 504) return false;
+                assertTrue(answer.statusCode() < 300, answer.body());
+                return true;
+            });
         }
     }
 

@@ -105,7 +105,11 @@ public final class BellProcess implements AutoCloseable {
 
     /// Waits for a line with this beginning, and returns the first one.
     public String awaitLine(String beginning) {
-        Await.until(() -> "'" + beginning + "' in:\n" + text(), () -> {
+        return awaitLineWithin(Duration.ofMillis(Await.TIMEOUT_MILLIS), beginning);
+    }
+
+    String awaitLineWithin(Duration timeout, String beginning) {
+        Await.within(timeout, () -> "'" + beginning + "' in:\n" + text(), () -> {
             if (!process.isAlive() && !reader.isAlive() && find(beginning).isEmpty())
                 throw new AssertionError("ended without '" + beginning + "':\n" + text());
             return !find(beginning).isEmpty();

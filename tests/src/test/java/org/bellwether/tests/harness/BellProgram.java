@@ -52,7 +52,7 @@ public final class BellProgram {
             "--sun-misc-unsafe-memory-access=allow", "-Dio.netty.jfr.enabled=false",
             // Recorded profiles would make the JVM compile more than a short process needs.
             "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
-    /// The JVM writes the cache when it ends. On a busy machine that takes more than a minute.
+    /// On a busy machine, a JVM needs more than a minute to start without the cache, or to write it.
     private static final Duration CACHE_TIMEOUT = Duration.ofMinutes(10);
     private static final String FOLDERS = "program-";
     private static final int CLASS_MAGIC = 0xCAFEBABE;
@@ -247,14 +247,14 @@ public final class BellProgram {
         var dir = Files.createTempDirectory("bell-training");
         int port = Ports.row(5);
         try (var first = trainee(List.of(), dir, "first", port, "--new")) {
-            first.awaitLine("serving");
+            first.awaitLineWithin(CACHE_TIMEOUT, "serving");
             var made = dir.resolve("aot");
             var options = Stream.concat(Stream.of("-XX:AOTCacheOutput=" + made), how.stream())
                     .toList();
             var resp = new Address("127.0.0.1", port + 4);
             try (var second = trainee(options, dir, "second", port + 2, "--join",
                     "127.0.0.1:" + port, "--resp", resp.toString())) {
-                second.awaitLine("n2 has caught up");
+                second.awaitLineWithin(CACHE_TIMEOUT, "n2 has caught up");
                 sendRequests(resp);
                 Await.until("n2 to lead", () -> Typed.run("transfer", "n2", "--node",
                         "127.0.0.1:" + port).contains("n2 leads"));
