@@ -6,6 +6,7 @@ import org.bellwether.server.resp.collections.DocumentedCommand.Parameter;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,24 @@ class RecentRedisTest {
             family.compareAll();
         } finally {
             family.stop();
+        }
+    }
+
+    /// The random conversations leave this out, because their idle times are too close.
+    @Test
+    void claimWithACountTakesTheLongestIdleEntries(@TempDir Path dir) throws Exception {
+        var streams = new StreamDifferentialTest();
+        streams.isRecent = true;
+        try {
+            streams.start(dir);
+            streams.assertSameLines("XADD s 1 f v", "XADD s 2 f v", "XADD s 3 f v",
+                    "XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >", "XADD s 4 f v",
+                    "XADD s 5 f v", "XCLAIM s g c 0 1 IDLE 1000000",
+                    "XCLAIM s g c 0 2 IDLE 2000000", "XCLAIM s g c 0 3 IDLE 3000000",
+                    "XREADGROUP GROUP g d COUNT 2 CLAIM 500000 STREAMS s >",
+                    "XREADGROUP GROUP g d COUNT 2 CLAIM 500000 STREAMS s >", "XPENDING s g - + 9");
+        } finally {
+            streams.stop();
         }
     }
 

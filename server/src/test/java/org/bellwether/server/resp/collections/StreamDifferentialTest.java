@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -76,6 +77,8 @@ class StreamDifferentialTest extends CollectionDifferential {
     List<String> adjusted(List<String> request) {
         // An empty key would refuse the whole transaction in which these commands are sent.
         if (request.getFirst().startsWith("xread") && request.lastIndexOf("") > 3) return null;
+        // The clock decides which of the entries with nearly the same idle time are the first.
+        if (request.contains("CLAIM") && request.contains("COUNT")) return null;
         recordsOldMessage |= request.getFirst().equals("xidmprecord");
         setsDeletedId |= request.contains("MAXDELETEDID");
         // A node takes the highest deleted ID for that of an entry, and `MINID ~` stops before it.
@@ -104,7 +107,8 @@ class StreamDifferentialTest extends CollectionDifferential {
         return switch (request.getFirst().toLowerCase(Locale.ROOT)) {
             case "xinfo" -> isAlike(theirReply, ourReply, false);
             case "xpending" -> isAlike(theirReply, ourReply, true);
-            case "xreadgroup" -> request.contains("CLAIM") && isAlike(theirReply, ourReply, true);
+            case "xreadgroup" -> request.contains("CLAIM")
+                    && isAlike(withTiesById(theirReply), withTiesById(ourReply), true);
             // After the last sequence number, Redis 7.0 gives a wrong reason. Ours is that of 8.8.
             case "xadd" -> request.stream().anyMatch(word -> word.endsWith("-*"))
                     && theirReply.equals("-ERR Elements are too large to be stored")
@@ -112,6 +116,28 @@ class StreamDifferentialTest extends CollectionDifferential {
                             + " target stream top item");
             default -> false;
         };
+    }
+
+    /// Sorts neighbouring claimed entries by ID if their idle times are nearly the same.
+    private static Object withTiesById(Object reply) {
+        if (!(reply instanceof List<?> list)) return reply;
+        if (list.stream().anyMatch(each -> roughIdleTime(each) < 0))
+            return list.stream().map(StreamDifferentialTest::withTiesById).toList();
+        var entries = new ArrayList<Object>(list);
+        int from = 0;
+        for (int i = 1; i <= list.size(); i++) {
+            if (i < list.size() && roughIdleTime(list.get(i)) == roughIdleTime(list.get(from)))
+                continue;
+            entries.subList(from, i).sort(Comparator.comparing(Object::toString));
+            from = i;
+        }
+        return entries;
+    }
+
+    /// Returns -1 for anything but an entry with an idle time.
+    private static long roughIdleTime(Object part) {
+        return part instanceof List<?> entry && entry.size() == 4
+                && entry.get(2) instanceof Long idle ? idle / LONG_MILLIS : -1;
     }
 
     /// Compares replies, except for small differences of times and for the numbers of Redis's nodes.
@@ -154,7 +180,7 @@ class StreamDifferentialTest extends CollectionDifferential {
         return rest;
     }
 
-    private void assertSameLines(String... lines) throws IOException {
+    void assertSameLines(String... lines) throws IOException {
         for (var line : lines)
             assertSame(line.split(" ", -1));
     }
