@@ -22,7 +22,7 @@ public final class FileImport {
         this.claim = claim;
     }
 
-    /// Loads all that a file or the directory of an AOF has.
+    /// Loads an RDB file, an AOF, or the directory of an AOF.
     ///
     /// @throws ImportException if it fails
     public static void load(Path path, ImportOptions options, ImportReporter reporter)
@@ -32,7 +32,7 @@ public final class FileImport {
         }
     }
 
-    /// @param acceptsPart whether to load what precedes a flaw
+    /// @param acceptsPart whether to load a corrupt file up to the corruption
     /// @throws ImportException if it fails
     public static void load(SavedData data, boolean acceptsPart, ImportOptions options,
             ImportReporter reporter) {

@@ -54,12 +54,12 @@ public final class RedisSource {
             }
         }
 
-        /// Another set of slots has another name.
+        /// Returns the shard's key in the import's state. It changes when its slots change.
         String name() {
             return name;
         }
 
-        /// Returns the history that this process has found first.
+        /// Returns the shard's history at the start of this process.
         SourceHistory historyAtStart() {
             return historyAtStart;
         }
@@ -199,8 +199,8 @@ public final class RedisSource {
         return version;
     }
 
-    /// Whether the source has one server, and nothing that would replace it.
-    boolean isAlone() {
+    /// Whether the source is a single server, without Sentinel or Cluster.
+    boolean isStandalone() {
         return url.masterName() == null && !shards.getFirst().isOfCluster();
     }
 
@@ -222,7 +222,7 @@ public final class RedisSource {
         throw last;
     }
 
-    /// A Sentinel has the login of its servers, or none.
+    /// Tries without authentication, and then with the URL's credentials.
     private RespSocket openSentinel(Address address) throws IOException {
         try {
             return RespSocket.open(new Endpoint(address, entry.tls(), Endpoint.Account.NONE));

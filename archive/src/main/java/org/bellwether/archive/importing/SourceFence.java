@@ -98,7 +98,7 @@ final class SourceFence implements AutoCloseable {
 
     /// A Sentinel would replace a primary that has become a replica, and a cluster allows none.
     private boolean canBecomeReplica() throws IOException {
-        return source.isAlone() && primaries.getFirst().info("replication").entrySet().stream()
+        return source.isStandalone() && primaries.getFirst().info("replication").entrySet().stream()
                 .noneMatch(line -> line.getKey().matches("slave[0-9]+")
                         && !line.getValue().contains("port=0,"));
     }

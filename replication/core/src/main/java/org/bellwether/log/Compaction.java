@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// The new base is written into the file `base` first ([LogBase]), and then the files are deleted.
 /// The next start deletes what a crash has left.
 final class Compaction {
-    /// Limits the time for which a group may have to wait for one compaction.
+    /// Limits how long one compaction delays writes to the log.
     static final int SEGMENTS_MAX = 4;
 
     private final Disk disk;
@@ -43,7 +43,7 @@ final class Compaction {
         }
         memberships.compactTo(base);
         var names = segments.removeFirst(count);
-        // The names are not synced: if a file comes back after a crash, the base tells that it is
+        // The directory is not synced: if a file comes back after a crash, the base tells that it is
         // obsolete.
         for (var name : names)
             disk.delete(name);

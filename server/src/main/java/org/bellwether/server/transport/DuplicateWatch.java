@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// running for longer continues, and the other stops.
 ///
 /// Peers that hear from one process refuse the other, and say where the first one is. A node without
-/// peers has nothing that sees both. So a process also asks regularly where the node was before.
+/// peers has nothing that sees both. So a process also probes the node's former addresses regularly.
 final class DuplicateWatch {
     private static final Duration PAUSE_MIN = Duration.ofSeconds(2);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
@@ -95,7 +95,7 @@ final class DuplicateWatch {
     /// Returns why a process is refused that claims to be this node.
     String refusalOf(Hello hello) {
         var self = owner.settings().self();
-        // See [#ask]. A process that is starting expects this node.
+        // A running process sends its ID and uptime in `expectedNode`; a starting one sends this node's ID.
         var claim = hello.expectedNode().uuid();
         if (claim.getMostSignificantBits() == process) return "this is the same process";
         boolean isOlder = !hello.expectedNode().equals(self.node())

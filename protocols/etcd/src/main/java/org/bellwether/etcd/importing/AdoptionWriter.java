@@ -118,7 +118,7 @@ final class AdoptionWriter {
             throw ImportException.replaced(note);
     }
 
-    /// @param revision of the source, at which the key is like this
+    /// @param revision the source's revision at which the key has this state
     void add(KeyValueEvent event, long revision) {
         var key = event.getKv().getKey();
         if (key.size() > Limits.DEFAULT.keyBytesMax()) {

@@ -32,7 +32,7 @@ import org.bellwether.frontend.security.Right;
 /// etcd's service KV.
 public final class KvService {
     private static final String NAME = "etcdserverpb.KV/";
-    /// The loop translates a transaction. etcd takes 128 operations in each branch.
+    /// Limits the time that a transaction takes on the event loop. etcd allows 128 operations per branch.
     private static final int PARTS_MAX = 10_000;
 
     private final EtcdNode node;
@@ -134,7 +134,7 @@ public final class KvService {
             if (request.getRevision() > EtcdTerms.numberOf(now))
                 throw RpcError.Known.FUTURE_REVISION.error();
             if (request.getRevision() <= before) throw RpcError.Known.COMPACTED.error();
-            // The next request of the client must find the mark on this node.
+            // The next request of the client must see the compacted revision on this node.
             node.store().write(node.compaction(request.getRevision()), EtcdNode.TIMEOUT,
                     written -> node.whenCaughtUp(rpc, _ -> {
                         if (written instanceof Outcome.Applied)

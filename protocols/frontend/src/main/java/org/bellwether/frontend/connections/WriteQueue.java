@@ -86,7 +86,7 @@ public final class WriteQueue {
         var lane = bytes > SMALL_BYTES_MAX ? large : valuesBytes > 0 ? returning : small;
         if (lane == large && store.limits().hasLongValue(command)) lane = inPieces;
         var limited = timeout.compareTo(timeoutMax) < 0 ? timeout : timeoutMax;
-        var write = new Write(lane, client, bytes, valuesBytes, reply);
+        var write = new QueuedWrite(lane, client, bytes, valuesBytes, reply);
         if (isPatient) write.patienceNanos = timeoutMax.toNanos() - limited.toNanos();
         client.submitted(write);
         if (lane == inPieces) client.holdBehind(write);
@@ -120,24 +120,24 @@ public final class WriteQueue {
         }
 
         /// One write may always start, even if it exceeds a limit.
-        boolean mayStart(Write next) {
+        boolean mayStart(QueuedWrite next) {
             return bytes == 0 || bytes + next.bytes <= bytesMax
                     && (next.valuesBytes == 0 || memory.mayExpect(next.valuesBytes));
         }
 
-        void start(Write write, Command command, Ack ack, Duration timeout) {
+        void start(QueuedWrite write, Command command, Ack ack, Duration timeout) {
             bytes += write.bytes;
             expect(write, write.valuesBytes);
             store.write(command, ack, timeout, write);
         }
 
-        private void expect(Write write, long more) {
+        private void expect(QueuedWrite write, long more) {
             if (more == 0) return;
             write.client.expect(more);
             memory.expect(more);
         }
 
-        void answered(Write write, Outcome outcome) {
+        void answered(QueuedWrite write, Outcome outcome) {
             bytes -= write.bytes;
             expect(write, -write.valuesBytes);
             write.reply.accept(outcome);
@@ -174,7 +174,7 @@ public final class WriteQueue {
     }
 
     /// Does not keep the command, which may be large.
-    private static final class Write implements WriteCaller, PatientCaller {
+    private static final class QueuedWrite implements WriteCaller, PatientCaller {
         final Lane lane;
         final ClientWrites client;
         final long bytes;
@@ -183,7 +183,7 @@ public final class WriteQueue {
         final Consumer<? super Outcome> reply;
         long patienceNanos;
 
-        Write(Lane lane, ClientWrites client, long bytes, long valuesBytes,
+        QueuedWrite(Lane lane, ClientWrites client, long bytes, long valuesBytes,
                 Consumer<? super Outcome> reply) {
             this.lane = lane;
             this.client = client;
@@ -215,14 +215,14 @@ public final class WriteQueue {
     }
 
     private final class Waiting {
-        final Write write;
+        final QueuedWrite write;
         final Command command;
         final Ack ack;
         private long deadlineNanos;
         /// The store's delay that the deadline includes.
         private long delayNanos = store.writeDelayNanos();
 
-        Waiting(Write write, Command command, Ack ack, Duration timeout) {
+        Waiting(QueuedWrite write, Command command, Ack ack, Duration timeout) {
             this.write = write;
             this.command = command;
             this.ack = ack;
@@ -274,13 +274,13 @@ public final class WriteQueue {
         }, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void drop(Write write) {
+    private void drop(QueuedWrite write) {
         write.reply.accept(whyDropped(write));
         write.client.answered(write);
         write.client.release();
     }
 
-    private Outcome whyDropped(Write write) {
+    private Outcome whyDropped(QueuedWrite write) {
         if (write.client.isClosed())
             return new Outcome.Overloaded(Busy.FULL, "the connection closed");
         return store.node().leaderServes()

@@ -18,7 +18,7 @@ public record Invitation(String id, Bytes secret, long expires, boolean once, St
         return new Invitation(id, Secrets.hash(secret), expires, once, "");
     }
 
-    /// Whether this is the secret of the invitation. Takes as long for each secret.
+    /// Whether this is the secret of the invitation. Compares in constant time.
     public boolean isSecret(String presented) {
         return MessageDigest.isEqual(secret.array(), Secrets.hash(presented).array());
     }

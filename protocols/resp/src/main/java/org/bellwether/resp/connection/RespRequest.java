@@ -239,6 +239,7 @@ public final class RespRequest implements ReadCaller {
         }
     }
 
+    /// The probe makes the command a transaction, which may then exceed the size of one entry.
     private Command asOwnWrite(Command command) {
         var tracking = session().tracking();
         if (!tracking.sparesOwnWrites()

@@ -184,8 +184,8 @@ public final class InFlightRequests {
 
     // Events that make outcomes unknown.
 
-    /// Expires claims.
-    public void onTick() {
+    /// Called at each tick.
+    public void expireClaims() {
         ticks++;
         giveUpClaims(claim -> ticks >= claim.endTick, LEADER_IS_LATE);
     }

@@ -127,7 +127,7 @@ final class WaitingPops {
 
     void onTick() {
         checks.onTick();
-        parts.inFlight().onTick();
+        parts.inFlight().expireClaims();
         var current = session;
         if (current == null) return;
         current.onTick();

@@ -21,7 +21,7 @@ public final class Catalog {
     public static final int NO_DATABASE = -1;
 
     private static final int BYTES_WITHOUT_SCRIPTS = 36 + 12 * Limits.DATABASES;
-    /// Under older rules, every row is a key of database 0.
+    /// Before version 4 of the rules, every row is a key of database 0.
     private static final Catalog OF_OLDER_RULES = new Catalog();
     private static final Catalog EMPTY = new Catalog();
 
@@ -81,8 +81,8 @@ public final class Catalog {
             out.i32(spaces[i]).i64(keys[i]);
         if (hasLastingParts())
             out.i64(scripts.version()).i64(scripts.replacedAt()).i32(scripts.length());
-        if (hasSettings() || hasCoordinated()) out.bytes(SettingsFields.encode(settings));
-        if (hasCoordinated()) {
+        if (hasSettings() || hasSideRowsOrHistory()) out.bytes(SettingsFields.encode(settings));
+        if (hasSideRowsOrHistory()) {
             side.write(out);
             history.write(out);
         }
@@ -109,7 +109,7 @@ public final class Catalog {
         return !settings.values().isEmpty();
     }
 
-    private boolean hasCoordinated() {
+    private boolean hasSideRowsOrHistory() {
         return !side.equals(SideRows.NONE) || !history.equals(HistoryExtent.NONE);
     }
 
@@ -129,7 +129,7 @@ public final class Catalog {
 
     /// Whether there are scripts, settings or counters, which stay when all keys are deleted.
     boolean hasLastingParts() {
-        return scripts.version() > 0 || hasSettings() || hasCoordinated();
+        return scripts.version() > 0 || hasSettings() || hasSideRowsOrHistory();
     }
 
     public Settings settings() {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// The pieces of a long string that no key has yet. They form the same tree as under a key, in a row of their own. That row
 /// expires, so the cluster removes the pieces of a writer that has died.
 public final class UploadedPieces {
-    /// From the last piece on.
+    /// An unfinished upload expires this long after its last piece.
     private static final long KEPT_MILLIS = 30_000;
     private static final long COLLECTION_VERSION = -1;
 

@@ -9,7 +9,7 @@ import org.bellwether.storage.RowStorage.Change;
 import org.jspecify.annotations.Nullable;
 
 /// A cache for the newest version of rows that were read or written recently. Most of the time for a read from
-/// RocksDB is spent on the way there, not on the disk. Absent keys are not cached. Scans use views and evict nothing.
+/// RocksDB is spent in the native call, not on the disk. Absent keys are not cached. Scans use views and evict nothing.
 ///
 /// Short rows are copied into a [FlatCache]; long rows are kept as objects, because copying them would be expensive.
 ///
