@@ -51,8 +51,8 @@ final class ValueRestorer {
     /// @throws RdbFormatException if the payload is damaged
     void restore(PayloadInput in, int version) {
         var type = DumpType.of(in.fields.readByte(), version);
-        require(call.isV5OrLater()
-                || type.code < DumpType.STREAM_4.code && !type.isOfReleaseCandidate());
+        require(!type.isOfReleaseCandidate());
+        require(call.isV5OrLater() || type.code < DumpType.STREAM_4.code);
         new ValueReader(in, this::add).read(type);
         if (streamEnd != null) {
             storeStream(streamEnd);
