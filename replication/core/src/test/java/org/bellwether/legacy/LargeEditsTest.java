@@ -51,7 +51,7 @@ class LargeEditsTest {
     void start() throws Exception {
         cluster = new LocalCluster(folder, NoCalls.TABLE, 1, ClusterConfig.DEFAULT,
                 MaintenanceConfig.DEFAULT,
-                RulesVersion.V4, LegacyRules.ALL);
+                RulesVersion.V4);
         cluster.awaitReady();
         node = cluster.leader();
     }

@@ -46,7 +46,7 @@ class OldClusterTest {
     @Test
     void leaseReadsAreRefusedUntilEveryNodeSupportsThem() throws Exception {
         try (var cluster = new LocalCluster(folder, NoCalls.TABLE, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, 2, LegacyRules.ALL)) {
+                MaintenanceConfig.DEFAULT, 2)) {
             cluster.awaitReady();
             var only = cluster.leader();
             await("version 2", () -> only.metadata().version() == 2);
@@ -63,7 +63,7 @@ class OldClusterTest {
     @Test
     void settingsNeedVersion4() throws Exception {
         try (var cluster = new LocalCluster(folder, NoCalls.TABLE, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.V3, LegacyRules.ALL)) {
+                MaintenanceConfig.DEFAULT, RulesVersion.V3)) {
             cluster.awaitReady();
             var first = new Command.SetSecurity(SecurityRecord.NONE.next(Bytes.utf8("first")));
             var refused = assertInstanceOf(Outcome.Refused.class,
@@ -76,7 +76,7 @@ class OldClusterTest {
     @Test
     void olderRulesKeepTheLimit() throws Exception {
         try (var older = new LocalCluster(folder, NoCalls.TABLE, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, 3, LegacyRules.ALL)) {
+                MaintenanceConfig.DEFAULT, 3)) {
             older.awaitReady();
             var store = older.leader().store;
             store.put(KEY, Bytes.utf8("short")).join();
@@ -91,7 +91,7 @@ class OldClusterTest {
     @Test
     void programsAndScriptsNeedVersion4() throws Exception {
         try (var cluster = new LocalCluster(folder, NoCalls.TABLE, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.V3, LegacyRules.ALL)) {
+                MaintenanceConfig.DEFAULT, RulesVersion.V3)) {
             cluster.awaitReady();
             for (var command : List.of(new Command.Program(Bytes.utf8("add")),
                     new Command.SetScripts(ScriptRecord.NONE.next(KEY)))) {
@@ -104,7 +104,7 @@ class OldClusterTest {
     @Test
     void underVersion4_writesHaveTheLimitsOfATransaction_andAReadHasNone() throws Exception {
         try (var cluster = new LocalCluster(folder, NoCalls.TABLE, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.V4, LegacyRules.ALL)) {
+                MaintenanceConfig.DEFAULT, RulesVersion.V4)) {
             cluster.awaitReady();
             var node = cluster.leader();
             var refusal = textIn(send(node, "fill").join());
@@ -121,7 +121,7 @@ class OldClusterTest {
         int previous = RulesVersion.NEWEST - 1;
         try (var cluster = new LocalCluster(folder, NoCalls.TABLE, 1, ClusterConfig.DEFAULT,
                 maintenance,
-                previous, LegacyRules.ALL)) {
+                previous)) {
             awaitVersion(cluster, previous);
             cluster.machineVersion = RulesVersion.NEWEST;
             restart(cluster, cluster.leader());

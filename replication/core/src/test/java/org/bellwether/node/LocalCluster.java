@@ -34,10 +34,10 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.StoreFutures;
 import org.bellwether.api.Versioned;
 import org.bellwether.disk.FolderDisk;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.SegmentedLog;
-import org.bellwether.machine.LegacyEntries;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.call.NoCalls;
@@ -50,7 +50,6 @@ import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.Platform;
 import org.bellwether.node.loop.ThreadLoop;
 import org.bellwether.node.state.WrongTablesArchive;
-import org.bellwether.node.writes.LegacyWrites;
 import org.bellwether.raft.Membership;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
@@ -71,8 +70,6 @@ public final class LocalCluster implements AutoCloseable {
     private final MemoryNetwork network = new MemoryNetwork(Limits.DEFAULT);
     private final Path folder;
     private final CallTable calls;
-    private final LegacyEntries legacyEntries;
-    private final LegacyWrites legacyWrites;
     private final ClusterConfig config;
     private final MaintenanceConfig maintenance;
     private final Membership membership;
@@ -131,12 +128,12 @@ public final class LocalCluster implements AutoCloseable {
                                     LocalCluster.this::wallMillis, LocalCluster.this::newId),
                             new SegmentedLog(disk, LOG_CONFIG, identity),
                             new LocalState(
-                                    new Machine(storage, calls, legacyEntries, machineVersion,
+                                    new Machine(storage, calls, LegacyRules.ALL, machineVersion,
                                             Limits.DEFAULT),
                                     storage),
                             transport, halted::complete,
                             (view, head) -> wrongTablesArchive.keep(view, head),
-                            legacyWrites, ReplaceableParts.standard()));
+                            LegacyRules.ALL, ReplaceableParts.standard()));
             this.store = new StoreFutures(node.store(), loop, Runnable::run);
             node.runPrograms(ProgramsTest::run);
             beforeStart.accept(this);
@@ -267,15 +264,6 @@ public final class LocalCluster implements AutoCloseable {
 
     public LocalCluster(Path folder, CallTable calls, int nodes, ClusterConfig config,
             MaintenanceConfig maintenance, int machineVersion) throws Exception {
-        this(folder, calls, nodes, config, maintenance, machineVersion, new NoLegacyRules());
-    }
-
-    /// @param legacy needed for a `machineVersion` below 5
-    public <L extends LegacyEntries & LegacyWrites> LocalCluster(Path folder, CallTable calls,
-            int nodes, ClusterConfig config, MaintenanceConfig maintenance, int machineVersion,
-            L legacy) throws Exception {
-        this.legacyEntries = legacy;
-        this.legacyWrites = legacy;
         this.calls = calls;
         this.machineVersion = machineVersion;
         this.folder = folder;

@@ -21,7 +21,6 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
@@ -215,7 +214,7 @@ class ExpiryTest {
     @Test
     void commandIsRefusedUntilEveryNodeSupportsIt() throws Exception {
         try (var cluster = new LocalCluster(folder, RedisCommands.ALL, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, 1, LegacyRules.ALL)) {
+                MaintenanceConfig.DEFAULT, 1)) {
             cluster.awaitReady();
             var refused = assertInstanceOf(Outcome.Refused.class,
                     write(cluster.leader(), new Command.SetLeaseReads(true)));

@@ -19,7 +19,6 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.keyspace.RowKeys;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
@@ -47,7 +46,7 @@ class LargeCollectionsTest {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         cluster = new LocalCluster(folder, RedisCommands.ALL, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.V4, LegacyRules.ALL);
+                MaintenanceConfig.DEFAULT, RulesVersion.V4);
         cluster.awaitReady();
         node = cluster.leader();
     }

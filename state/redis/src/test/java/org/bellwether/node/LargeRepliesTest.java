@@ -57,7 +57,7 @@ class LargeRepliesTest {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         cluster = new LocalCluster(folder, RedisCommands.ALL, 2, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.V4, LegacyRules.ALL);
+                MaintenanceConfig.DEFAULT, RulesVersion.V4);
         cluster.awaitReady();
         replica = cluster.replica();
     }

@@ -23,7 +23,6 @@ import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Step;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
@@ -176,7 +175,7 @@ class LeaderExecutionTest {
     void underVersion4_aTransactionOverALimitIsRefusedWhole(@TempDir Path folder) throws Exception {
         cluster.close();
         cluster = new LocalCluster(folder, RedisCommands.ALL, 1, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, RulesVersion.V4, LegacyRules.ALL);
+                MaintenanceConfig.DEFAULT, RulesVersion.V4);
         cluster.awaitReady();
         var take = new Command.Transaction(List.of(), List.of(query("LRANGE", "list", "0", "-1"),
                 new Command.Delete(Bytes.utf8("list"))));

@@ -29,7 +29,6 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
@@ -61,8 +60,7 @@ class LongEntryTest {
     void start(@TempDir Path folder, TestInfo test) throws Exception {
         cluster = new LocalCluster(folder, RedisCommands.ALL, 1, ClusterConfig.DEFAULT,
                 MaintenanceConfig.DEFAULT,
-                test.getTags().contains(VERSION_4) ? RulesVersion.V4 : RulesVersion.NEWEST,
-                LegacyRules.ALL);
+                test.getTags().contains(VERSION_4) ? RulesVersion.V4 : RulesVersion.NEWEST);
         cluster.awaitReady();
         node = cluster.leader();
         var arguments = new ArrayList<>(List.of("list", "last"));

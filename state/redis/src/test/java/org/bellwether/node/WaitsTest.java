@@ -30,7 +30,6 @@ import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.StoreCall;
 import org.bellwether.api.Wait;
 import org.bellwether.api.WaitingCall;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.config.ClusterConfig;
@@ -319,7 +318,7 @@ class WaitsTest {
     @Tag("long")
     void olderRules_refuseTheCall_andSendNoNewMessage() throws Exception {
         try (var cluster = new LocalCluster(folder, RedisCommands.ALL, 3, ClusterConfig.DEFAULT,
-                MaintenanceConfig.DEFAULT, 3, LegacyRules.ALL)) {
+                MaintenanceConfig.DEFAULT, 3)) {
             var messages = new AtomicInteger();
             for (var node : cluster.nodes()) {
                 drop(node, message -> message instanceof PeerMessage.OfWaits

@@ -19,13 +19,13 @@ import org.bellwether.api.Condition;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.disk.FolderDisk;
+import org.bellwether.legacy.LegacyRules;
 import org.bellwether.log.Identity;
 import org.bellwether.log.LogConfig;
 import org.bellwether.log.Recovered;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.DirectHost;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.NoLegacyEntries;
 import org.bellwether.machine.Payload;
 import org.bellwether.machine.call.NoCalls;
 import org.bellwether.node.FaultyStorage;
@@ -90,7 +90,7 @@ class ReplayTest {
     }
 
     private static Machine machineOn(Storage tables) {
-        return new Machine(tables, NoCalls.TABLE, new NoLegacyEntries());
+        return new Machine(tables, NoCalls.TABLE, LegacyRules.ALL);
     }
 
     @AfterEach
