@@ -244,14 +244,7 @@ class KillPointsTest {
 
     /// Writes a key that must survive the kill at this point.
     private static void mark(TestCluster cluster, KillPoint point) {
-        Await.until("a write before " + point, () -> {
-            try {
-                return cluster.call(cluster.nodes().getFirst(), "PUT", key(point),
-                        point.name().getBytes(UTF_8)).statusCode() < 300;
-            } catch (IOException again) {
-                return false;
-            }
-        });
+        cluster.put(cluster.nodes().getFirst(), point.toString(), point.name().getBytes(UTF_8));
     }
 
     private static void expectMark(TestCluster cluster, int node, KillPoint point) {

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,17 +26,8 @@ class LaggingReplicaTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private static void fill(TestCluster cluster, int through, int count) {
-        for (int i = 0; i < count; i++) {
-            var uri = URI.create("http://" + cluster.http(through) + "/v1/kv/large-" + i % 40);
-            var put = HttpRequest.newBuilder(uri).PUT(BodyPublishers.ofString(LARGE)).build();
-            // A busy machine can cause an election. The write is idempotent.
-            Await.until("a write to " + uri, () -> {
-                var answer = HTTP.sendAsync(put, BodyHandlers.ofString()).join();
-                if (answer.statusCode() == 503 || answer.statusCode() == 504) return false;
-                assertTrue(answer.statusCode() < 300, answer.body());
-                return true;
-            });
-        }
+        for (int i = 0; i < count; i++)
+            cluster.put(through, "large-" + i % 40, LARGE.getBytes(UTF_8));
     }
 
     private static boolean hasBase(TestCluster cluster, int node) {

@@ -2,6 +2,7 @@ package org.bellwether.tests.harness;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.URI;
@@ -404,6 +405,20 @@ public final class TestCluster implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IOException(ended);
         }
+    }
+
+    /// Writes a key, and repeats that after a timeout or an election, which a busy machine can cause.
+    public void put(int node, String key, byte[] value) {
+        Await.until("a write of " + key + " through n" + node, () -> {
+            try {
+                var answer = call(node, "PUT", "/v1/kv/" + key, value);
+                if (answer.statusCode() == 503 || answer.statusCode() == 504) return false;
+                assertTrue(answer.statusCode() < 300, () -> new String(answer.body(), UTF_8));
+                return true;
+            } catch (IOException noAnswer) {
+                return false;
+            }
+        });
     }
 
     /// Returns the body of the answer. Unlike [#call], this leaves the timeout to the node, which must run.

@@ -277,11 +277,9 @@ class GrowAndShrinkTest {
     }
 
     /// Writes enough that a new node needs some time to catch up.
-    private static void fill(TestCluster cluster, int node) throws IOException {
-        for (int i = 0; i < 24; i++) {
-            assertEquals(201, cluster.call(node, "PUT", "/v1/kv/big-" + i, new byte[MIB])
-                    .statusCode());
-        }
+    private static void fill(TestCluster cluster, int node) {
+        for (int i = 0; i < 24; i++)
+            cluster.put(node, "big-" + i, new byte[MIB]);
     }
 
     private static void delete(Path folder) throws IOException {
