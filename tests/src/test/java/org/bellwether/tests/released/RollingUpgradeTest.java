@@ -159,12 +159,14 @@ class RollingUpgradeTest {
             Await.until("further writes", () -> acknowledged.size() > before + 20);
         };
 
-        assertTrue(Typed.run(Exit.NO, "secure", "--node", http(1)).contains("older program"));
+        assertTrue(Typed.run(Exit.NO, "secure", "--node", http(1), "--timeout", "30s")
+                .contains("older program"));
         for (int node : NODES) {
             restart(node, BellProcess::start);
             awaitWrites.run();
         }
-        assertTrue(Typed.run(Exit.NO, "secure", "--node", http(1)).contains("bell upgrade"));
+        assertTrue(Typed.run(Exit.NO, "secure", "--node", http(1), "--timeout", "30s")
+                .contains("bell upgrade"));
         upgrade();
         Typed.run(Exit.OK, "secure", "--node", http(1), "--timeout", "30s");
         var password = addUser();
