@@ -30,6 +30,7 @@ public final class FinalUpload {
 
     private final BackupNote note;
     private final ArchiveEnd end;
+    private volatile boolean isUploaded;
 
     /// Called on the loop. The upload ends with the entry that the node has applied by now.
     FinalUpload(BackupNote note, CommittedLog entries) {
@@ -75,21 +76,30 @@ public final class FinalUpload {
         if (note.number(Field.FULL_INDEX) == 0)
             throw new IOException(BackupHealth.STARTING.warning());
         if (note.isChainBroken()) throw new IOException(BackupHealth.BROKEN.warning());
-        if (end.index() <= afterIndex()) return;
         try (var store = note.schedule().to().open()) {
             var archive = new ClusterArchive(store, ClusterId.parse(note.text(Field.CLUSTER)),
                     note.readKey());
-            var listing = archive.list(afterIndex() + 1);
-            if (listing.newest() == null) throw new IOException("all full backups are missing");
-            long uploaded = listing.endOfLogAfter(afterIndex());
-            if (uploaded >= end.index()) return;
-            var part = new LogPart(uploaded + 1, end.index(), end.millis(), 0);
-            archive.add(part, sink -> entries.copy(part, sink));
-            log.info("the last writes are uploaded, up to entry {}", part.last());
+            long uploaded = archive.list(afterIndex() + 1).endOfLogAfter(afterIndex());
+            if (uploaded < end.index()) {
+                var part = new LogPart(uploaded + 1, end.index(), end.millis(), 0);
+                archive.add(part, sink -> entries.copy(part, sink));
+            }
+            isUploaded = true;
+            // It lists all objects, so it must not use up the time for the upload.
+            var broken = new ChainCheck().findBreak(archive, note, end.index());
+            if (broken != null) throw new IOException(broken);
+            log.info("the last writes are uploaded, up to entry {}", end.index());
         }
     }
 
     private void report(@Nullable String why) {
+        if (isUploaded) {
+            log.warn(
+                    "the backups in {} may not be restorable, because their final check failed: {}."
+                            + " Keep the data directory, or save it with `bell backup`",
+                    note.schedule().to(), why);
+            return;
+        }
         long until = Math.max(note.number(Field.LOG_TIME), note.number(Field.SINCE));
         log.warn(
                 "the backups in {} may lack the writes since {}, because the final upload failed: {}."

@@ -47,6 +47,7 @@ public final class FileImport {
 
     private void load(boolean acceptsPart) {
         if (claim.read() == null && !run.options.flushes()) claim.requireNoKeys();
+        run.warnOfEviction();
         var checked = new ImportCheck(run.options.excluded(), run.reporter).require(data,
                 acceptsPart);
         var clock = new CopyProgress();

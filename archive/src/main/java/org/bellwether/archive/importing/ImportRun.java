@@ -66,6 +66,18 @@ final class ImportRun implements AutoCloseable {
         writer.drain();
     }
 
+    /// Eviction waits for the end of the import, and may then delete keys that have just arrived.
+    void warnOfEviction() {
+        try (var cluster = connect()) {
+            var memory = cluster.require("INFO", node -> node.info("memory"));
+            var limit = memory.getOrDefault("maxmemory", "0");
+            var policy = memory.getOrDefault("maxmemory_policy", "noeviction");
+            if (limit.equals("0") || policy.equals("noeviction")) return;
+            reporter.say("warning: when the import ends, the policy " + policy + " evicts imported"
+                    + " keys if the data exceeds maxmemory, which is " + limit + " bytes");
+        }
+    }
+
     void write(ImportedCommand command) {
         if (command.isOfFunctions())
             loadFunctions(command.words());

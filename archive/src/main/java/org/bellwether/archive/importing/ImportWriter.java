@@ -186,14 +186,20 @@ final class ImportWriter {
         var commands = unit.commands;
         if (commands.size() < 2 || unit.start == null) {
             throw ImportException.refused("the cluster refuses "
-                    + (commands.isEmpty() ? "the import" : commands.getFirst()) + ": " + refusal
-                    + (commands.isEmpty() ? "" : ". " + ImportException.BEGIN_AGAIN));
+                    + (commands.isEmpty() ? "the import" : commands.getFirst()) + ": "
+                    + (commands.isEmpty() ? refusal : withAdvice(refusal)));
         }
         int half = commands.size() / 2;
         var middle = unit.start.withDone(unit.start.done() + half);
         return List.of(new Unit(commands.subList(0, half), unit.shard, unit.start, middle, null),
                 new Unit(commands.subList(half, commands.size()), unit.shard, middle, unit.end,
                         null));
+    }
+
+    private static String withAdvice(String refusal) {
+        return refusal.replaceFirst("\\.$", "") + ". " + (refusal.contains("'maxmemory'")
+                ? "Raise maxmemory, and run the import again"
+                : ImportException.BEGIN_AGAIN);
     }
 
     private @Nullable String tryToWrite(List<Unit> batch) {

@@ -64,6 +64,7 @@ public final class LiveImport implements AutoCloseable {
         try {
             var found = claim.read();
             FeedbackCheck.require(source, options.cluster());
+            if (!claim.isTaken()) run.warnOfEviction();
             var resumed = flushes || found == null ? null : resume(found);
             run.feeds = resumed == null ? copy() : resumed;
         } catch (IOException failed) {

@@ -80,7 +80,9 @@ final class ListBackupsCommand implements Runnable {
             if (isEmpty)
                 problems.add(location + " has no backups"
                         + (wanted.isEmpty() ? "" : " of this cluster"));
-            if (!problems.isEmpty()) throw new Failure(Exit.NO, String.join("\n", problems));
+            if (problems.isEmpty()) return;
+            problems.add("if the cluster still runs, `bell backups now` begins a new chain");
+            throw new Failure(Exit.NO, String.join("\n", problems));
         } catch (IOException failed) {
             throw new Failure(Exit.UNAVAILABLE, String.valueOf(failed.getMessage()));
         }

@@ -1,10 +1,13 @@
 package org.bellwether.tests.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -103,6 +106,22 @@ class BackupHealthTest extends SingleNodeFixture {
         }
         writer.join();
         restores.checkCount(acknowledged);
+    }
+
+    @Test
+    void stopWarnsOfAChainThatHasJustBroken() throws Exception {
+        var logged = new ByteArrayOutputStream();
+        var terminal = System.err;
+        try (var _ = start(1 << 30)) {
+            schedule(RARELY);
+            write("key");
+            bell(Exit.OK, "backups");
+            delete("log-.*");
+            System.setErr(new PrintStream(logged, true, UTF_8));
+        } finally {
+            System.setErr(terminal);
+        }
+        assertSays("final check failed: the log after entry", logged.toString(UTF_8));
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
@@ -301,6 +302,15 @@ class FileImportTest {
             load(Exit.OK, source.dir.resolve("dump.rdb"), "--exclude", "array:*");
             assertEquals(Set.of("kept"), node.keys("*"));
         }
+    }
+
+    @Test
+    void aPolicyThatMayEvictImportedKeysIsNamed() throws IOException {
+        var saved = file(commands("SET k v"));
+        node.configSet(Map.of("maxmemory", "1gb", "maxmemory-policy", "allkeys-lru"));
+        assertTrue(load(Exit.OK, saved).contains("allkeys-lru evicts"));
+        node.configSet("maxmemory", "0");
+        assertFalse(load(Exit.OK, saved).contains("evicts"));
     }
 
     @Test
