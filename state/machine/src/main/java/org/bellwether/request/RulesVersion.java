@@ -31,8 +31,11 @@ public final class RulesVersion {
     /// The leader executes each write, and the log carries its mutations. Only these are rules, so a
     /// new command or option needs no new version.
     public static final int V5 = 5;
+    /// Entries carry receipts for the writes of other nodes, and pops can keep their elements for
+    /// redelivery.
+    public static final int V6 = 6;
     /// The newest version that this program applies.
-    public static final int NEWEST = V5;
+    public static final int NEWEST = V6;
 
     private RulesVersion() {}
 
