@@ -1,5 +1,6 @@
 package org.bellwether.server;
 
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -7,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.bellwether.api.Address;
 import org.bellwether.frontend.FrontEnd;
@@ -15,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The front ends of one node, which start and stop together. Threads are as in [FrontEnd].
 final class FrontEnds {
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(10);
+
     private final List<Listener> listeners = new ArrayList<>();
 
     private record Listener(String protocol, @Nullable Address address, FrontEnd frontEnd) {}
@@ -43,6 +47,16 @@ final class FrontEnds {
 
     void forEach(Consumer<FrontEnd> action) {
         listeners.forEach(each -> action.accept(each.frontEnd));
+    }
+
+    /// Runs `done` when no connection owes a reply, or after the timeout.
+    void awaitReplies(EventLoop loop, Duration timeout, Runnable done) {
+        if (!timeout.isPositive() || ports().values().stream().noneMatch(ClientPort::owesReplies)) {
+            done.run();
+            return;
+        }
+        var _ = loop.schedule(() -> awaitReplies(loop, timeout.minus(CHECK_INTERVAL), done),
+                CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /// Closes all ports. The future completes when their last replies are sent, or after the timeout.

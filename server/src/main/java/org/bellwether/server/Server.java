@@ -77,8 +77,10 @@ import org.slf4j.LoggerFactory;
 public final class Server implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Server.class);
     private static final Duration TRANSFER_MAX = Duration.ofSeconds(2);
-    /// Requests normally need one or two round trips. Those that take longer may never be answered.
-    private static final Duration PENDING_CALLS_MAX = Duration.ofSeconds(1);
+    /// Time for clients to end their series of requests, and to read the replies.
+    private static final Duration CLIENTS_MAX = Duration.ofSeconds(2);
+    /// Covers an election.
+    private static final Duration PENDING_CALLS_MAX = Duration.ofSeconds(3);
     /// Without saved tables, the next start takes longer.
     private static final Duration SAVE_MAX = Duration.ofSeconds(3);
     private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
@@ -279,7 +281,7 @@ public final class Server implements AutoCloseable {
             metrics.start(loops::longestTurnNanos);
             node.onEvent(securityTasks::onEvent);
             securityTasks.start(loop, config.security().certificate() != null);
-            node.onLeaving(() -> frontEnds.forEach(FrontEnd::onLeaving));
+            node.onLeaving(this::prepareToLeave, () -> frontEnds.forEach(FrontEnd::onStaying));
         });
         loop.execute(() -> node.start(() -> started.complete(null)));
         try {
@@ -307,6 +309,13 @@ public final class Server implements AutoCloseable {
                 loops.openSockets(config.endpoints().resp().isEmpty() ? 0 : socketLoopCount()));
         new AnnouncedPorts(store, config.endpoints().frontEndAddresses(folder.self().peer()))
                 .start(loop);
+    }
+
+    private void prepareToLeave(Runnable done) {
+        node.transfer(null, TRANSFER_MAX, _ -> loop.execute(() -> {
+            frontEnds.forEach(FrontEnd::onLeaving);
+            frontEnds.awaitReplies(loop, CLIENTS_MAX, done);
+        }));
     }
 
     private static int socketLoopCount() throws StartException {
@@ -414,9 +423,10 @@ public final class Server implements AutoCloseable {
         return folder.self();
     }
 
-    /// Makes `/readyz` report that the node is stopping, although it still serves. Called before
-    /// [#close].
+    /// Transfers leadership, so that Sentinel names another node, and makes `/readyz` report that
+    /// this one is stopping, although it still serves. Called off the loop, before [#close].
     public void reportStopping() {
+        handOver();
         loop.execute(() -> frontEnds.forEach(FrontEnd::onStopping));
     }
 
@@ -426,19 +436,24 @@ public final class Server implements AutoCloseable {
     public synchronized void close() {
         if (closed) return;
         closed = true;
-        var handedOver = new CompletableFuture<Boolean>();
-        loop.execute(() -> node.transfer(null, TRANSFER_MAX, handedOver::complete));
-        await(handedOver, TRANSFER_MAX.plus(CLOSE_MAX));
+        handOver();
         var quiet = new CompletableFuture<Void>();
         loop.execute(() -> {
             frontEnds.forEach(FrontEnd::drain);
-            node.awaitWritesAnswered(PENDING_CALLS_MAX, () -> quiet.complete(null));
+            frontEnds.awaitReplies(loop, CLIENTS_MAX,
+                    () -> node.awaitWritesAnswered(PENDING_CALLS_MAX, () -> quiet.complete(null)));
         });
-        await(quiet, PENDING_CALLS_MAX.plus(CLOSE_MAX));
+        await(quiet, CLIENTS_MAX.plus(PENDING_CALLS_MAX).plus(CLOSE_MAX));
         var saved = new CompletableFuture<Void>();
         loop.execute(() -> node.saveBeforeStop(() -> saved.complete(null)));
         saved.completeOnTimeout(null, SAVE_MAX.toMillis(), TimeUnit.MILLISECONDS).join();
         shutDown();
+    }
+
+    private void handOver() {
+        var handedOver = new CompletableFuture<Boolean>();
+        loop.execute(() -> node.transfer(null, TRANSFER_MAX, handedOver::complete));
+        await(handedOver, TRANSFER_MAX.plus(CLOSE_MAX));
     }
 
     private void shutDown() {

@@ -24,7 +24,9 @@ public enum Capability {
     /// Permissions can name single commands, and any pattern of keys.
     DETAILED_PERMISSIONS,
     /// Keys can share a time to live.
-    LEASES;
+    LEASES,
+    /// Nodes report on request when they have applied a write.
+    APPLIED_REPORTS;
 
     public boolean isIn(KeyValueStore cluster) {
         return switch (this) {
@@ -32,6 +34,7 @@ public enum Capability {
             case LARGE_REQUESTS, ALL_COMMANDS, SCRIPTS_AS_WRITES, STORED_SCRIPTS, LOGGED_MESSAGES,
                     CLUSTER_SETTINGS, DETAILED_PERMISSIONS, LEASES ->
                 cluster.executesOnLeader();
+            case APPLIED_REPORTS -> cluster.cluster().rules().version() >= RulesVersion.V6;
         };
     }
 

@@ -40,10 +40,13 @@ public interface FrontEnd {
     /// The node will stop soon, and still serves.
     default void onStopping() {}
 
-    /// The node leaves its cluster.
+    /// The node will leave its cluster, and serves until its port [owes no replies][ClientPort#owesReplies].
     default void onLeaving() {}
 
-    /// Accepts no more requests. Those that have arrived are still answered.
+    /// The node could not leave, and serves again.
+    default void onStaying() {}
+
+    /// Accepts no more connections, and closes each open one after its replies.
     void drain();
 
     /// Closes the port and all connections.

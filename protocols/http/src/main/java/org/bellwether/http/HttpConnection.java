@@ -257,9 +257,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             return;
         }
         draining = true;
+        closing.expectInput();
         // This also waits for replies that are written but not sent.
         if (!isBusy())
             context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(this::closeGracefully);
+    }
+
+    @Override
+    public boolean owesReplies() {
+        if (!draining || responses.isStreaming()) return false;
+        var unsent = channel().unsafe().outboundBuffer();
+        return isBusy() || unsent != null && !unsent.isEmpty()
+                || closing.isClientSending(decoder.lastBytesNanos());
     }
 
     // Start requests.

@@ -79,21 +79,16 @@ public final class RespServer implements FrontEnd {
                         if (tls != null) TlsDetector.addTo(channel, tls, PLAIN_REFUSED);
                         sockets.loops().addConnection(channel,
                                 () -> new AheadParser(state.requestLimits(true)),
-                                RespServer.this::newConnection);
+                                () -> new RespConnection(state));
                     }
                 });
         var bound = state.clientPort().bind(address, bootstrap);
         state.setPort(bound.port());
         checks = List.of(every(SECOND_MILLIS, state::onSecond),
-                every(LEADER_CHECK_MILLIS, this::checkLeader));
+                every(LEADER_CHECK_MILLIS, this::checkLeader),
+                every(LEADER_CHECK_MILLIS, state.dismissal()::closeQuietConnections));
         loop.execute(() -> state.node().messages().listen(state.channels()));
         return bound;
-    }
-
-    private RespConnection newConnection() {
-        // Otherwise the next check would close a connection that came after a lost leadership.
-        checkLeader();
-        return new RespConnection(state);
     }
 
     private ScheduledFuture<?> every(long millis, Runnable check) {
@@ -109,24 +104,30 @@ public final class RespServer implements FrontEnd {
             if (leader != null) state.setLastLeader(leader.id());
             state.trackedKeys().checkFreshness(node, Limits.RESP_COPIES_PATIENCE);
             // Redis Cluster clients learn of a new leader from the reply to their next request.
-            if (!forCluster) sentinelEvents.check(node);
+            if (forCluster) return;
+            state.dismissal().closeIfCutOff(node);
+            sentinelEvents.check(node);
         } catch (RuntimeException broken) {
             failureLog.error("could not notify Redis clients of the leader and its replicas",
                     broken);
         }
     }
 
-    /// Closes each connection after its pending requests. Subscribers stay connected.
     @Override
     public void onLeaving() {
-        state.retireClients();
+        state.dismissal().onNodeGoing();
+    }
+
+    @Override
+    public void onStaying() {
+        state.dismissal().onNodeStaying();
     }
 
     /// Subscribers can still send requests.
     @Override
     public void drain() {
         state.clientPort().stopListening();
-        state.retireClients();
+        state.dismissal().onNodeGoing();
     }
 
     @Override

@@ -44,7 +44,7 @@ class BlockingTest extends BlockingContract {
     }
 
     @Test
-    void userThatLosesTheRight_isUnblocked_andSoIsEveryClientWhenTheNodeStops() throws Exception {
+    void userThatLosesTheRight_isUnblocked_andAStoppingNodeClosesWithoutAnError() throws Exception {
         try (var secure = new FakeNode();
                 var admin = secure.connect();
                 var app = secure.connect()) {
@@ -60,8 +60,23 @@ class BlockingTest extends BlockingContract {
             app.line("BLPOP other 0");
             FakeNode.await("a blocked client", () -> blockedClients(admin) == 1);
             secure.letGoAndStop();
-            assertTrue(app.read().toString().startsWith("-UNBLOCKED"));
             app.assertEnded();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void formerLeaderThatFindsNoLeader_closesWithoutAnError() throws Exception {
+        try (var own = new FakeNode(); var waiter = own.connect(); var idle = own.connect()) {
+            waiter.line("BLPOP q 0");
+            FakeNode.await("a blocked client", () -> blockedClients(idle) == 1);
+            own.store(store -> {
+                store.leads = false;
+                store.leaderServes = false;
+                return store;
+            });
+            waiter.assertEnded();
+            idle.assertEnded();
         }
     }
 

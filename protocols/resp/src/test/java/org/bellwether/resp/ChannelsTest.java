@@ -394,7 +394,7 @@ class ChannelsTest {
     }
 
     @Test
-    void connectionsCloseWhenLeadershipIsLost() throws Exception {
+    void connectionsStayWhenLeadershipIsLost() throws Exception {
         listener.say("SUBSCRIBE c");
         node.hold();
         speaker.line("SET a 1");
@@ -402,10 +402,7 @@ class ChannelsTest {
         node.store(store -> store.leads = false);
         node.letGo();
         assertEquals("+OK", speaker.read());
-        speaker.assertEnded();
-        try (var next = node.connect()) {
-            expect(1L, next, "PUBLISH c 1");
-        }
+        expect(1L, speaker, "PUBLISH c 1");
     }
 
     @Test

@@ -8,12 +8,8 @@ abstract class CommandFixture extends FakeNodeFixture {
         assertEquals(reply, client.say(line), line);
     }
 
-    /// When a node loses leadership, it closes the connections of its clients.
     void loseLeadership() throws Exception {
         node.store(it -> it.leads = false);
-        client.assertEnded();
-        client.close();
-        client = node.connect();
     }
 
     String text(String line) throws Exception {

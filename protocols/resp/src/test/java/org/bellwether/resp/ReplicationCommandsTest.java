@@ -103,7 +103,6 @@ class ReplicationCommandsTest extends CommandFixture {
                 var earlier = other.connect()) {
             earlier.say("PING");
             other.store(it -> it.leads = false);
-            earlier.assertEnded();
             try (var asking = other.connect()) {
                 assertEquals(List.of("master", 10L, List.of()), asking.say("ROLE"));
                 assertTrue(asking.say("HELLO").toString().contains("role, master"));
@@ -147,20 +146,12 @@ class ReplicationCommandsTest extends CommandFixture {
     }
 
     @Test
-    void blockedWaitEndsWhenLeadershipIsLost() throws Exception {
+    void blockedWaitContinuesWhenLeadershipIsLost() throws Exception {
         client.say("SET a 1");
-        try (var cluster = FakeNode.forClusterClients(); var other = cluster.connect()) {
-            client.line("WAIT 2 0");
-            node.store(it -> it.leads = false);
-            assertEquals(1L, client.read());
-            client.assertEnded();
-            // The connections of Redis Cluster clients stay open.
-            other.say("SET a 1");
-            other.line("WAIT 2 0").line("PING");
-            cluster.store(it -> it.leads = false);
-            assertEquals(1L, other.read());
-            assertEquals("+PONG", other.read());
-        }
+        client.line("WAIT 2 0");
+        loseLeadership();
+        node.store(it -> it.replicasApplied = 100);
+        assertEquals(2L, client.read());
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.bellwether.resp.connection.RespConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,9 +46,6 @@ class SentinelEventsTest {
         var before = (List<?>) speaker.say("SENTINEL get-master-addr-by-name mymaster");
         node.store(store -> store.leads = false);
         var told = List.of(listener.read(), listener.read());
-        // The other connection belongs to a client of the old leader.
-        speaker.close();
-        speaker = node.connect();
         var after = (List<?>) speaker.say("SENTINEL get-master-addr-by-name mymaster");
         var change = " " + before.get(0) + " " + before.get(1) + " " + after.get(0) + " "
                 + after.get(1);
@@ -65,10 +63,6 @@ class SentinelEventsTest {
             store.leaderServes = false;
             return true;
         });
-        // When the connection closes, the node has seen the change.
-        speaker.assertEnded();
-        speaker.close();
-        speaker = node.connect();
         // Null would mean an unknown master, and clients would give up.
         expect(List.of("10.0.0.1", "6400"), speaker, "SENTINEL get-master-addr-by-name mymaster");
         assertEquals(List.of("slave", "", 0L, "connect"),
@@ -80,6 +74,18 @@ class SentinelEventsTest {
                 "mymaster 10.0.0.1 6400 10.0.0.2 6400"), listener.read());
         expect(List.of("10.0.0.2", "6400"), speaker,
                 "SENTINEL get-master-addr-by-name mymaster");
+    }
+
+    @Test
+    void questionDuringAnElectionGetsTheNewLeader() throws Exception {
+        node.store(store -> {
+            store.leaderServes = false;
+            return store.loop.schedule(() -> {
+                store.leads = false;
+                store.leaderServes = true;
+            }, 100, TimeUnit.MILLISECONDS);
+        });
+        expect(List.of("10.0.0.2", "6400"), speaker, "SENTINEL get-master-addr-by-name mymaster");
     }
 
     /// A client may have asked this node before, and been told the wrong address.

@@ -221,12 +221,12 @@ public final class Node {
                 end -> done.accept(end == PendingTransfers.End.DONE));
     }
 
-    /// Waits until all writes sent to this node are answered. Otherwise their outcome would be *unknown* when the node
-    /// stops.
+    /// Accepts no more writes, and waits until the others are answered. Otherwise their outcome would
+    /// be *unknown* when the node stops.
     ///
     /// @param done run on the loop, after `timeout` at the latest
     public void awaitWritesAnswered(Duration timeout, Runnable done) {
-        shutdown.awaitWritesAnswered(timeout, done);
+        shutdown.stop(timeout, done);
     }
 
     /// Makes the tables durable if that is quick, so that the next start is quick too.
@@ -293,10 +293,9 @@ public final class Node {
         }
     }
 
-    /// @param listener run on the loop when a client asks this node to leave the cluster. The node then accepts no more
-    ///                 writes, unless the leader refuses the removal
-    public void onLeaving(Runnable listener) {
-        shutdown.listen(listener);
+    /// See [GracefulShutdown#onLeaving].
+    public void onLeaving(Consumer<Runnable> prepare, Runnable refused) {
+        shutdown.onLeaving(prepare, refused);
     }
 
     /// @param listener called on the loop for every event, including old ones that this node learns late

@@ -108,7 +108,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
             reply.accept(new Outcome.Refused(refusal));
         } else if (isRunning() && shutdown.isRequestedBy(command)) {
             shutdown.leave(command, ack, deadlines.nanosAfter(timeout), reply);
-        } else if (!isRunning() || shutdown.isLeaving()) {
+        } else if (!isRunning() || shutdown.refusesWrites()) {
             reply.accept(context.notReady());
         } else if (mayBeLong) {
             longValues.add(command, ack, deadlines.nanosAfter(timeout), reply);
@@ -165,7 +165,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
 
     @Override
     public Wait await(WaitingCall call, Consistency consistency, Consumer<? super Outcome> reply) {
-        if (isRunning() && !shutdown.isLeaving())
+        if (isRunning() && !shutdown.refusesWrites())
             return waits.add(call, consistency, reply);
         reply.accept(context.notReady());
         return Wait.ENDED;

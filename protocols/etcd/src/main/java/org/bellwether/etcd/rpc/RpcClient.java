@@ -244,6 +244,13 @@ final class RpcClient implements ClientConnection {
         }
     }
 
+    /// The other calls include those that wait for a lock.
+    @Override
+    public boolean owesReplies() {
+        return isDraining && (unsentBytes > 0 || calls.stream()
+                .anyMatch(call -> call.method.operation() != RequestStatistics.Operation.OTHER));
+    }
+
     boolean isDraining() {
         return isDraining;
     }

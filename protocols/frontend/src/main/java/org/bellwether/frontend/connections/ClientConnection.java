@@ -10,6 +10,12 @@ public interface ClientConnection extends ClientMemory.Client {
     /// Whether the client has shown a password that is still right.
     boolean hasLoggedIn();
 
+    /// Whether a node that is draining would destroy a reply if it stopped now. Subscriptions,
+    /// watches and other requests without an end do not count.
+    default boolean owesReplies() {
+        return false;
+    }
+
     default boolean isEncrypted() {
         return channel().pipeline().get(SslHandler.class) != null;
     }

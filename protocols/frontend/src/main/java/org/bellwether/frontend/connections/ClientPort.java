@@ -137,6 +137,11 @@ public final class ClientPort<C extends ClientConnection> {
                 .count();
     }
 
+    /// See [ClientConnection#owesReplies].
+    public boolean owesReplies() {
+        return connections.stream().anyMatch(ClientConnection::owesReplies);
+    }
+
     public void remove(C connection) {
         if (connections.remove(connection)) descriptors.release();
         if (connections.isEmpty()) allClosed.complete(null);

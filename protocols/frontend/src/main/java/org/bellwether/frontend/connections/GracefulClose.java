@@ -14,6 +14,9 @@ import java.time.Duration;
 /// lose the reply. So this closes only the sending side, and discards input until the client closes, or
 /// until a timeout (RFC 9112 §9.6). Many clients read the reply only after they have sent everything.
 public final class GracefulClose {
+    /// A client that is silent for this long has probably ended its series of requests.
+    public static final Duration QUIET = Duration.ofMillis(50);
+
     private boolean clientMaySend;
     private boolean inputEnded;
     private boolean discardingInput;
@@ -77,6 +80,11 @@ public final class GracefulClose {
     /// Whether the last reply was sent, and input is discarded until the client closes.
     public boolean isDiscardingInput() {
         return discardingInput;
+    }
+
+    /// Whether input still arrives behind the last reply, so that a close would reset the connection.
+    public boolean isClientSending(long lastInputNanos) {
+        return discardingInput && System.nanoTime() - lastInputNanos < QUIET.toNanos();
     }
 
     /// Whether the client had enough time to read the last reply, and still has not closed.

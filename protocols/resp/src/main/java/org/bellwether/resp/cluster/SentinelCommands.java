@@ -2,6 +2,7 @@ package org.bellwether.resp.cluster;
 
 import static org.bellwether.redis.command.CommandFlag.ADMIN;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Address;
@@ -11,6 +12,7 @@ import org.bellwether.api.Member;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
+import org.bellwether.resp.connection.Action;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
@@ -23,6 +25,8 @@ import org.bellwether.resp.table.CommandRow.Group;
 public final class SentinelCommands {
     private static final Group SENTINEL = new Group("sentinel");
     private static final String PER_NODE = "O(N) where N is the number of nodes.";
+    /// Covers a handover, and the election after a crash.
+    private static final Duration ELECTION_WAIT = Duration.ofSeconds(1);
     private static final Address UNKNOWN = new Address("?", 0);
 
     private SentinelCommands() {}
@@ -34,11 +38,12 @@ public final class SentinelCommands {
                 subcommand("failover", 3).needs(Permission.ADMIN)
                         .exclusive(SentinelCommands::failover)
                         .since("2.8.4", "Transfers leadership to another node."),
-                subcommand("get-master-addr-by-name", 3).immediate(SentinelCommands::masterAddress)
+                afterElection(subcommand("get-master-addr-by-name", 3),
+                        SentinelCommands::masterAddress)
                         .since("2.8.4", "Returns the address of the leader."),
-                subcommand("master", 3).immediate(SentinelCommands::master)
+                afterElection(subcommand("master", 3), SentinelCommands::master)
                         .since("2.8.4", "Returns the properties of the leader."),
-                subcommand("masters", 2).immediate(SentinelCommands::masters)
+                afterElection(subcommand("masters", 2), SentinelCommands::masters)
                         .since("2.8.4", "Returns the properties of the leader in a list."),
                 subcommand("myid", 2).immediate(SentinelCommands::myId)
                         .since("6.2.0", "Returns the id of this node."),
@@ -54,6 +59,24 @@ public final class SentinelCommands {
 
     private static CommandRow subcommand(String name, int arity) {
         return SENTINEL.command("sentinel|" + name, arity, ADMIN).needs(Permission.LOGIN);
+    }
+
+    /// Delays the reply while a leader is being elected. A client that is told the former leader, or
+    /// that the master is down, fails its command.
+    private static CommandRow afterElection(CommandRow row, Action.Answer answer) {
+        return row.exclusive(request -> {
+            if (request.arguments().count() > 2) masterName(request.arguments());
+            if (!tryAnswer(request, answer))
+                request.session().server().replicaWaits().add(_ -> tryAnswer(request, answer));
+        }, answer);
+    }
+
+    private static boolean tryAnswer(RespRequest request, Action.Answer answer) {
+        var server = request.session().server();
+        if (!server.store().node().leaderServes() && server.sawLeaderWithin(ELECTION_WAIT))
+            return false;
+        request.answer(out -> answer.write(request.session(), request.arguments(), out));
+        return true;
     }
 
     private static void masterAddress(Session session, Arguments arguments, ReplyWriter out) {

@@ -13,8 +13,7 @@ import org.bellwether.resp.connection.RespPortState;
 import org.jspecify.annotations.Nullable;
 
 /// Publishes the events of a Redis Sentinel to the clients of this node, for example `+switch-master` when a new leader is
-/// ready to serve. When this node loses leadership, it closes the connections of its clients after their pending replies,
-/// so that they look for the new leader.
+/// ready to serve.
 public final class SentinelEvents {
     /// Replicas are checked less often than the leader, because a view of the cluster is expensive.
     private static final int CHECKS_PER_REPLICA_CHECK = 10;
@@ -23,7 +22,6 @@ public final class SentinelEvents {
     /// Whether each replica was online at the last check.
     private final Map<NodeId, Boolean> replicas = new LinkedHashMap<>();
     private @Nullable Address master;
-    private boolean wasLeader;
     private int checks;
 
     public SentinelEvents(RespPortState server) {
@@ -32,8 +30,6 @@ public final class SentinelEvents {
 
     /// Called every few milliseconds.
     public void check(NodeView node) {
-        if (wasLeader && !node.leads()) server.dismissClients();
-        wasLeader = node.leads();
         var leader = ReplicationView.leader(node, false);
         if (leader == null || node.leads() && node.notReady() != null) return;
         var address = Objects.requireNonNull(leader.resp().standalone());

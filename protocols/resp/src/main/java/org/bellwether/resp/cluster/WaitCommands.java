@@ -27,8 +27,6 @@ public final class WaitCommands implements ReplicaWaits.Wait {
     private final long replicas;
     private final long deadlineNanos;
     private final boolean hasDeadline;
-    /// The term in which this node was the leader when the request began; 0 if it was not.
-    private final long leadingTerm;
     /// The log entry that the replicas must have applied; 0 until it is known.
     private long index;
 
@@ -37,7 +35,6 @@ public final class WaitCommands implements ReplicaWaits.Wait {
         this.localDisks = localDisks;
         this.replicas = replicas;
         this.hasDeadline = timeoutMillis > 0;
-        this.leadingTerm = leadingTerm(request);
         this.deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     }
 
@@ -64,7 +61,9 @@ public final class WaitCommands implements ReplicaWaits.Wait {
         var wait = new WaitCommands(request, localDisks, replicas,
                 timeoutMillis(arguments, at + 1));
         var server = request.session().server();
-        if (!wait.tryAnswer(server.store().cluster())) server.replicaWaits().add(wait);
+        if (wait.tryAnswer(server.store().cluster())) return;
+        server.replicaWaits().add(wait);
+        server.node().applied().request(request.session().written());
     }
 
     private static int localDisks(Arguments arguments) {
@@ -112,19 +111,12 @@ public final class WaitCommands implements ReplicaWaits.Wait {
 
     // Waiting.
 
-    private static long leadingTerm(RespRequest request) {
-        var node = request.session().server().store().node();
-        return node.leads() ? node.term() : 0;
-    }
-
     @Override
     public boolean tryAnswer(ClusterView cluster) {
         if (!request.isWanted()) return true;
         if (index == 0) index = coveringIndex(request.session());
         int count = count(request.session(), index, cluster);
-        // A node that has lost leadership gets no more news of the replicas.
-        boolean lostLeadership = leadingTerm != 0 && leadingTerm(request) != leadingTerm;
-        boolean late = lostLeadership || request.isLastOfClient()
+        boolean late = request.isLastOfClient()
                 || hasDeadline && System.nanoTime() - deadlineNanos >= 0;
         boolean enough = count >= replicas && (localDisks < 1 || index > 0);
         if (!enough && !late) return false;
@@ -152,12 +144,14 @@ public final class WaitCommands implements ReplicaWaits.Wait {
     /// If the client has not written anything, this counts the replicas that are online and have caught up.
     private static int count(Session session, long index, ClusterView cluster) {
         boolean wrote = !session.written().equals(Revision.NONE);
+        var reports = session.server().node().applied();
         int voters = 0;
         int applied = 0;
         for (var peer : cluster.members()) {
             if (peer.member().voter()) voters++;
             boolean leads = peer.member().id().equals(cluster.leader());
-            boolean hasApplied = index > 0 && peer.appliedIndex() >= index;
+            boolean hasApplied = index > 0 && peer.appliedIndex() >= index
+                    || wrote && reports.hasApplied(peer.member().id(), session.written());
             if (!leads && hasApplied && (wrote || ReplicationView.isOnline(cluster, peer)))
                 applied++;
         }

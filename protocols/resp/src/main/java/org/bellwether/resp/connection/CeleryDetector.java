@@ -6,7 +6,7 @@ import org.bellwether.redis.toolkit.Arguments;
 /// Recognizes a connection of Celery by the keys in its first requests, because Celery does not name its connections.
 ///
 /// A worker of Celery exits at any error reply, but connects again after a closed connection. So its connections are closed
-/// in place of the errors of a failover. To a client, a closed connection means the same as `UNKNOWN`.
+/// in place of the errors of an overload or a lost majority. To a client, a closed connection means the same as `UNKNOWN`.
 final class CeleryDetector {
     /// Enough for the login, the choice of a database, and the first transaction.
     private static final int REQUESTS_MAX = 16;

@@ -17,9 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The blocking command of one connection, such as `BLPOP`. It runs alone, and the requests behind it wait.
 public final class ConnectionWait {
-    /// Redis's error when a node stops being the master. Client libraries connect again after it.
-    private static final String MOVED_ON = "UNBLOCKED force unblock from blocking operation,"
-            + " instance state changed (master -> replica?)";
+    private static final RespRequest.Reply NO_REPLY = _ -> {
+    };
     private static final ReplyFormat FORMAT = (result, out) -> {
         if (result instanceof Result.Output(var reply)) {
             out.encoded(reply.array());
@@ -37,7 +36,8 @@ public final class ConnectionWait {
     private RespRequest.@Nullable Reply earlyReply;
     /// Whether the connection must end, so that no later command may wait either.
     private boolean isFinal;
-    private long secondsWithoutLeader;
+    /// Whether the next blocking command closes the connection in place of running.
+    private boolean isRetired;
 
     ConnectionWait(RespConnection connection) {
         this.connection = connection;
@@ -55,6 +55,11 @@ public final class ConnectionWait {
     void start(RespRequest started) {
         var denial = started.denial();
         if (denial != null) throw new CommandError(denial.error());
+        if (isRetired) {
+            started.answer(NO_REPLY);
+            connection.endSilently();
+            return;
+        }
         var session = connection.session();
         var call = Objects
                 .requireNonNull(callOf(started.action(), started.arguments(), session.isResp3()));
@@ -63,7 +68,6 @@ public final class ConnectionWait {
         var waiting = new WaitingCall(session.database(), call);
         boolean isOfGroup = call.signature().waitForm() == WaitForm.GROUP_READ;
         if (isOfGroup) groupReads.showConsumerAlive(started, waiting);
-        secondsWithoutLeader = 0;
         Consumer<Outcome> done = outcome -> onOutcome(started, outcome);
         var begun = isOfGroup && StreamWaits.claims(started.arguments())
                 ? groupReads.claimOrWait(started, waiting, done)
@@ -80,7 +84,7 @@ public final class ConnectionWait {
         if (!isFinal) earlyReply = null;
         if (reply != null && outcome instanceof Outcome.Applied(Result.Absent _, var _)) {
             answered.answer(reply);
-            if (isFinal) connection.endAfterThis();
+            if (isFinal) connection.endSilently();
         } else {
             answered.accept(outcome);
         }
@@ -104,23 +108,23 @@ public final class ConnectionWait {
 
     /// Called when the client has closed the connection, or its side of it. As in Redis, it gets no reply.
     void onClientGone() {
-        endForever(_ -> {
-        });
+        endForever();
     }
 
-    /// Called when the client must continue with another node.
+    /// Called when the client must continue with another node. A command that has taken nothing
+    /// closes the connection without a reply, because workers exit at an error.
     void onRetired() {
-        if (isFinal) return;
-        if (connection.hidesFailovers()) {
-            onClientGone();
-        } else {
-            endForever(out -> out.error(MOVED_ON));
-        }
+        isRetired = true;
+        endForever();
     }
 
-    private void endForever(RespRequest.Reply reply) {
+    boolean isRetired() {
+        return isRetired;
+    }
+
+    private void endForever() {
         isFinal = true;
-        earlyReply = reply;
+        earlyReply = NO_REPLY;
         wait.end();
     }
 
@@ -132,14 +136,5 @@ public final class ConnectionWait {
         } else if (denial != null) {
             unblock(denial.error());
         }
-    }
-
-    /// A former leader closes its connections after their replies. Their commands continue to wait, unless it finds no new leader:
-    /// it may be cut off from the other nodes.
-    void onSecond() {
-        if (request == null || !connection.isEnding()) return;
-        boolean hasLeader = connection.session().server().store().node().leaderServes();
-        secondsWithoutLeader = hasLeader ? 0 : secondsWithoutLeader + 1;
-        if (secondsWithoutLeader > RespRequest.TIMEOUT.toSeconds()) onRetired();
     }
 }

@@ -7,13 +7,16 @@ import java.util.concurrent.TimeUnit;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.KeyValueStore;
 
-/// The requests that wait for replicas. They are checked together every 10 ms, because a view of the cluster is expensive.
+/// The requests that wait for other nodes. They are checked together, at reports and every 10 ms,
+/// because a view of the cluster is expensive.
 public final class ReplicaWaits {
     private static final long CHECK_MILLIS = 10;
 
     private final EventLoop loop;
     private final KeyValueStore store;
-    private List<Wait> waiting = new ArrayList<>();
+    private final List<Wait> waiting = new ArrayList<>();
+    private boolean hasTimer;
+    private boolean isCheckDue;
 
     public interface Wait {
         /// Answers the request if enough replicas are ready, or if its time is up.
@@ -28,18 +31,30 @@ public final class ReplicaWaits {
     }
 
     public void add(Wait wait) {
-        if (waiting.isEmpty()) {
-            var _ = loop.schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
-        }
         waiting.add(wait);
+        startTimer();
+    }
+
+    private void startTimer() {
+        if (hasTimer || waiting.isEmpty()) return;
+        hasTimer = true;
+        var _ = loop.schedule(() -> {
+            hasTimer = false;
+            check();
+            startTimer();
+        }, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /// Checks at the end of this turn.
+    void checkSoon() {
+        if (isCheckDue || waiting.isEmpty()) return;
+        isCheckDue = true;
+        loop.execute(this::check);
     }
 
     private void check() {
-        var checked = waiting;
-        waiting = new ArrayList<>();
+        isCheckDue = false;
         var cluster = store.cluster();
-        for (var wait : checked) {
-            if (!wait.tryAnswer(cluster)) add(wait);
-        }
+        waiting.removeIf(wait -> wait.tryAnswer(cluster));
     }
 }

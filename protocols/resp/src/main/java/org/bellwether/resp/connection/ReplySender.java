@@ -76,7 +76,7 @@ final class ReplySender {
         while (pending.isFirstAnswered() && !isClogged()) {
             var first = pending.removeFirst();
             connection.quota().replyWritten(first.replyBytes());
-            if (connection.hidesFailovers() && first.isInterrupted()) {
+            if (connection.hidesErrorOf(first)) {
                 isSilent = true;
                 connection.endSilently();
             }

@@ -70,6 +70,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     /// Whether the written replies wait until other nodes know this client's subscriptions.
     private boolean holdsReplies;
     private boolean isStopping;
+    /// Whether the node stops or leaves; see [ClientDismissal].
+    private boolean isRetiring;
+    /// When the connection last had a request or a reply, since it began to retire.
+    private long busyNanos;
     private int batchesToSkip;
     private final GracefulClose gracefulClose = new GracefulClose();
     private final UnreadReplies unreadReplies;
@@ -106,6 +110,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
             close();
             return;
         }
+        if (server.dismissal().isNodeGoing()) retire();
         if (server.onOpened(this)) return;
         ending = true;
         out().error("ERR max number of clients reached");
@@ -303,6 +308,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     /// Called when all received requests of this turn are parsed and all results of this turn have arrived.
     void endTurn() {
+        if (isRetiring) busyNanos = System.nanoTime();
         if (!closed) {
             try {
                 do {
@@ -350,9 +356,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         gracefulClose.expectInput();
     }
 
-    /// Whether the client must see a closed connection in place of the errors of a failover.
-    boolean hidesFailovers() {
-        return celery.isCelery();
+    /// Whether the client must see a closed connection in place of this request's error.
+    boolean hidesErrorOf(RespRequest request) {
+        return (isRetiring || celery.isCelery() || request.blocks() && blocking.isRetired())
+                && request.isInterrupted();
     }
 
     /// @return whether a request was started
@@ -457,12 +464,34 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         activate();
     }
 
+    /// Ends the blocking command, and closes the connection at the next one. Others still run.
+    void retire() {
+        if (isRetiring) return;
+        isRetiring = true;
+        busyNanos = System.nanoTime();
+        blocking.onRetired();
+    }
+
+    /// Whether a [retiring][#retire] connection has had no request and no reply for a while.
+    boolean isQuiet() {
+        return pending.isEmpty() && !reader.hasUnparsed()
+                && System.nanoTime() - busyNanos > GracefulClose.QUIET.toNanos();
+    }
+
+    @Override
+    public boolean owesReplies() {
+        return session().isListening()
+                ? !pending.isEmpty()
+                : !sender().hasSentLast() || sender().unsentBytes() > 0
+                        || gracefulClose.isClientSending(timeouts.lastReadNanos());
+    }
+
     /// Sends the replies that are ready, then closes the connection.
     public void flushAndClose() {
         isStopping = true;
         ending = true;
         pending.dropWaiting();
-        blocking.onRetired();
+        retire();
         endTurn();
         GracefulClose.whenSent(channel());
     }
@@ -471,7 +500,6 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     ///
     /// @param idleTimeout zero for none
     void closeIfStale(long nowNanos, Duration idleTimeout) {
-        blocking.onSecond();
         if (blocking.isBlocked() && !socket().isReading()) activate();
         if (timeouts.isExceeded(nowNanos, idleTimeout)) close();
     }

@@ -19,6 +19,7 @@ import org.bellwether.api.Settings;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.archive.exporting.Exports;
 import org.bellwether.frontend.Capability;
+import org.bellwether.resp.nodes.AppliedRevisions;
 import org.bellwether.resp.nodes.NodeNotices;
 import org.bellwether.resp.nodes.NodeQueries;
 import org.bellwether.resp.pubsub.ClusterSubscriptions;
@@ -43,6 +44,7 @@ public final class RespNode {
     private final ClientStatistics statistics = new ClientStatistics();
     private final NodeNotices notices;
     private final NodeQueries questions;
+    private final AppliedRevisions applied;
     private final ClusterSubscriptions subscriptions;
     private final Monitors monitors;
     private final ClientPause pause;
@@ -64,6 +66,8 @@ public final class RespNode {
         this.loop = loop;
         this.notices = new NodeNotices(messages.links());
         this.questions = new NodeQueries(notices, loop);
+        this.applied = new AppliedRevisions(store, notices,
+                () -> ports.forEach(port -> port.replicaWaits().checkSoon()));
         this.subscriptions = new ClusterSubscriptions(notices, loop,
                 Runtime.getRuntime().maxMemory() / REMOTE_NAMES_SHARE);
         this.monitors = new Monitors(notices, loop);
@@ -203,6 +207,10 @@ public final class RespNode {
 
     public ClientStatistics statistics() {
         return statistics;
+    }
+
+    public AppliedRevisions applied() {
+        return applied;
     }
 
     public NodeQueries questions() {

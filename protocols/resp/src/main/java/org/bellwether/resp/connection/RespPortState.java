@@ -58,6 +58,7 @@ public final class RespPortState {
     private final TrackedKeys trackedKeys;
     private final ByteBuffer incoming = ByteBuffer.allocate(INCOMING_BYTES);
     private final ClientPort<RespConnection> clientPort;
+    private final ClientDismissal dismissal;
     private final WriteQueue writes;
     private final Cursors cursors = new Cursors();
     private final ReplicaWaits replicaWaits;
@@ -73,6 +74,7 @@ public final class RespPortState {
     private Predicate<Channel> hasDeclinedTls = _ -> false;
     private List<RespConnection> active = new ArrayList<>();
     private @Nullable NodeId lastLeader;
+    private long lastLeaderNanos;
     private long turnNanos = System.nanoTime();
     /// Set by the thread that binds the port.
     private volatile int port;
@@ -109,6 +111,7 @@ public final class RespPortState {
         this.turnLimit = new TurnLimit(loop);
         this.clientPort = new ClientPort<>("Redis clients", setup.bounds().connectionsMax(),
                 setup.bounds().heldBytesMax());
+        this.dismissal = new ClientDismissal(clientPort);
         this.writes = new WriteQueue(store, loop, clientPort.memory(), true);
         this.getBatches = new GetBatches(this, answered);
     }
@@ -247,20 +250,8 @@ public final class RespPortState {
         clientPort.logRefusals();
     }
 
-    /// Closes the connections after their pending replies, so that the clients look for the new leader. Subscribers
-    /// stay: they are notified of the new leader.
-    public void dismissClients() {
-        for (var connection : connections()) {
-            if (!connection.session().isListening()) connection.dismiss();
-        }
-    }
-
-    /// Like [#dismissClients], and ends their blocking commands, because this node goes away.
-    public void retireClients() {
-        dismissClients();
-        for (var connection : connections()) {
-            if (connection.isEnding()) connection.blocking().onRetired();
-        }
+    public ClientDismissal dismissal() {
+        return dismissal;
     }
 
     /// @param authenticated whether the client has passed `AUTH`, or needs no password
@@ -388,6 +379,11 @@ public final class RespPortState {
 
     public void setLastLeader(NodeId leader) {
         lastLeader = leader;
+        lastLeaderNanos = System.nanoTime();
+    }
+
+    public boolean sawLeaderWithin(Duration time) {
+        return lastLeader != null && System.nanoTime() - lastLeaderNanos < time.toNanos();
     }
 
     /// The names that `SENTINEL MASTERS` lists.

@@ -1,8 +1,6 @@
 package org.bellwether.node.writes;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.bellwether.api.Ack;
@@ -15,7 +13,8 @@ import org.bellwether.node.loop.Loop;
 /// Lets a node stop or leave the cluster without losing replies. Other nodes send nothing more to a removed node,
 /// not even the outcomes of its writes. So the node first waits for these, and accepts no new writes meanwhile.
 public final class GracefulShutdown {
-    private static final Duration REPLIES_MAX = Duration.ofSeconds(1);
+    /// Covers an election.
+    private static final Duration REPLIES_MAX = Duration.ofSeconds(3);
 
     private final Loop loop;
     private final Duration tick;
@@ -25,7 +24,10 @@ public final class GracefulShutdown {
     private final NodeId self;
     /// Requests to remove this node that clients sent to it, and that were not refused.
     private int removalsPending;
-    private final List<Runnable> listeners = new ArrayList<>();
+    private boolean isStopping;
+    private Consumer<Runnable> prepareToLeave = Runnable::run;
+    private Runnable onStaying = () -> {
+    };
     private boolean wasRemovedAtLastHeartbeat;
 
     /// @param hasOtherWrites whether outcomes that `writes` does not know are on their way to or from this node
@@ -45,9 +47,16 @@ public final class GracefulShutdown {
         return removalsPending > 0;
     }
 
-    /// @param listener run when a client asks this node to leave; the leader may still refuse
-    public void listen(Runnable listener) {
-        listeners.add(listener);
+    public boolean refusesWrites() {
+        return isStopping || isLeaving();
+    }
+
+    /// @param prepare called on the loop when a client asks this node to leave. The node accepts
+    ///                writes until this runs its argument
+    /// @param refused run if the node then stays
+    public void onLeaving(Consumer<Runnable> prepare, Runnable refused) {
+        prepareToLeave = prepare;
+        onStaying = refused;
     }
 
     /// Whether this command removes this node.
@@ -57,23 +66,30 @@ public final class GracefulShutdown {
 
     public void leave(Command removal, Ack ack, long deadlineNanos,
             Consumer<? super Outcome> reply) {
+        long timeoutNanos = deadlineNanos - loop.nanoTime();
+        prepareToLeave.accept(() -> remove(removal, ack, loop.nanoTime() + timeoutNanos, reply));
+    }
+
+    private void remove(Command removal, Ack ack, long deadlineNanos,
+            Consumer<? super Outcome> reply) {
         removalsPending++;
-        listeners.forEach(Runnable::run);
-        awaitWritesAnswered(REPLIES_MAX, () -> {
+        awaitWritesAnswered(loop.nanoTime() + REPLIES_MAX.toNanos(), () -> {
             if (context.core() == null) {
                 reply.accept(context.notReady());
                 return;
             }
             writes.add(removal, ack, deadlineNanos, outcome -> {
                 // If the removal is refused, the node continues.
-                if (!(outcome instanceof Outcome.Applied)) removalsPending--;
+                if (!(outcome instanceof Outcome.Applied) && --removalsPending == 0)
+                    onStaying.run();
                 reply.accept(outcome);
             });
         });
     }
 
-    /// Runs `done` once all writes sent to this node are answered, or after `timeout`.
-    public void awaitWritesAnswered(Duration timeout, Runnable done) {
+    /// Accepts no more writes, and runs `done` once the others are answered, or after `timeout`.
+    public void stop(Duration timeout, Runnable done) {
+        isStopping = true;
         awaitWritesAnswered(loop.nanoTime() + timeout.toNanos(), done);
     }
 

@@ -1,0 +1,80 @@
+package org.bellwether.resp.connection;
+
+import java.time.Duration;
+import java.util.function.Predicate;
+import org.bellwether.api.NodeView;
+import org.bellwether.frontend.connections.ClientPort;
+
+/// Closes the connections of one port when their clients must continue with another node.
+/// Subscribers stay, because they are told of a new leader.
+///
+/// RESP cannot announce a close, so a request that crosses it fails. A node that stops or leaves
+/// therefore picks the moment: a blocking command, after which every worker connects again, or a
+/// gap between requests, in which a pool notices the close before it sends.
+public final class ClientDismissal {
+    /// Connections without such a moment close after this time.
+    private static final Duration BUSY_MAX = Duration.ofSeconds(1);
+    /// Longer than an election.
+    private static final Duration LEADERLESS_MAX = Duration.ofSeconds(4);
+    /// The rest of a longer time between checks does not count: the node was suspended, and has
+    /// yet to hear from its peers.
+    private static final Duration CHECK_GAP_MAX = Duration.ofMillis(100);
+
+    private final ClientPort<RespConnection> port;
+    private boolean isNodeGoing;
+    private long goingSinceNanos;
+    private boolean hasLed;
+    private long leaderlessNanos;
+    private long checkedNanos = System.nanoTime();
+
+    ClientDismissal(ClientPort<RespConnection> port) {
+        this.port = port;
+    }
+
+    /// Called when the node stops or leaves.
+    public void onNodeGoing() {
+        if (isNodeGoing) return;
+        isNodeGoing = true;
+        goingSinceNanos = System.nanoTime();
+        port.connections().forEach(RespConnection::retire);
+    }
+
+    /// Called when the node could not leave.
+    public void onNodeStaying() {
+        if (port.hasStopped()) return;
+        isNodeGoing = false;
+        dismiss(_ -> true);
+    }
+
+    boolean isNodeGoing() {
+        return isNodeGoing;
+    }
+
+    /// Called every few milliseconds.
+    public void closeQuietConnections() {
+        if (!isNodeGoing) return;
+        boolean isLate = System.nanoTime() - goingSinceNanos > BUSY_MAX.toNanos();
+        dismiss(connection -> !connection.isEnding() && (isLate || connection.isQuiet()));
+    }
+
+    /// Sentinel clients stay with a former leader, and ask for the new one only when their
+    /// connection closes. So it closes them if it may be cut off. Called every few milliseconds.
+    public void closeIfCutOff(NodeView node) {
+        long now = System.nanoTime();
+        long gap = Math.min(now - checkedNanos, CHECK_GAP_MAX.toNanos());
+        checkedNanos = now;
+        hasLed |= node.leads();
+        leaderlessNanos = node.leaderServes() ? 0 : leaderlessNanos + gap;
+        if (!hasLed || leaderlessNanos < LEADERLESS_MAX.toNanos()) return;
+        hasLed = false;
+        dismiss(_ -> true);
+    }
+
+    private void dismiss(Predicate<RespConnection> isDue) {
+        for (var connection : port.connections()) {
+            if (connection.session().isListening() || !isDue.test(connection)) continue;
+            connection.dismiss();
+            connection.blocking().onRetired();
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package org.bellwether.resp.nodes;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Revision;
+import org.bellwether.frontend.Capability;
+import org.bellwether.resp.nodes.NodeNotices.Topic;
+
+/// Learns without delay which nodes have applied a write. Heartbeats tell the same, only later, so
+/// a lost notice needs no retry.
+public final class AppliedRevisions {
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    private final KeyValueStore store;
+    private final NodeNotices notices;
+    private final Runnable onReport;
+    private final Map<NodeId, Revision> reported = new HashMap<>();
+    /// The newest revision that each node waits for. The store has one read for each of them.
+    private final Map<NodeId, Revision> awaited = new HashMap<>();
+    private Revision requested = Revision.NONE;
+
+    /// @param onReport run when a node has applied a requested revision
+    public AppliedRevisions(KeyValueStore store, NodeNotices notices, Runnable onReport) {
+        this.store = store;
+        this.notices = notices;
+        this.onReport = onReport;
+        notices.on(Topic.AWAITED, (from, in) -> onRequest(from, new Revision(in.i64())));
+        notices.on(Topic.APPLIED, (from, in) -> onApplied(from, new Revision(in.i64())));
+    }
+
+    /// Asks all replicas, which may include this node, to report when they have applied a revision.
+    public void request(Revision revision) {
+        if (revision.compareTo(requested) <= 0 || !Capability.APPLIED_REPORTS.isIn(store)) return;
+        requested = revision;
+        var node = store.node();
+        var leader = node.leader();
+        var peers = notices.peers();
+        reported.keySet().removeIf(id -> !peers.contains(id) && !id.equals(node.self().id()));
+        for (var peer : peers) {
+            if (leader == null || !peer.equals(leader.id()))
+                notices.send(peer, Topic.AWAITED.begin().i64(revision.number()));
+        }
+        if (!node.leads()) onRequest(node.self().id(), revision);
+    }
+
+    public boolean hasApplied(NodeId node, Revision revision) {
+        return reported.getOrDefault(node, Revision.NONE).compareTo(revision) >= 0;
+    }
+
+    private void onRequest(NodeId from, Revision revision) {
+        if (awaited.put(from, revision) != null) return;
+        store.awaitCaughtUp(new Consistency.AtLeast(revision), TIMEOUT, outcome -> {
+            var newest = awaited.remove(from);
+            if (!(outcome instanceof Outcome.Applied)) return;
+            var node = store.node();
+            if (from.equals(node.self().id())) {
+                onApplied(from, node.revision());
+            } else {
+                notices.send(from, Topic.APPLIED.begin().i64(node.revision().number()));
+            }
+            if (newest != null && newest.compareTo(revision) > 0) onRequest(from, newest);
+        });
+    }
+
+    private void onApplied(NodeId node, Revision revision) {
+        reported.put(node, revision);
+        onReport.run();
+    }
+}
