@@ -10,6 +10,13 @@ public interface PatientCaller extends Consumer<Outcome> {
     /// Returns by how many nanoseconds the timeout may grow in all.
     long patienceNanos();
 
+    /// Whether the client has gone, and the store should drop a write that has had no effect so far.
+    ///
+    /// @param isRepeat whether an earlier leader has had the write, and has not run it
+    default boolean isCancelled(boolean isRepeat) {
+        return false;
+    }
+
     /// Returns the patience of any caller; 0 if it is no patient one.
     static long patienceOf(Consumer<? super Outcome> caller) {
         return caller instanceof PatientCaller patient ? patient.patienceNanos() : 0;

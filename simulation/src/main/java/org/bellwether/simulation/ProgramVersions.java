@@ -10,12 +10,14 @@ record ProgramVersions(int first, int last) {
     static final ProgramVersions NEWEST = new ProgramVersions(RulesVersion.NEWEST,
             RulesVersion.NEWEST);
 
-    /// A fifth of the runs upgrade from a released version, and a tenth stay on version 4.
+    /// A fifth of the runs upgrade from a released version, and a tenth stay on one.
     static ProgramVersions of(Chance chance) {
         return switch (chance.below(20)) {
             case 0 -> new ProgramVersions(RulesVersion.V3, RulesVersion.NEWEST);
-            case 1, 2, 3 -> new ProgramVersions(RulesVersion.V4, RulesVersion.NEWEST);
-            case 4, 5 -> new ProgramVersions(RulesVersion.V4, RulesVersion.V4);
+            case 1, 2 -> new ProgramVersions(RulesVersion.V4, RulesVersion.NEWEST);
+            case 3 -> new ProgramVersions(RulesVersion.V5, RulesVersion.NEWEST);
+            case 4 -> new ProgramVersions(RulesVersion.V4, RulesVersion.V4);
+            case 5 -> new ProgramVersions(RulesVersion.V5, RulesVersion.V5);
             default -> NEWEST;
         };
     }

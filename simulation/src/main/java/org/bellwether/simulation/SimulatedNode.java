@@ -426,6 +426,20 @@ final class SimulatedNode {
         return raft != null && raft.leads();
     }
 
+    /// Returns the monotonic clock of the running process.
+    long nanoTime() {
+        return running == null ? 0 : running.loop.nanoTime();
+    }
+
+    int rulesVersion() {
+        return running == null ? 0 : running.storage.metadata().version();
+    }
+
+    /// See [SimulatedProcess#tableReplacements].
+    long tableReplacements() {
+        return running == null ? 0 : running.tableReplacements;
+    }
+
     boolean hasWrongTables() {
         return running != null && running.storage.get(CorruptibleStorage.WRONG) != null;
     }

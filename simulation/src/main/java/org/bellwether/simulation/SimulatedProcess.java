@@ -31,6 +31,8 @@ final class SimulatedProcess {
     final Node node;
     /// Whether a fault was injected that may rightly cause a timeout of its disk.
     boolean mayTimeOut;
+    /// How often its tables were replaced, or were found to be wrong.
+    long tableReplacements;
 
     private final SimulatedNode.Environment environment;
     private final int index;
@@ -114,8 +116,9 @@ final class SimulatedProcess {
     private void observe(ClusterEvent event) {
         var counted = countedAs(event);
         if (counted != null) environment.world().counts().count(counted);
-        if (event.kind() == Kind.STATE_DIVERGED && id.equals(event.node()))
-            environment.invariants().suspectsItself(index);
+        boolean suspectsItself = event.kind() == Kind.STATE_DIVERGED && id.equals(event.node());
+        if (suspectsItself) environment.invariants().suspectsItself(index);
+        if (suspectsItself || event.kind() == Kind.SNAPSHOT_INSTALLED) tableReplacements++;
     }
 
     private FaultCounts.@Nullable Kind countedAs(ClusterEvent event) {

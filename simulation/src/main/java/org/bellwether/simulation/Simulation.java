@@ -41,6 +41,8 @@ public final class Simulation {
     private static final int CACHE_SEEDS = 7;
     /// One in this many seeds has transactions, watches and leases, unless it has collections or a cache.
     private static final int TXN_SEEDS = 5;
+    /// One in this many seeds has clients that accept no error, unless it has collections or a cache.
+    private static final int FAILOVER_SEEDS = 3;
     private static final int UPLOAD_SEEDS = 5;
     private static final long UPLOAD_LIFETIME = 30 * World.SECOND;
 
@@ -59,6 +61,7 @@ public final class Simulation {
     private final @Nullable ProgramClients programClients;
     private final @Nullable CollectionClients collectionClients;
     private final @Nullable CacheClients cacheClients;
+    private final @Nullable FailoverClients failoverClients;
     private final @Nullable TxnClients txnClients;
     private final @Nullable LeaseClients leaseClients;
 
@@ -135,6 +138,10 @@ public final class Simulation {
         this.cacheClients = collectionClients == null && Math.floorMod(seed, CACHE_SEEDS) == 3
                 ? new CacheClients(world, chance.split(), nodes)
                 : null;
+        this.failoverClients = collectionClients == null && cacheClients == null
+                && Math.floorMod(seed, FAILOVER_SEEDS) == 0
+                        ? new FailoverClients(world, chance.split(), nodes)
+                        : null;
         boolean hasTxns = collectionClients == null && cacheClients == null
                 && plan.versions().equals(ProgramVersions.NEWEST)
                 && Math.floorMod(seed, TXN_SEEDS) == 2;
@@ -169,6 +176,7 @@ public final class Simulation {
         workload.stop();
         accounts.stop();
         pipelines.stop();
+        if (failoverClients != null) failoverClients.stop();
         if (programClients != null) programClients.stop();
         if (cacheClients != null) cacheClients.stop();
         if (txnClients != null) txnClients.stop();
@@ -190,6 +198,7 @@ public final class Simulation {
         } else {
             collectionClients.start(faultInjector::largeWriteBegins);
         }
+        if (failoverClients != null) failoverClients.start();
         if (programClients != null) programClients.start();
         if (cacheClients != null) cacheClients.start();
         if (txnClients != null) txnClients.start();
@@ -213,6 +222,8 @@ public final class Simulation {
                 (node, done) -> workload.readThrough(node, "last" + node.index(), done));
         await(deadline, "all requests are answered",
                 () -> workload.isIdle() && accounts.isIdle() && pipelines.isIdle());
+        if (failoverClients != null)
+            await(deadline, "all patient clients are answered", failoverClients::isIdle);
         if (programClients != null)
             await(deadline, "all programs are answered", programClients::isIdle);
         if (txnClients != null) {

@@ -8,14 +8,21 @@ import org.bellwether.node.LateLease;
 import org.bellwether.node.MovingWrites;
 import org.bellwether.node.SurvivingLayers;
 import org.bellwether.node.UnconfirmedLeader;
+import org.bellwether.node.requests.SentRequests;
+import org.bellwether.node.writes.WriteOrder;
 import org.bellwether.node.writes.WriteSafeguards;
 import org.bellwether.raft.BuggyCore;
+import org.bellwether.raft.Position;
+import org.bellwether.raft.Raft;
 
 /// A bug that the simulation must find, with a seed that finds it. `mvn -P convict verify` searches
 /// for the first such seed of each bug.
 ///
 /// @param verdict a regular expression for the expected violation
 record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
+    private static final String RAN_TWICE = "got a wrong reply|has lost a job|is not linearizable"
+            + "|took effect in another order|were answered wrongly|contradict each other";
+
     static List<PlantedBug> all() {
         return List.of(
                 new PlantedBug("ack before sync", 1, "which its disk has not synced",
@@ -119,6 +126,40 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         "took effect in another order",
                         Wiring.REAL.withOrders(MovingWrites::new)),
 
+                new PlantedBug("claim outlives its term", 9, "has lost a job|is not linearizable",
+                        Wiring.REAL.withOrders(() -> new WriteOrder() {
+                            @Override
+                            public int hopsOfClaim(long leaderTerm) {
+                                return 0;
+                            }
+                        })),
+                new PlantedBug("writes overtake those in doubt", 9,
+                        "took effect in another order|got a wrong reply|noticed a failover",
+                        Wiring.REAL.withOrders(() -> new WriteOrder() {
+                            @Override
+                            public boolean holdsBackInDoubt() {
+                                return false;
+                            }
+                        })),
+                new PlantedBug("no receipt for a write without changes", 9, "noticed a failover",
+                        Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
+                            @Override
+                            public boolean logsUnchangedOutcomes() {
+                                return false;
+                            }
+                        })),
+                new PlantedBug("fence ends at the commit index", 9, RAN_TWICE,
+                        Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
+                            @Override
+                            public Position endOfFence(Raft core) {
+                                return new Position(core.term(), core.commitIndex());
+                            }
+                        })),
+                new PlantedBug("write repeated after a snapshot", 1, RAN_TWICE,
+                        Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
+                            @Override
+                            public void snapshotInstalled(SentRequests sent) {}
+                        })),
                 new PlantedBug("reply from a layer that is not committed", 1,
                         "which is not committed|is not linearizable",
                         Wiring.REAL.withSafeguards(EarlyRefusals::new)),

@@ -57,7 +57,7 @@ class SimulationTest {
             FaultCounts.Kind.DEAD_REPLACED, FaultCounts.Kind.CORRUPTED_SLICES,
             FaultCounts.Kind.SNAPSHOTS_REFUSED,
             FaultCounts.Kind.READ_AHEAD, FaultCounts.Kind.RESTORED_DISKS,
-            FaultCounts.Kind.LOST_ACKNOWLEDGED,
+            FaultCounts.Kind.LOST_ACKNOWLEDGED, FaultCounts.Kind.ANSWERED_ACROSS_TERMS,
             FaultCounts.Kind.CONGESTED_COMMITS, FaultCounts.Kind.SLOW_COMMITS,
             FaultCounts.Kind.SLOW_PROCESSORS,
             FaultCounts.Kind.LATE_REPORTS, FaultCounts.Kind.SCENARIOS, FaultCounts.Kind.EVICTED,

@@ -242,6 +242,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (!(event instanceof ChannelInputShutdownEvent)) return;
+        writes.onInputEnd();
         responses.endStreams();
         if (!closing.onInputEnd(ctx.channel())) drain(Framing.incompleteRequest());
     }

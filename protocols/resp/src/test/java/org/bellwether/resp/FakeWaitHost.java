@@ -15,9 +15,10 @@ import org.bellwether.api.Read;
 import org.bellwether.frontend.loop.NettyLoop;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.config.ClusterConfig;
-import org.bellwether.node.requests.InFlightRequests;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.RequestId;
+import org.bellwether.node.requests.SentRequests;
+import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.node.waits.WaitHost;
 import org.bellwether.node.waits.WaitParts;
 import org.bellwether.node.waits.Waits;
@@ -29,7 +30,9 @@ record FakeWaitHost(KeyValueStore store, NodeId self) implements WaitHost {
     Waits start(IoEventLoop loop, Machine machine) {
         var config = ClusterConfig.DEFAULT;
         var waits = new Waits(new WaitParts(self, this, new NettyLoop(loop), machine, config,
-                store.limits(), new InFlightRequests(config, Limits.DEFAULT), () -> 1));
+                store.limits(),
+                new SentRequests(self, config, Limits.DEFAULT, new UnknownOutcomes(), 1),
+                () -> false));
         var _ = loop.scheduleAtFixedRate(waits::onTick, 0, config.tick().toMillis(),
                 TimeUnit.MILLISECONDS);
         return waits;
@@ -71,7 +74,8 @@ record FakeWaitHost(KeyValueStore store, NodeId self) implements WaitHost {
     }
 
     @Override
-    public void write(RequestId id, Command command, Duration timeout, Consumer<Outcome> reply) {
+    public void write(RequestId.BlockedPop id, Command command, Duration timeout,
+            Consumer<Outcome> reply) {
         store.write(command, timeout, reply);
     }
 

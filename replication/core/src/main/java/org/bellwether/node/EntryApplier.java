@@ -199,7 +199,7 @@ final class EntryApplier {
                 writes.applied(at, this::membershipOutcome);
             }
         }
-        writes.applied(at);
+        writes.applied(entry);
         time.applied(entry);
         maintenance.applied(entry);
         return true;

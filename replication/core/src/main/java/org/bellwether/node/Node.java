@@ -33,7 +33,8 @@ import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.node.membership.PendingTransfers;
 import org.bellwether.node.reads.Reads;
 import org.bellwether.node.requests.Deadlines;
-import org.bellwether.node.requests.InFlightRequests;
+import org.bellwether.node.requests.SentRequests;
+import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.node.state.ClusterTime;
 import org.bellwether.node.state.RepairParts;
 import org.bellwether.node.state.StateMaintenance;
@@ -74,6 +75,8 @@ public final class Node {
     private final PeerSender sender;
     private final MessageAssembler assembler;
     private final WriteDelays delays;
+    private final PauseGrace grace;
+    private final UnknownOutcomes unknown = new UnknownOutcomes();
     private final EventLog events;
     private final ClusterTime time;
     private final LogWriter logWriter;
@@ -131,10 +134,12 @@ public final class Node {
                 maintenance);
         this.cluster = new ClusterMonitor(settings, loop, storage, transport, context, events,
                 logWriter, maintenance);
-        var inFlight = new InFlightRequests(settings.cluster(), limits);
+        this.grace = new PauseGrace(settings.cluster());
+        var sent = new SentRequests(self, settings.cluster(), limits, unknown,
+                platform.firstRequestId());
         this.writes = new Writes(settings, platform, local, transport, replaceable.writeOrder(),
                 context, events, cluster, replaceable.slicing(), new ReadsOfWrites(),
-                replaceable.safeguards(), inFlight, parts.legacy());
+                replaceable.safeguards(), sent, unknown, parts.legacy());
         this.longValues = new LongValueWrites(limits, loop, platform.random(), local, this::store,
                 writes);
         this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),
@@ -150,11 +155,10 @@ public final class Node {
                 this::store);
         this.waits = new Waits(
                 new WaitParts(self, waitHost, loop, local.machine(), settings.cluster(),
-                        limits, inFlight, platform::firstRequestId));
+                        limits, sent, () -> grace.isActive(loop.nanoTime())));
         this.delays = new WriteDelays(settings, loop, context, heaps, nanos -> {
             writes.postpone(nanos);
             longValues.postpone(nanos);
-            waits.postpone(nanos);
         });
         this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
                 sender::hasWaitingMessages);
@@ -488,6 +492,16 @@ public final class Node {
                 applier.waitingEntries());
     }
 
+    /// Whether the node has stopped, or is stopping. Called on the loop.
+    public boolean isClosed() {
+        return state == State.CLOSED;
+    }
+
+    /// Returns how many writes of this node's clients have ended as *unknown*. Called on the loop.
+    public long unknownOutcomes(UnknownOutcomes.Cause cause) {
+        return unknown.count(cause);
+    }
+
     /// Returns the number of peers to which this node is sending a snapshot.
     public int snapshotsBeingSent() {
         return maintenance.source().transferCount();
@@ -533,9 +547,13 @@ public final class Node {
             delays.onHeartbeat(raft(), writes.takeBusyNanos());
         }
         assembler.onHeartbeat(now);
-        writes.onHeartbeat(raft(), now);
+        delays.add(grace.onHeartbeat(now));
+        if (!grace.isActive(now)) {
+            writes.expire(raft(), now);
+            reads.expire(now);
+        }
+        writes.onHeartbeat(raft());
         longValues.onHeartbeat(now);
-        reads.expire(now);
         terms.onHeartbeat(raft(), now);
         maintenance.onHeartbeat(raft(), now);
         cluster.onHeartbeat(raft(), now);

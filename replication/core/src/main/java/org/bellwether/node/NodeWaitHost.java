@@ -2,9 +2,9 @@ package org.bellwether.node;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.KeyValueStore;
@@ -79,8 +79,10 @@ record NodeWaitHost(NodeId self, Transport transport, Deadlines deadlines, NodeC
     }
 
     @Override
-    public void write(RequestId id, Command command, Duration timeout, Consumer<Outcome> reply) {
-        writes.add(id, command, Ack.QUORUM, deadlines.nanosAfter(timeout),
+    public void write(RequestId.BlockedPop id, Command command, Duration timeout,
+            Consumer<Outcome> reply) {
+        long term = Objects.requireNonNull(context.core(), "the node leads").term();
+        writes.addClaimed(id, term, command, deadlines.nanosAfter(timeout),
                 PatientCaller.of(deadlines.patienceNanos(timeout), reply));
     }
 

@@ -30,6 +30,8 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                 case PeerMessage.Consensus(var about) -> driver.received(from, about);
                 case PeerMessage.Forward forward -> writes.received(from, forward);
                 case PeerMessage.ForwardReply reply -> writes.received(from, reply);
+                case PeerMessage.FenceRequest fence -> writes.received(driver.core(), from, fence);
+                case PeerMessage.FenceReply reply -> writes.received(from, reply);
                 case PeerMessage.Report report -> {
                     maintenance.divergence().reported(from, report);
                     terms.reported(from, report.versionMax());
@@ -62,6 +64,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
     public void connected(NodeId peer) {
         context.guard(() -> {
             assembler.linkClosed(peer);
+            writes.linkReplaced(peer);
             driver.handle(new Event.Connected(peer));
             maintenance.connected(peer);
         });

@@ -18,8 +18,8 @@ import org.bellwether.transport.Transport;
 /// writes and outcomes.
 ///
 /// One write or its reply can exceed a frame, and one entry of small commands can have replies of
-/// many megabytes. The transport closes a link whose buffer overflows, and all writes on that link
-/// then end as *unknown*. So these messages pass through a [PeerQueue]. All others leave at once.
+/// many megabytes. The transport closes a link whose buffer overflows, and all replies on that link
+/// are then lost. So these messages pass through a [PeerQueue]. All others leave at once.
 final class PeerSender {
     private static final Duration RETRY = Duration.ofMillis(1);
     /// The fields of a forward, and again those of each of its commands.

@@ -69,7 +69,7 @@ final class TermChanges {
         if (leading != null && core != null) leading.upgradeMachine(core);
     }
 
-    private void changed(Raft core, Leadership.Change change) {
+    private void changed(Raft core) {
         var ended = leading;
         leading = core.leads()
                 ? new LeaderTerm(leadership,
@@ -77,7 +77,7 @@ final class TermChanges {
                                 events, writes::membershipProposed),
                         new MachineUpgrade(settings.self(), state.machine(), time, context), time)
                 : null;
-        writes.leaderChanged(core, change, ended);
+        writes.leaderChanged(core, ended);
         cluster.leaderChanged(core);
     }
 

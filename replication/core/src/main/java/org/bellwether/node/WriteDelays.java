@@ -1,6 +1,5 @@
 package org.bellwether.node;
 
-import org.bellwether.node.loop.Loop;
 import java.time.Duration;
 import java.util.function.LongConsumer;
 import org.bellwether.api.NodeId;
@@ -8,6 +7,7 @@ import org.bellwether.api.PatientCaller;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.raft.Raft;
 import org.bellwether.transport.PeerMessage;
@@ -85,7 +85,8 @@ final class WriteDelays {
         if (from.equals(core.leader())) add(Duration.ofMillis(news.millis()).toNanos());
     }
 
-    private void add(long nanos) {
+    /// Counts a delay that has ended just now.
+    void add(long nanos) {
         long nowNanos = loop.nanoTime();
         long uncounted = Math.max(nanos, LATE_TIMEOUTS * config.electionTimeout().toNanos());
         if (totalNanos > 0) uncounted = Math.min(uncounted, nowNanos - countedUntilNanos);

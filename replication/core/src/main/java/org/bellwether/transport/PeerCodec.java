@@ -50,6 +50,8 @@ public final class PeerCodec {
     static final int CORRUPTION_REPORT = 43;
     static final int WAIT_REQUESTS = 44;
     static final int WAIT_REPLIES = 45;
+    static final int FENCE_REQUEST = 46;
+    static final int FENCE_REPLY = 47;
     static final int PIECE_OFFER = 50;
     static final int PIECE_REQUEST = 51;
     static final int PIECE = 52;
@@ -99,12 +101,12 @@ public final class PeerCodec {
                 MessageFields.write(out, inner);
                 yield finish(out, MessageFields.payloads(inner));
             }
-            case PeerMessage.Forward(long id, int hops, int timeoutMillis, var ack, var commands) -> {
-                var out = begin(64 + PAYLOAD_FIELDS_BYTES * commands.size());
-                out.u8(FORWARD).i64(id).i32(hops).i32(timeoutMillis).u8(code(ack));
-                writePayloads(out, commands);
-                yield finish(out, commands);
-            }
+            case PeerMessage.Forward forward -> encodeForward(forward);
+            case PeerMessage.FenceRequest(long term, long firstId, long lastId) ->
+                finish(begin(64).u8(FENCE_REQUEST).i64(term).i64(firstId).i64(lastId), List.of());
+            case PeerMessage.FenceReply(long lastId, var logEnd) ->
+                finish(MessageFields.write(begin(64).u8(FENCE_REPLY).i64(lastId), logEnd),
+                        List.of());
             case PeerMessage.ForwardReply(long id, var answers) -> {
                 var out = begin(
                         Math.max(bytesExpected, 64 + ANSWER_BYTES_EXPECTED * answers.size()));
@@ -169,6 +171,15 @@ public final class PeerCodec {
                 yield finish(out, List.of());
             }
         };
+    }
+
+    private static Frame encodeForward(PeerMessage.Forward forward) {
+        var out = begin(64 + PAYLOAD_FIELDS_BYTES * forward.commands().size());
+        out.u8(FORWARD).i64(forward.id()).i32(forward.hops()).i32(forward.timeoutMillis())
+                .u8(code(forward.ack()));
+        writePayloads(out, forward.commands());
+        if (forward.wantsReceipts()) out.i64(forward.oldestUnanswered());
+        return finish(out, forward.commands());
     }
 
     private static Frame encodeOfPieces(PeerMessage.OfPieces message) {
@@ -255,7 +266,11 @@ public final class PeerCodec {
         int type = in.u8();
         return switch (type) {
             case FORWARD -> new PeerMessage.Forward(in.i64(), in.i32(),
-                    in.i32(), readAck(in), readPayloads(in, payloads));
+                    in.i32(), readAck(in), readPayloads(in, payloads),
+                    in.isAtEnd() ? PeerMessage.Forward.NO_RECEIPTS : in.natural());
+            case FENCE_REQUEST -> new PeerMessage.FenceRequest(in.natural(), in.i64(), in.i64());
+            case FENCE_REPLY ->
+                new PeerMessage.FenceReply(in.i64(), MessageFields.readPosition(in));
             case FORWARD_REPLY -> new PeerMessage.ForwardReply(in.i64(), readAnswers(in));
             case STATUS_BROADCAST -> readStatusBroadcast(in);
             case REPORT -> readReport(in);

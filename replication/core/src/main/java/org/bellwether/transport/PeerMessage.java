@@ -1,7 +1,7 @@
 package org.bellwether.transport;
 
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Ack;
 import org.bellwether.api.CatchUp;
@@ -18,9 +18,8 @@ public sealed interface PeerMessage {
     /// A Raft message. It may be lost, duplicated, delayed and reordered without harm.
     record Consensus(Message message) implements PeerMessage {}
 
-    /// Writes that a node forwards to the leader. The sender never repeats this message: the outcome of an unanswered
-    /// write is *unknown*. A write that is answered with [Outcome.NotLeader] was not appended, and may be forwarded
-    /// again.
+    /// Writes that a node forwards to the leader. The sender never repeats this message. A write that is
+    /// answered with [Outcome.NotLeader] was not appended, and may be forwarded again.
     ///
     /// @param id            identifies this message in the reply; the sender never uses it again
     /// @param hops          the result of [#hopsIn] for the leader's term. The receiver appends the writes only if it
@@ -29,9 +28,20 @@ public sealed interface PeerMessage {
     /// @param timeoutMillis rest of the shortest timeout of the callers
     /// @param ack           the acknowledgement that all callers requested
     /// @param commands      encoded separately, as in the log
+    /// @param oldestUnanswered the sender has all outcomes of the forwards before this ID; or
+    ///                      [#NO_RECEIPTS], which it is before version 6 of the rules
     record Forward(long id, int hops, int timeoutMillis, Ack ack,
-            List<byte[]> commands) implements PeerMessage {
+            List<byte[]> commands, long oldestUnanswered) implements PeerMessage {
+        public static final long NO_RECEIPTS = 0;
         private static final int NAMES_TERM = 1 << 30;
+
+        public Forward(long id, int hops, int timeoutMillis, Ack ack, List<byte[]> commands) {
+            this(id, hops, timeoutMillis, ack, commands, NO_RECEIPTS);
+        }
+
+        public boolean wantsReceipts() {
+            return oldestUnanswered != NO_RECEIPTS;
+        }
 
         /// Encodes the low 30 bits of the term and a flag.
         public static int hopsIn(long term) {
@@ -51,6 +61,13 @@ public sealed interface PeerMessage {
 
     /// @param index position of the command in the forward
     record Answer(int index, Outcome outcome) {}
+
+    /// Asks the leader of a term to accept no more of the sender's forwards and sessions with these
+    /// IDs. Sent only under version 6 of the rules.
+    record FenceRequest(long term, long firstId, long lastId) implements PeerMessage {}
+
+    /// @param logEnd no later entry has a write that the fence covers
+    record FenceReply(long lastId, Position logEnd) implements PeerMessage {}
 
     /// Messages about the state of nodes.
     sealed interface OfNodes extends PeerMessage {}
@@ -116,8 +133,10 @@ public sealed interface PeerMessage {
     /// @param session    the sender never uses it again; a new one replaces all earlier sessions of the sender
     /// @param sequence   counts the messages of the session from 0
     /// @param isComplete whether all calls have entered that the sender had at the start of the session
+    /// @param term       in which the leader may perform the calls, with receipts; 0 for any term and no
+    ///                   receipts, as before version 6 of the rules
     record WaitRequests(long session, long sequence, boolean isComplete,
-            List<WaitRequest> requests) implements OfWaits {}
+            List<WaitRequest> requests, long term) implements OfWaits {}
 
     /// @param session of the requests
     record WaitReplies(long session, List<WaitReply> replies) implements OfWaits {}

@@ -30,7 +30,7 @@ final class WaitFields {
                 case WaitRequest.Leave(long id) -> out.u8(LEAVE).i64(id);
             }
         }
-        return out;
+        return message.term() == 0 ? out : out.i64(message.term());
     }
 
     private static void write(FieldWriter out, WaitRequest.Enter enter) {
@@ -61,7 +61,8 @@ final class WaitFields {
 
     static PeerMessage readRequests(FieldReader in) {
         return new PeerMessage.WaitRequests(in.i64(), in.natural(), in.bool(),
-                in.list(REQUEST_BYTES_MIN, "requests", () -> readRequest(in)));
+                in.list(REQUEST_BYTES_MIN, "requests", () -> readRequest(in)),
+                in.isAtEnd() ? 0 : in.natural());
     }
 
     private static WaitRequest readRequest(FieldReader in) {

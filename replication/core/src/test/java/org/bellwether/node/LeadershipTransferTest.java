@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
@@ -143,7 +142,7 @@ class LeadershipTransferTest {
         }
     }
 
-    /// The old leader sends the outcome to the node that forwarded the write, however long that takes.
+    /// The old leader cannot answer while its disk hangs, so the outcome comes from the receipt.
     @Test
     void writeForwardedBeforeATransferGetsItsOutcome() throws Exception {
         var patient = new ClusterConfig(Duration.ofMillis(10), Duration.ofMillis(50),
@@ -162,15 +161,9 @@ class LeadershipTransferTest {
             var transfer = old.store.write(new Command.Transfer(next.self.id()), TIMEOUT);
             LocalCluster.await("the replica to learn of the election",
                     () -> next.self.id().equals(replica.knownLeader()));
-            var received = new AtomicInteger();
-            next.transport.sendFilter = message -> {
-                if (message instanceof PeerMessage.Consensus) received.incrementAndGet();
-                return Optional.of(message);
-            };
-            LocalCluster.await("some heartbeats", () -> received.get() > 20);
-            assertFalse(write.isDone());
+            var outcome = write.join();
             held.countDown();
-            assertInstanceOf(Outcome.Applied.class, write.join());
+            assertInstanceOf(Outcome.Applied.class, outcome);
             assertInstanceOf(Outcome.Applied.class, transfer.join());
         }
     }

@@ -61,7 +61,8 @@ final class RandomMessages {
                 new WaitReply.Removed(natural(), new Outcome.NotLeader(null)),
                 new WaitReply.Dropped());
         return List.of(
-                new PeerMessage.WaitRequests(natural(), natural(), random.nextBoolean(), requests),
+                new PeerMessage.WaitRequests(natural(), natural(), random.nextBoolean(), requests,
+                        random.nextInt(2) * natural()),
                 new PeerMessage.WaitReplies(natural(), replies));
     }
 
@@ -71,7 +72,10 @@ final class RandomMessages {
         for (var message : messages())
             all.add(new PeerMessage.Consensus(message));
         all.add(new PeerMessage.Forward(random.nextLong(), 1 + random.nextInt(3),
-                random.nextInt(60_000), oneOf(List.of(Ack.values())), list(this::payload)));
+                random.nextInt(60_000), oneOf(List.of(Ack.values())), list(this::payload),
+                random.nextInt(2) * natural()));
+        all.add(new PeerMessage.FenceRequest(natural(), natural(), natural()));
+        all.add(new PeerMessage.FenceReply(natural(), position()));
         all.add(new PeerMessage.ForwardReply(random.nextLong(), answers()));
         all.add(new PeerMessage.StatusBroadcast(natural(), natural(),
                 list(() -> new PeerMessage.NodeStatus(

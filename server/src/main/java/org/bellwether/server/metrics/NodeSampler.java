@@ -25,6 +25,7 @@ import org.bellwether.frontend.connections.RefusedWrites;
 import org.bellwether.frontend.connections.RequestStatistics.Ending;
 import org.bellwether.frontend.connections.RequestStatistics.Operation;
 import org.bellwether.node.Node;
+import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.resp.statistics.ClientStatistics;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +119,11 @@ final class NodeSampler {
                 "bellwether_writes_over_limit_total",
                 "Writes of this node's clients that a limit has refused.", refused.count(),
                 "protocol", protocol));
+        for (var cause : UnknownOutcomes.Cause.values()) {
+            samples.counter("bellwether_unknown_outcomes_total",
+                    "Writes through this node whose outcome it could not find out.",
+                    node.unknownOutcomes(cause), "cause", label(cause));
+        }
         samples.histogram("bellwether_loop_delay_seconds",
                 "How late the event loop ran a timer: by the rest of a long turn, or by a pause.",
                 loopDelay.snapshot());

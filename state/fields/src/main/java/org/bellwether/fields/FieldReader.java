@@ -106,6 +106,10 @@ public final class FieldReader {
         return new Address(text(), i32());
     }
 
+    public int remaining() {
+        return in.remaining();
+    }
+
     public boolean isAtEnd() {
         return !in.hasRemaining();
     }

@@ -96,6 +96,12 @@ public final class FieldWriter {
         return this;
     }
 
+    /// Drops what was written since the writer had this length.
+    public FieldWriter truncate(int length) {
+        out.position(length);
+        return this;
+    }
+
     public int length() {
         return out.position();
     }

@@ -13,20 +13,26 @@ import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.PieceReader;
 import org.bellwether.storage.Stamp;
+import org.jspecify.annotations.Nullable;
 
 /// The payload of a log entry with [mutations][Mutation]; see `docs/formats.md`. Mutations that are
-/// too large for one entry take several [Piece] entries and a [LastPiece].
+/// too large for one entry take several [Piece] entries and a [LastPiece]. From version 6 on, the entry that
+/// applies them can also carry *receipts*, which only the nodes read.
 public sealed interface MutationPayload {
     int WHOLE = -5;
     int PIECE = -6;
     int LAST_PIECE = -7;
+    int WHOLE_WITH_RECEIPTS = -8;
+    int LAST_PIECE_WITH_RECEIPTS = -9;
     /// The kind, and the clocks.
     int HEADER_BYTES = 20;
+    /// All fields of an entry beside its mutations and its receipts.
+    int FIELDS_BYTES_MAX = HEADER_BYTES + 16;
 
-    /// @param payload has the mutations after [#HEADER_BYTES]
-    record Whole(Stamp stamp, byte[] payload) implements MutationPayload {
+    /// @param start where the mutations begin in the payload
+    record Whole(Stamp stamp, byte[] payload, int start) implements MutationPayload {
         JournalReader reader() {
-            return new JournalReader(new PieceReader(payload, HEADER_BYTES));
+            return new JournalReader(new PieceReader(payload, start));
         }
     }
 
@@ -39,10 +45,14 @@ public sealed interface MutationPayload {
     record LastPiece(Stamp stamp, int pieces, long length) implements MutationPayload {}
 
     static byte[] whole(Stamp stamp, List<byte[]> mutations) {
-        int bytes = HEADER_BYTES;
+        return whole(stamp, mutations, new byte[0]);
+    }
+
+    static byte[] whole(Stamp stamp, List<byte[]> mutations, byte[] receipts) {
+        int bytes = 0;
         for (var part : mutations)
             bytes += part.length;
-        var out = write(stamp, new FieldWriter(bytes).i32(WHOLE));
+        var out = begin(receipts.length == 0 ? WHOLE : WHOLE_WITH_RECEIPTS, stamp, receipts, bytes);
         mutations.forEach(out::raw);
         return out.toBytes();
     }
@@ -60,18 +70,36 @@ public sealed interface MutationPayload {
     }
 
     static byte[] lastPiece(Stamp stamp, int pieces, long length) {
-        return write(stamp, new FieldWriter(HEADER_BYTES).i32(LAST_PIECE)).i32(pieces).i64(length)
-                .toBytes();
+        return lastPiece(stamp, pieces, length, new byte[0]);
     }
 
-    private static FieldWriter write(Stamp stamp, FieldWriter out) {
-        return out.i64(stamp.elapsedMillis()).i64(stamp.dateMillis());
+    static byte[] lastPiece(Stamp stamp, int pieces, long length, byte[] receipts) {
+        return begin(receipts.length == 0 ? LAST_PIECE : LAST_PIECE_WITH_RECEIPTS, stamp, receipts,
+                Integer.BYTES + Long.BYTES).i32(pieces).i64(length).toBytes();
+    }
+
+    private static FieldWriter begin(int kind, Stamp stamp, byte[] receipts, int restBytes) {
+        int receiptBytes = hasReceipts(kind) ? Integer.BYTES + receipts.length : 0;
+        var out = new FieldWriter(HEADER_BYTES + receiptBytes + restBytes).i32(kind)
+                .i64(stamp.elapsedMillis()).i64(stamp.dateMillis());
+        return hasReceipts(kind) ? out.bytes(receipts) : out;
+    }
+
+    private static boolean hasReceipts(int kind) {
+        return kind == WHOLE_WITH_RECEIPTS || kind == LAST_PIECE_WITH_RECEIPTS;
+    }
+
+    /// Returns the receipts in a payload of any kind; null if it has none.
+    static @Nullable FieldReader receipts(byte[] payload) {
+        return hasReceipts(kindOf(payload))
+                ? new FieldReader(ByteBuffer.wrap(payload).position(HEADER_BYTES)).part()
+                : null;
     }
 
     /// Whether a payload is of this kind. Otherwise it is a [Payload].
     static boolean isOne(byte[] payload) {
         int kind = kindOf(payload);
-        return kind <= WHOLE && kind >= LAST_PIECE;
+        return kind <= WHOLE && kind >= LAST_PIECE_WITH_RECEIPTS;
     }
 
     static boolean isPiece(byte[] payload) {
@@ -88,12 +116,17 @@ public sealed interface MutationPayload {
     static MutationPayload decode(byte[] payload) {
         var in = new FieldReader(payload);
         int kind = in.i32();
-        if (kind == WHOLE) return new Whole(readStamp(in), payload);
-        MutationPayload decoded = switch (kind) {
-            case PIECE -> new Piece(in.i32(), in.bytes());
-            case LAST_PIECE -> new LastPiece(readStamp(in), in.i32(), in.natural());
-            default -> throw new IllegalArgumentException("no payload has kind " + kind);
-        };
+        if (!isOne(payload)) throw new IllegalArgumentException("no payload has kind " + kind);
+        MutationPayload decoded;
+        if (kind == PIECE) {
+            decoded = new Piece(in.i32(), in.bytes());
+        } else {
+            var stamp = readStamp(in);
+            if (hasReceipts(kind)) in.part();
+            if (kind == WHOLE || kind == WHOLE_WITH_RECEIPTS)
+                return new Whole(stamp, payload, payload.length - in.remaining());
+            decoded = new LastPiece(stamp, in.i32(), in.natural());
+        }
         in.end("the payload");
         return decoded;
     }

@@ -159,7 +159,8 @@ class LeaderExecutionTest {
             return pieces.get() > 6 ? Optional.empty() : Optional.of(message);
         };
         var pushes = Collections.<Step>nCopies(16, call("RPUSH", "list", "e".repeat(MIB / 2)));
-        var outcome = leader.store.write(new Command.Transaction(List.of(), pushes), TIMEOUT);
+        var outcome = leader.store.write(new Command.Transaction(List.of(), pushes),
+                Duration.ofSeconds(5));
 
         assertInstanceOf(Outcome.Unknown.class, outcome.join());
         var other = cluster.nodes().stream().filter(node -> !node.equals(leader)).findFirst()

@@ -254,22 +254,22 @@ class WaitsTest {
 
     @Test
     @Tag("long")
-    void lostClaim_takesNothing_andALostOutcomeIsUnknown() throws Exception {
+    void lostClaim_isMadeAgainAfterAFence_andALostOutcomeComesFromTheLog() throws Exception {
         try (var cluster = start()) {
             var leader = cluster.leader();
             var replica = cluster.replica();
             var waiter = block(List.of(replica), 1).getFirst();
-            drop(replica, WaitsTest::hasClaim);
+            var claims = new AtomicInteger();
+            drop(replica, message -> hasClaim(message) && claims.incrementAndGet() == 1);
             push(leader, 1);
-            assertInstanceOf(Outcome.Unknown.class, waiter.outcome.join());
-            drop(replica, _ -> false);
-            assertEquals("0", pop(leader, "0").element());
+            assertEquals("0", waiter.element());
+            assertEquals(2, claims.get());
 
             waiter = block(List.of(replica), 1).getFirst();
             drop(leader, message -> message instanceof PeerMessage.WaitReplies replies
                     && replies.replies().stream().anyMatch(WaitReply.Removed.class::isInstance));
             push(leader, 2);
-            assertInstanceOf(Outcome.Unknown.class, waiter.outcome.join());
+            assertEquals("0", waiter.element());
             assertLength(1, leader);
         }
     }

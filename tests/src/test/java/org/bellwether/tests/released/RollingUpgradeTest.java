@@ -31,6 +31,7 @@ import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.tls.ClientTls;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.tests.harness.PlainClient;
@@ -244,7 +245,7 @@ class RollingUpgradeTest {
 
     private void upgrade() {
         Await.until("the upgrade", () -> Typed.run("upgrade", "--node", http(1))
-                .equals("version 5 of the rules is in effect"));
+                .equals("version " + RulesVersion.NEWEST + " of the rules is in effect"));
     }
 
     /// Returns the password.

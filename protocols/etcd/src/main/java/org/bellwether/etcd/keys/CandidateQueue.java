@@ -59,14 +59,14 @@ record CandidateQueue(EtcdNode node, Rpc rpc, ByteString name) {
         var txn = new Txn(List.of(Txn.Compare.valueIs(key, value)), List.of(get),
                 List.of(new Txn.Put(key, value, Traits.ofLease(lease)), get));
         node.withHistory(rpc, txn, range(),
-                () -> rpc.store().write(txn, EtcdNode.TIMEOUT, outcome -> {
+                () -> rpc.store().write(txn, EtcdNode.TIMEOUT, rpc.cancellable(outcome -> {
                     // Also if the call has ended meanwhile, because a new key must go then.
                     if (outcome instanceof Outcome.Applied(Result.Branch branch, var at))
                         onJoined(((Result.Range) branch.results().getLast()).items().getFirst(), at,
                                 branch.results().size() > 1, won);
                     else
                         rpc.fail(EtcdTerms.errorOf(outcome));
-                }));
+                })));
     }
 
     /// A key from an earlier call may hold the lock. So it goes with this call only once it is known to wait.

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.etcd.proto.RangeResponse;
+import org.bellwether.frontend.connections.CancellableCall;
 import org.bellwether.frontend.connections.RequestStatistics;
 import org.bellwether.frontend.security.UserStore;
 import org.jspecify.annotations.Nullable;
@@ -175,9 +176,14 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
     public final void perform(Command command, Duration timeout, Consumer<Outcome> done) {
         var refusal = store().refusalOf(command);
         if (refusal == null)
-            client.write(command, timeout, guarded(done));
+            client.write(command, timeout, cancellable(guarded(done)));
         else
             done.accept(new Outcome.Refused(refusal));
+    }
+
+    /// Returns a caller whose write is dropped if this call ends before the write has left the node.
+    public final CancellableCall cancellable(Consumer<Outcome> done) {
+        return new CancellableCall(() -> hasEnded, done);
     }
 
     /// Runs a task unless the call has ended. An exception ends the call, and not the node.

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -17,6 +16,7 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
+import org.bellwether.frontend.connections.CancellableCall;
 import org.bellwether.frontend.connections.ClientConnection;
 import org.bellwether.frontend.connections.ClientQuota;
 import org.bellwether.frontend.connections.ClientWrites;
@@ -130,15 +130,15 @@ final class RpcClient implements ClientConnection {
     }
 
     /// The command counts as memory until its outcome, also if its call ends before.
-    void write(Command command, Duration timeout, Consumer<Outcome> done) {
+    void write(Command command, Duration timeout, CancellableCall call) {
         long size = command.bytes();
         addMemory(size);
-        writes.write(command, Ack.QUORUM, timeout, outcome -> {
+        writes.write(command, Ack.QUORUM, timeout, new CancellableCall(call.hasEnded(), outcome -> {
             addMemory(-size);
             if (outcome instanceof Outcome.Refused(Refusal.OverLimit over))
                 server.port().refusedWrites().add(over.toString());
-            done.accept(outcome);
-        });
+            call.accept(outcome);
+        }));
     }
 
     void add(Rpc call) {

@@ -26,6 +26,11 @@ public final class ClientWrites {
     /// Whether the current request does not pause again.
     private boolean finishes;
     private boolean closed;
+    /// When the client closed its side of the connection; null while that is open.
+    @Nullable
+    Long inputEndedNanos;
+    /// Whether a write was dropped because the client has gone.
+    boolean isCancelled;
 
     /// @param onReleased runs after a held write was given to the store, and when the connection may read again
     public ClientWrites(WriteQueue queue, Runnable onReleased) {
@@ -115,9 +120,15 @@ public final class ClientWrites {
         return closed;
     }
 
+    /// Called when the client has closed its side. Its writes are not sent to a second leader.
+    public void onInputEnd() {
+        if (inputEndedNanos == null) inputEndedNanos = System.nanoTime();
+    }
+
     /// Called when the connection has closed: the store does not get a write that is held.
     public void close() {
         closed = true;
+        onInputEnd();
         received(0);
     }
 }

@@ -38,6 +38,9 @@ public final class WriteQueue {
     /// leave half of that queue to the writes of other nodes.
     private static final int LANE_SHARE_DIVISOR = 16;
     private static final long CHECK_INTERVAL_MILLIS = 100;
+    /// Tools such as `nc` close their side at once, and still read the reply. A client that closes
+    /// it later has given up.
+    private static final long HALF_CLOSE_NANOS = Duration.ofMillis(50).toNanos();
     /// Incomplete large requests may take a quarter of the memory for all clients.
     private static final int INCOMPLETE_SHARE_DIVISOR = 4;
     /// Paused connections that continue at each check. Another one follows each large write.
@@ -174,13 +177,14 @@ public final class WriteQueue {
     }
 
     /// Does not keep the command, which may be large.
-    private static final class QueuedWrite implements WriteCaller, PatientCaller {
+    private final class QueuedWrite implements WriteCaller, PatientCaller {
         final Lane lane;
         final ClientWrites client;
         final long bytes;
         /// Size of the values in the result, at most.
         final long valuesBytes;
         final Consumer<? super Outcome> reply;
+        private final long beganNanos = isPatient ? 0 : System.nanoTime();
         long patienceNanos;
 
         QueuedWrite(Lane lane, ClientWrites client, long bytes, long valuesBytes,
@@ -196,6 +200,18 @@ public final class WriteQueue {
         public long patienceNanos() {
             return patienceNanos;
         }
+        /// As in Redis, a patient client may send a command and leave. Once one of its writes is
+        /// dropped, those behind it are too.
+        @Override
+        public boolean isCancelled(boolean isRepeat) {
+            if (reply instanceof CancellableCall call) return call.isCancelled(isRepeat);
+            var endedNanos = client.inputEndedNanos;
+            if (endedNanos == null) return false;
+            client.isCancelled |= isRepeat || !isPatient
+                    && (client.isClosed() || endedNanos - beganNanos > HALF_CLOSE_NANOS);
+            return client.isCancelled;
+        }
+
         @Override
         public boolean holdLaterWrites() {
             return client.holdBehind(this);

@@ -413,6 +413,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         boolean endsTls = event instanceof SslCloseCompletionEvent && !sender().hasSentLast();
         if (!endsTls && !(event instanceof ChannelInputShutdownEvent)) return;
+        writes.onInputEnd();
         blocking.onClientGone();
         if (gracefulClose.onInputEnd(ctx.channel())) return;
         if (!reader.hasUnparsed()) ending = true;

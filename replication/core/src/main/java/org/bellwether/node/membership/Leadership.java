@@ -1,7 +1,6 @@
 package org.bellwether.node.membership;
 
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.Command;
@@ -24,21 +23,14 @@ public final class Leadership {
     private final NodeContext context;
     private final EventLog events;
     private final ClusterMonitor cluster;
-    private final BiConsumer<Raft, Change> changed;
+    private final Consumer<Raft> changed;
     private final PendingTransfers transfers = new PendingTransfers();
     private @Nullable NodeId leader;
     private long term;
-    private boolean leads;
-    private boolean transferring;
 
-    /// Another leader, no leader, or a new term.
-    ///
-    /// @param lost       whether this node led before
-    /// @param handedOver whether it handed leadership over, to a node that has all its entries
-    public record Change(boolean lost, boolean handedOver) {}
-
+    /// @param changed told of another leader, of no leader, and of a new term
     public Leadership(NodeId self, RowStorage storage, NodeContext context, EventLog events,
-            ClusterMonitor cluster, BiConsumer<Raft, Change> changed) {
+            ClusterMonitor cluster, Consumer<Raft> changed) {
         this.self = self;
         this.storage = storage;
         this.context = context;
@@ -50,15 +42,11 @@ public final class Leadership {
     /// Called after each event that the core has handled.
     public void update(Raft core) {
         completeTransfers(core);
-        boolean handedOver = transferring;
-        transferring = core.transferring();
         if (core.term() == term && Objects.equals(core.leader(), leader)) return;
         addEvent(core, leader);
         term = core.term();
         leader = core.leader();
-        boolean led = leads;
-        leads = core.leads();
-        changed.accept(core, new Change(led, handedOver));
+        changed.accept(core);
     }
 
     /// A transfer is complete when the new leader serves. By then, all entries that this node appended are decided.

@@ -1,8 +1,9 @@
 package org.bellwether.node.requests;
 
-import org.bellwether.api.PatientCaller;
+import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.ReadCaller;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,13 @@ public class PendingCall {
         this.reply = reply;
     }
 
+    /// Takes over the caller of another call, which then counts as answered.
+    PendingCall(PendingCall other) {
+        this.deadlineNanos = other.deadlineNanos;
+        this.postponedNanos = other.postponedNanos;
+        this.reply = other.takeReply();
+    }
+
     public final void answer(Outcome outcome) {
         var waiting = takeReply();
         if (waiting == null) return;
@@ -25,7 +33,7 @@ public class PendingCall {
         answered();
     }
 
-    final @Nullable Consumer<? super Outcome> takeReply() {
+    private @Nullable Consumer<? super Outcome> takeReply() {
         var waiting = reply;
         reply = null;
         return waiting;
@@ -36,6 +44,18 @@ public class PendingCall {
 
     public final boolean isAnswered() {
         return reply == null;
+    }
+
+    public static boolean areAnswered(List<? extends PendingCall> calls) {
+        for (var call : calls) {
+            if (!call.isAnswered()) return false;
+        }
+        return true;
+    }
+
+    /// See [PatientCaller#isCancelled].
+    public final boolean isCancelled(boolean isRepeat) {
+        return reply instanceof PatientCaller caller && caller.isCancelled(isRepeat);
     }
 
     public final boolean isOverdue(long nowNanos) {

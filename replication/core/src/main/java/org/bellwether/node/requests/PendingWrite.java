@@ -3,22 +3,30 @@ package org.bellwether.node.requests;
 import java.util.function.Consumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Outcome;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.transport.PeerMessage.Forward;
 import org.jspecify.annotations.Nullable;
 
 /// A request to write: its identity, its command, and the caller that waits for the outcome.
 public final class PendingWrite extends PendingCall {
+    private static final Outcome UNWANTED = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
+            "no leader accepted the write in time");
+
     public final RequestId id;
     public final Write command;
     public final Ack ack;
     /// [Forward#hops] of the message with this write; 0 if a client of this node sent it.
     public final int hops;
-    /// ID of the [Forward] in which the leader refused this write; 0 if none did.
-    public final long refusedForwardId;
+    /// Rises in the order in which writes arrive at this node.
+    public long arrival;
     /// Whether it takes too long for the leader's loop.
     public boolean isLong;
     /// Whether the leader is reading its rows from a slow disk.
     public boolean isLoading;
+    /// What its receipt says, if the leader's reply would say more; otherwise null.
+    @Nullable
+    Outcome fallback;
+    private final boolean isRepeat;
 
     public PendingWrite(RequestId id, Write command, Ack ack, int hops, long deadlineNanos,
             Consumer<? super Outcome> reply) {
@@ -27,22 +35,33 @@ public final class PendingWrite extends PendingCall {
         this.command = command;
         this.ack = ack;
         this.hops = hops;
-        this.refusedForwardId = 0;
+        this.isRepeat = false;
     }
 
-    private PendingWrite(PendingWrite refused, long forwardId, Consumer<? super Outcome> reply) {
-        super(refused.deadlineNanos, reply);
-        this.id = refused.id;
-        this.command = refused.command;
-        this.ack = refused.ack;
-        this.hops = refused.hops;
-        this.refusedForwardId = forwardId;
+    private PendingWrite(PendingWrite first) {
+        super(first);
+        this.id = first.id;
+        this.command = first.command;
+        this.ack = first.ack;
+        this.hops = first.hops;
+        this.arrival = first.arrival;
+        this.isRepeat = true;
     }
 
-    /// Moves the caller to a new object, to send the write again. Returns null if the caller has its outcome already.
-    @Nullable
-    public PendingWrite resendAfterRefusal(long forwardId) {
-        var waiting = takeReply();
-        return waiting == null ? null : new PendingWrite(this, forwardId, waiting);
+    /// Moves the caller to a new object, which late replies to this attempt do not reach.
+    public PendingWrite nextAttempt() {
+        return new PendingWrite(this);
+    }
+
+    /// Whether the write is for the leader of one term. Only its sender may pass it to another.
+    public boolean isBoundToTerm() {
+        return Forward.nameTerm(hops);
+    }
+
+    /// Answers the write if its client has gone, or if it would be repeated after its deadline. It
+    /// must not be in flight.
+    public boolean dropIfUnwanted(Loop loop) {
+        if (isCancelled(isRepeat) || isRepeat && isOverdue(loop.nanoTime())) answer(UNWANTED);
+        return isAnswered();
     }
 }

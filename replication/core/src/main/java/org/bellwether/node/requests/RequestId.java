@@ -5,18 +5,25 @@ import org.bellwether.api.NodeId;
 /// Names a write from its arrival at a node to the end of its execution. The ID of a request from
 /// another node consists of the numbers in its message, so both nodes know it.
 public sealed interface RequestId {
-    /// A write of this node, or of one of its clients.
-    ///
-    /// @param number rises in the order of arrival, and is unique within this process
-    record Local(long number) implements RequestId {}
+    RequestId LOCAL = new Local();
+
+    /// Whether the node of its client looks for the outcome in the log; see [Receipts].
+    default boolean wantsReceipt() {
+        return false;
+    }
+
+    /// A write of this node, or of one of its clients. It needs no number, because its caller is here.
+    record Local() implements RequestId {}
 
     /// A write that a replica has forwarded.
     ///
     /// @param forward the ID of the message
     /// @param index   of the write in that message
-    record Forwarded(NodeId node, long forward, int index) implements RequestId {}
+    record Forwarded(NodeId node, long forward, int index,
+            boolean wantsReceipt) implements RequestId {}
 
     /// A blocking pop for which the client's node has claimed an element. A claim that takes
     /// nothing may be followed by another with the same ID.
-    record BlockedPop(NodeId node, long session, long call) implements RequestId {}
+    record BlockedPop(NodeId node, long session, long call,
+            boolean wantsReceipt) implements RequestId {}
 }

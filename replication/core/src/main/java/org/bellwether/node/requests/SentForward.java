@@ -1,25 +1,103 @@
 package org.bellwether.node.requests;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
+import org.bellwether.api.Token;
+import org.bellwether.raft.Position;
+import org.bellwether.transport.PeerMessage;
 
 /// A message with writes that this node has forwarded to a leader.
-public final class SentForward {
-    public final KnownLeader leader;
-    /// In the order of the message.
-    public final List<PendingWrite> callers;
-    final long id;
-    final Runnable onSettled;
-    /// When this node learned of a leader of a later term; null while there is none.
-    @Nullable
-    Long newLeaderNanos;
+public final class SentForward extends SentRequest {
+    private static final Outcome OVERTAKEN = new Outcome.Overloaded(Outcome.Busy.NO_LEADER,
+            "the write has changed nothing, and its reply was lost with the leader");
 
-    /// @param onSettled runs when the last caller has left [InFlightRequests]
-    public SentForward(long id, KnownLeader leader, List<PendingWrite> callers,
-            Runnable onSettled) {
-        this.id = id;
-        this.leader = leader;
+    /// In the order of the message.
+    final List<PendingWrite> callers;
+    final Sender sender;
+
+    /// The part that has sent the message.
+    public interface Sender {
+        /// Takes back a write that never ran.
+        void repeat(PendingWrite write);
+
+        /// The receiver has refused a write, because its term has ended.
+        void onRefused();
+
+        /// No caller of the message waits any more.
+        void onSettled();
+    }
+
+    public SentForward(PeerMessage.Forward message, KnownLeader leader, List<PendingWrite> callers,
+            Sender sender) {
+        super(message.id(), leader, message.wantsReceipts());
         this.callers = callers;
-        this.onSettled = onSettled;
+        this.sender = sender;
+    }
+
+    @Override
+    long fencedId() {
+        return id;
+    }
+
+    boolean isAnswered() {
+        return PendingCall.areAnswered(callers);
+    }
+
+    @Override
+    void onReceipts(Receipts.Run run, Position at) {
+        for (var write : callers.subList(run.first(), run.last() + 1)) {
+            var outcome = run.nextOutcome();
+            if (write.ack == Ack.LEADER) {
+                write.answer(new Outcome.Accepted(new Token(at.term(), at.index())));
+            } else if (outcome == null) {
+                write.fallback = new Outcome.Unknown(REPLY_IS_LOST);
+            } else if (write.ack == Ack.ALL && outcome instanceof Outcome.Applied applied) {
+                write.fallback = new Outcome.Applied(
+                        new Result.Replicated(applied.result(), false), applied.at());
+            } else {
+                write.answer(outcome);
+            }
+        }
+    }
+
+    /// Ends the wait of the writes without a receipt, once no more receipts can follow.
+    ///
+    /// @param firstRepeated the writes before this index were overtaken by one that has a result.
+    ///                      To run them now would change their order
+    void settle(int firstRepeated) {
+        for (int i = 0; i < callers.size(); i++) {
+            var write = callers.get(i);
+            if (write.isAnswered() || write.fallback != null) continue;
+            if (i < firstRepeated)
+                write.answer(OVERTAKEN);
+            else
+                sender.repeat(write);
+        }
+    }
+
+    void expire(UnknownOutcomes unknown, long nowNanos) {
+        for (var write : callers) {
+            if (write.isOverdue(nowNanos))
+                giveUp(write, unknown, UnknownOutcomes.Cause.TIMEOUT, LEADER_IS_LATE);
+        }
+    }
+
+    @Override
+    void giveUp(UnknownOutcomes unknown, UnknownOutcomes.Cause cause, String why) {
+        for (var write : callers)
+            giveUp(write, unknown, cause, why);
+    }
+
+    private static void giveUp(PendingWrite write, UnknownOutcomes unknown,
+            UnknownOutcomes.Cause cause, String why) {
+        var fallback = write.fallback;
+        if (fallback == null)
+            unknown.answer(write, cause, why);
+        else if (fallback instanceof Outcome.Unknown)
+            unknown.answer(write, UnknownOutcomes.Cause.LARGE_REPLY, REPLY_IS_LOST);
+        else
+            write.answer(fallback);
     }
 }

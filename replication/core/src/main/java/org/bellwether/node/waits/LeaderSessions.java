@@ -3,12 +3,12 @@ package org.bellwether.node.waits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.bellwether.api.WaitingCall;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.WaitingCall;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitReply;
@@ -48,7 +48,7 @@ final class LeaderSessions {
     void received(NodeId from, PeerMessage.WaitRequests message) {
         if (message.sequence() == 0) {
             drop(from);
-            sessions.put(from, new SessionFromNode(from, message.session()));
+            sessions.put(from, new SessionFromNode(from, message.session(), message.term() != 0));
         }
         var session = sessions.get(from);
         boolean isKnown = session != null && session.id == message.session();

@@ -10,6 +10,7 @@ import org.bellwether.api.NodeId;
 final class SessionFromNode {
     final NodeId node;
     final long id;
+    final boolean wantsReceipts;
     final Map<Long, QueuedCall> calls = new LinkedHashMap<>();
     /// The calls with an offer that the node has not claimed, oldest offer first.
     final SequencedSet<QueuedCall> unclaimed = new LinkedHashSet<>();
@@ -25,9 +26,10 @@ final class SessionFromNode {
     /// The time in the newest place that this leader has given to a call of this session.
     long lastPlaceNanos = Long.MIN_VALUE;
 
-    SessionFromNode(NodeId node, long id) {
+    SessionFromNode(NodeId node, long id, boolean wantsReceipts) {
         this.node = node;
         this.id = id;
+        this.wantsReceipts = wantsReceipts;
     }
 
     /// Whether the node keeps other calls waiting, or would do so.

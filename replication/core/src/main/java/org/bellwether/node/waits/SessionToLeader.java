@@ -17,6 +17,7 @@ import org.bellwether.transport.WaitRequest;
 final class SessionToLeader {
     final long id;
     final KnownLeader leader;
+    final boolean hasReceipts;
     /// The calls that have not entered yet, oldest first.
     final SequencedSet<PendingPop> unsent;
     /// The offers that wait until this node has applied a version of the security settings.
@@ -29,9 +30,11 @@ final class SessionToLeader {
     private int ticksSinceSent;
     private int ticksWithoutReply;
 
-    SessionToLeader(long id, KnownLeader leader, Collection<PendingPop> waiting) {
+    SessionToLeader(long id, KnownLeader leader, boolean hasReceipts,
+            Collection<PendingPop> waiting) {
         this.id = id;
         this.leader = leader;
+        this.hasReceipts = hasReceipts;
         this.unsent = new LinkedHashSet<>(waiting);
     }
 
@@ -83,7 +86,8 @@ final class SessionToLeader {
 
     PeerMessage.WaitRequests takeMessage() {
         isComplete |= unsent.isEmpty();
-        var message = new PeerMessage.WaitRequests(id, sequence++, isComplete, requests);
+        var message = new PeerMessage.WaitRequests(id, sequence++, isComplete, requests,
+                hasReceipts ? leader.term() : 0);
         requests = new ArrayList<>();
         ticksSinceSent = 0;
         return message;

@@ -36,8 +36,9 @@ public interface WaitHost {
 
     void send(NodeId to, PeerMessage message);
 
-    /// Adds a write behind all earlier ones, also while the node accepts no more from its own clients.
-    void write(RequestId id, Command command, Duration timeout, Consumer<Outcome> reply);
+    /// Adds a write that this leader performs in its current term or never,
+    /// also while the node accepts no more from its own clients.
+    void write(RequestId.BlockedPop id, Command command, Duration timeout, Consumer<Outcome> reply);
 
     /// See [org.bellwether.api.KeyValueStore#read].
     void read(Read read, Consistency consistency, Duration timeout, Consumer<Outcome> reply);

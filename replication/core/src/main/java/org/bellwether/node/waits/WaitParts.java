@@ -1,18 +1,18 @@
 package org.bellwether.node.waits;
 
-import java.util.function.LongSupplier;
+import java.util.function.BooleanSupplier;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.Machine;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.node.requests.InFlightRequests;
+import org.bellwether.node.requests.SentRequests;
 
 /// The dependencies of [Waits].
 ///
-/// @param firstId gives a number above all IDs of calls that this node has used before a restart
+/// @param isWakingUp whether this node has just stood still, and may not have found the leader yet
 public record WaitParts(NodeId self, WaitHost host, Loop loop, Machine machine,
-        ClusterConfig config, Limits limits, InFlightRequests inFlight, LongSupplier firstId) {
+        ClusterConfig config, Limits limits, SentRequests sent, BooleanSupplier isWakingUp) {
     /// Returns for how many ticks a node and the leader wait for each other's next message. A pause of the own process counts as
     /// one tick.
     int timeoutTicks() {

@@ -293,7 +293,8 @@ final class WaitQueues {
             }
             queue.offered.removeFirst();
             call.state = State.RUNNING;
-            var id = new RequestId.BlockedPop(call.session.node, call.session.id, call.id);
+            var id = new RequestId.BlockedPop(call.session.node, call.session.id, call.id,
+                    call.session.wantsReceipts);
             host.write(id, call.reservation().call().asCommand(), Limits.WAIT_LEADER_TIMEOUT,
                     outcome -> onOutcome(call, outcome));
         }

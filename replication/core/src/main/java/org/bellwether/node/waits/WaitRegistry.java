@@ -23,7 +23,6 @@ final class WaitRegistry {
             Comparator.<PendingWait>comparingLong(wait -> wait.dueNanos)
                     .thenComparingLong(wait -> wait.id));
     private long heldBytes;
-    private long lastId;
 
     WaitRegistry(WaitParts parts, WaitTurn turn) {
         this.parts = parts;
@@ -37,8 +36,7 @@ final class WaitRegistry {
 
     /// Returns an ID for a call or a session.
     long nextId() {
-        if (lastId == 0) lastId = parts.firstId().getAsLong();
-        return ++lastId;
+        return parts.sent().nextId();
     }
 
     Outcome empty() {
@@ -73,10 +71,12 @@ final class WaitRegistry {
         while (hasOverdue() && turn.hasTime()) {
             var wait = byDueTime.first();
             long now = nowNanos();
+            // The time for a leader to confirm that there is nothing to take begins after these.
+            if (wait.isClaimed() || parts.isWakingUp().getAsBoolean()) wait.deadlineNanos = now;
             long overdue = now - wait.deadlineNanos;
             if (wait.mayReplyEmpty()) {
                 wait.answerEmpty();
-            } else if (!wait.isClaimed() && overdue > Limits.WAIT_LEADER_TIMEOUT.toNanos()) {
+            } else if (overdue > Limits.WAIT_LEADER_TIMEOUT.toNanos()) {
                 wait.answer(new Outcome.Overloaded(Busy.NO_LEADER,
                         "no leader confirmed in time that there is nothing to take"));
             } else {

@@ -2,7 +2,6 @@ package org.bellwether.node.waits;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.bellwether.api.NodeId;
@@ -11,6 +10,7 @@ import org.bellwether.api.Wait;
 import org.bellwether.api.WaitingCall;
 import org.bellwether.node.requests.KnownLeader;
 import org.bellwether.node.requests.RequestId;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.WaitPlace;
 import org.bellwether.transport.WaitReply;
@@ -68,8 +68,8 @@ final class WaitingPops {
     }
 
     private void claim(PendingPop pop, SessionToLeader in) {
-        pop.claim = new RequestId.BlockedPop(parts.self(), in.id, pop.id);
-        parts.inFlight().addClaim(pop.claim, in.leader, pop::answer);
+        pop.claim = new RequestId.BlockedPop(parts.self(), in.id, pop.id, in.hasReceipts);
+        parts.sent().addClaim(pop.claim, in.leader, outcome -> claimEnded(pop, outcome));
     }
 
     void end(PendingPop pop) {
@@ -89,7 +89,7 @@ final class WaitingPops {
 
     void remove(PendingPop pop) {
         pops.remove(pop.id);
-        if (pop.claim != null) parts.inFlight().removeClaim(pop.claim);
+        if (pop.claim != null) parts.sent().removeClaim(pop.id);
         checks.remove(pop);
         if (session != null) session.unsent.remove(pop);
         if (session != null) session.heldOffers.remove(pop);
@@ -102,12 +102,19 @@ final class WaitingPops {
     /// Begins a session if there is none with this leader. A node without waiting calls does so too, because a new leader waits
     /// for the calls of all nodes.
     void follow(@Nullable KnownLeader leader) {
-        if (Objects.equals(leader, session == null ? null : session.leader)) return;
+        if (session != null && session.leader.equals(leader)
+                && session.hasReceipts == wantsReceiptsFrom(session.leader)
+                && !parts.sent().isFenced(session.leader, session.id))
+            return;
         endSession();
         if (leader == null) return;
-        session = new SessionToLeader(registry.nextId(), leader, pops.values());
+        session = new SessionToLeader(registry.nextId(), leader, wantsReceiptsFrom(leader),
+                pops.values());
         turn.schedule();
-        parts.inFlight().limitFormerClaims(leader);
+    }
+
+    private boolean wantsReceiptsFrom(KnownLeader leader) {
+        return parts.machine().version() >= RulesVersion.V6 && !leader.node().equals(parts.self());
     }
 
     /// Sends the last claims, because only a reply to them shows that nothing was taken.
@@ -121,13 +128,9 @@ final class WaitingPops {
         if (session != null && session.leader.node().equals(peer)) session = null;
     }
 
-    void postpone(long nanos) {
-        if (session != null) parts.inFlight().postponeClaims(session.leader, nanos);
-    }
-
     void onTick() {
         checks.onTick();
-        parts.inFlight().expireClaims();
+        parts.sent().onTick();
         var current = session;
         if (current == null) return;
         current.onTick();
@@ -223,8 +226,16 @@ final class WaitingPops {
 
     private void removed(PendingPop pop, Outcome outcome) {
         pop.session = null;
+        if (outcome instanceof Outcome.Unknown(var why))
+            parts.sent().claimIsUnknown(pop.id, why);
+        else
+            claimEnded(pop, outcome);
+    }
+
+    private void claimEnded(PendingPop pop, Outcome outcome) {
         if (outcome instanceof Outcome.NotLeader) {
             resume(pop);
+            turn.schedule();
         } else {
             pop.answer(outcome);
         }
@@ -233,7 +244,7 @@ final class WaitingPops {
     /// Lets a call that has taken nothing continue to wait.
     private void resume(PendingPop pop) {
         boolean hadClaim = pop.isClaimed();
-        if (pop.claim != null) parts.inFlight().removeClaim(pop.claim);
+        if (pop.claim != null) parts.sent().removeClaim(pop.id);
         pop.claim = null;
         if (pop.isEnding) {
             pop.answerEmpty();

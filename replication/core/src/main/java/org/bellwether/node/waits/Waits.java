@@ -91,7 +91,7 @@ public final class Waits {
             case PeerMessage.WaitReplies replies -> pops.received(from, replies);
             case PeerMessage.WaitRequests requests -> {
                 followTerm();
-                if (leading == null) {
+                if (leading == null || requests.term() != 0 && requests.term() != leading.term) {
                     outbox.reject(from, requests);
                 } else {
                     leading.received(from, requests);
@@ -104,11 +104,6 @@ public final class Waits {
     public void linkClosed(NodeId peer) {
         if (leading != null) leading.drop(peer);
         pops.linkClosed(peer);
-    }
-
-    /// Gives the leader more time for the calls that it may be performing.
-    public void postpone(long nanos) {
-        pops.postpone(nanos);
     }
 
     public void onTick() {

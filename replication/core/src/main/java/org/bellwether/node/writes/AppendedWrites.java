@@ -10,24 +10,33 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Result;
 import org.bellwether.api.Token;
 import org.bellwether.node.requests.AppendedEntry;
-import org.bellwether.node.requests.InFlightRequests;
-import org.bellwether.node.requests.InFlightRequests.EntryDoubt;
+import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.requests.RequestId;
+import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
+import org.jspecify.annotations.Nullable;
 
 /// Answers the writes that this node has appended as leader, each when its [Ack] is satisfied.
-/// Their callers wait in [InFlightRequests].
+///
+/// The callers keep waiting when the node loses its leadership, and the *applied* entries decide: a
+/// truncated entry can still be committed from another node's copy. If an entry of a later term is
+/// applied first, their writes never happened, and run again (ADR 31).
 public final class AppendedWrites {
-    private final InFlightRequests inFlight;
+    private final Inbox inbox;
+    private final UnknownOutcomes unknown;
+    /// In the order in which they were appended.
+    private final Deque<AppendedEntry> entries = new ArrayDeque<>();
+    private long work;
     /// Applied writes with [Ack#ALL].
     private final Deque<AppliedWrite> awaitingAllVoters = new ArrayDeque<>();
     private final LeaderAckedWrites leaderAcked;
     /// Writes with [Ack#LEADER] in flight. They are acknowledged when this node's disk has them.
     private int leaderAcksPending;
     private long leaderAckedThrough;
-    /// Whether another node took over leadership and commits the entries in flight.
-    private boolean handedOver;
+    /// The term in which this node leads; 0 if it does not.
+    private long leadingTerm;
 
     private record AppliedWrite(long index, PendingWrite write, Outcome.Applied outcome) {
         void answer(boolean onAllVoters) {
@@ -36,15 +45,27 @@ public final class AppendedWrites {
         }
     }
 
-    AppendedWrites(InFlightRequests inFlight, LeaderAckedWrites leaderAcked) {
-        this.inFlight = inFlight;
+    AppendedWrites(Inbox inbox, UnknownOutcomes unknown, LeaderAckedWrites leaderAcked) {
+        this.inbox = inbox;
+        this.unknown = unknown;
         this.leaderAcked = leaderAcked;
     }
 
     /// Returns the work of all entries that are not applied yet, in the unit of
     /// [Limits#ENTRY_WORK_BYTES].
     public long work() {
-        return inFlight.appendedWork();
+        return work;
+    }
+
+    int entryCount() {
+        return entries.size();
+    }
+
+    boolean hasCallers() {
+        for (var entry : entries) {
+            if (!PendingCall.areAnswered(entry.callers())) return true;
+        }
+        return false;
     }
 
     /// Must precede the proposal: a sole voter with a fast disk may apply the entry at once.
@@ -52,12 +73,22 @@ public final class AppendedWrites {
         for (var write : entry.callers()) {
             if (write.ack == Ack.LEADER) leaderAcksPending++;
         }
-        inFlight.addEntry(entry);
+        entries.addLast(entry);
+        work += entry.work();
+    }
+
+    private AppendedEntry removeFirst() {
+        var entry = entries.removeFirst();
+        work -= entry.work();
+        for (var write : entry.callers()) {
+            if (write.ack == Ack.LEADER) leaderAcksPending--;
+        }
+        return entry;
     }
 
     /// Called after each event that the core has handled: more disks may have the entries.
     void progressed(Raft core) {
-        if (handedOver) return;
+        if (!core.leads() || core.term() != leadingTerm) return;
         if (leaderAcksPending > 0) ackSynced(core.syncedIndex());
         if (awaitingAllVoters.isEmpty()) return;
         long onAllVoters = core.syncedOnAllVoters();
@@ -66,7 +97,8 @@ public final class AppendedWrites {
     }
 
     private void ackSynced(long through) {
-        for (var entry : inFlight.entries()) {
+        for (var entry : entries) {
+            if (entry.at().term() != leadingTerm) continue;
             if (entry.at().index() > through) return;
             if (entry.at().index() <= leaderAckedThrough) continue;
             leaderAckedThrough = entry.at().index();
@@ -85,9 +117,26 @@ public final class AppendedWrites {
         return new Token(at.term(), at.index());
     }
 
+    /// An entry of this term is being applied, so the waiting entries of earlier terms are lost.
+    void reachedTerm(long term) {
+        while (!entries.isEmpty() && entries.getFirst().at().term() < term) {
+            var lost = removeFirst();
+            // A membership, or an entry of the legacy rules, was made for the state of its time.
+            if (lost.outcomes().isEmpty())
+                PendingCall.answerAll(lost.callers(), Inbox.LOST_WITH_LEADERSHIP);
+            else
+                lost.callers().forEach(inbox::repeat);
+        }
+    }
+
+    private @Nullable AppendedEntry take(Position at) {
+        reachedTerm(at.term());
+        return !entries.isEmpty() && entries.getFirst().at().equals(at) ? removeFirst() : null;
+    }
+
     /// @param ofCommands the outcomes from applying the entry; none if it has mutations
     void applied(Position at, List<Outcome> ofCommands) {
-        var entry = inFlight.takeApplied(at);
+        var entry = take(at);
         if (entry == null) return;
         var outcomes = ofCommands.isEmpty() ? entry.outcomes() : ofCommands;
         if (entry.callers().size() != outcomes.size()) {
@@ -100,17 +149,14 @@ public final class AppendedWrites {
 
     private void answer(Position at, PendingWrite write, Outcome outcome) {
         switch (write.ack) {
-            case LEADER -> {
-                leaderAcksPending--;
-                // The effects of one event can report an entry as synced and as committed.
-                write.answer(new Outcome.Accepted(tokenOf(at)));
-            }
+            // The effects of one event can report an entry as synced and as committed.
+            case LEADER -> write.answer(new Outcome.Accepted(tokenOf(at)));
             case QUORUM -> write.answer(outcome);
             case ALL -> {
                 if (outcome instanceof Outcome.Applied applied) {
                     var waiting = new AppliedWrite(at.index(), write, applied);
                     // Only the new leader knows which voters have the entry.
-                    if (handedOver)
+                    if (at.term() != leadingTerm)
                         waiting.answer(false);
                     else
                         awaitingAllVoters.addLast(waiting);
@@ -123,41 +169,54 @@ public final class AppendedWrites {
 
     /// A membership was applied. It has one caller at most.
     void applied(Position at, Function<? super PendingWrite, Outcome> outcome) {
-        var entry = inFlight.takeApplied(at);
+        var entry = take(at);
         if (entry == null) return;
         for (var write : entry.callers())
             write.answer(outcome.apply(write));
     }
 
-    /// This node handed leadership over to a node that has all these entries. Their callers get the
-    /// outcome when the entries are applied here. That does not work for [Ack#LEADER]: the entries
-    /// must then be on the disk of the leader, which is another node now.
-    void handOver() {
-        if (leaderAcksPending > 0) {
-            abandon(EntryDoubt.HANDED_OVER_UNSYNCED);
-        } else {
-            handedOver = true;
-            answerAwaitingAllVoters();
-        }
-    }
-
-    /// Answers the applied writes with [Ack#ALL] without waiting for further voters.
-    void answerAwaitingAllVoters() {
-        while (!awaitingAllVoters.isEmpty())
-            awaitingAllVoters.removeFirst().answer(false);
-    }
-
-    /// Stops waiting for all appended entries.
-    void abandon(EntryDoubt doubt) {
-        inFlight.entriesInDoubt(doubt);
-        leaderAcksPending = 0;
-        handedOver = false;
+    void leaderChanged(Raft core) {
+        leadingTerm = core.leads() ? core.term() : 0;
         leaderAckedThrough = 0;
         answerAwaitingAllVoters();
     }
 
+    /// Answers the applied writes with [Ack#ALL] without waiting for further voters.
+    private void answerAwaitingAllVoters() {
+        while (!awaitingAllVoters.isEmpty())
+            awaitingAllVoters.removeFirst().answer(false);
+    }
+
+    /// A snapshot does not show which entries up to its index were committed.
+    void snapshotInstalled(Position at) {
+        if (entries.stream().anyMatch(entry -> entry.at().index() <= at.index()))
+            abandon(UnknownOutcomes.Cause.SNAPSHOT, "a snapshot has replaced the write's entry");
+        reachedTerm(at.term());
+    }
+
+    /// Stops waiting for all appended entries.
+    void abandon(UnknownOutcomes.Cause cause, String why) {
+        while (!entries.isEmpty())
+            removeFirst().callers().forEach(write -> unknown.answer(write, cause, why));
+        answerAwaitingAllVoters();
+    }
+
+    void postpone(long nanos) {
+        for (var entry : entries)
+            PendingCall.postpone(entry.callers(), nanos);
+    }
+
+    /// The node of a blocked pop decides how long it waits.
     void expire(long nowNanos) {
-        inFlight.expireEntries(nowNanos);
+        for (var entry : entries) {
+            for (var write : entry.callers()) {
+                if (write.id instanceof RequestId.BlockedPop || !write.isOverdue(nowNanos))
+                    continue;
+                unknown.answer(write, UnknownOutcomes.Cause.TIMEOUT, write.ack == Ack.LEADER
+                        ? "the leader's disk did not confirm the write in time"
+                        : "no majority confirmed the write in time");
+            }
+        }
         for (var waiting : awaitingAllVoters) {
             if (waiting.write.isOverdue(nowNanos)) waiting.answer(false);
         }

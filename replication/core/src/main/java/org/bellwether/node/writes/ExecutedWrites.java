@@ -8,19 +8,42 @@ import org.bellwether.node.requests.PendingWrite;
 
 /// The writes that the leader has executed for one entry, in order, with the outcomes that their
 /// callers get after the commit. Two lists save an object for each write.
-record ExecutedWrites(List<PendingWrite> callers, List<Outcome> outcomes) {
+final class ExecutedWrites {
     /// For the entries that the leader makes by itself.
     static final ExecutedWrites NONE = new ExecutedWrites(List.of(), List.of());
 
+    private final List<PendingWrite> callers;
+    private final List<Outcome> outcomes;
+    private long receiptBytes;
+
     ExecutedWrites() {
         this(new ArrayList<>(), new ArrayList<>());
+    }
+
+    private ExecutedWrites(List<PendingWrite> callers, List<Outcome> outcomes) {
+        this.callers = callers;
+        this.outcomes = outcomes;
+    }
+
+    List<PendingWrite> callers() {
+        return callers;
+    }
+
+    List<Outcome> outcomes() {
+        return outcomes;
+    }
+
+    /// See [ReceiptWriter#bytesOf].
+    long receiptBytes() {
+        return receiptBytes;
     }
 
     boolean isEmpty() {
         return callers.isEmpty();
     }
 
-    void add(PendingWrite write, Outcome outcome) {
+    void add(PendingWrite write, Outcome outcome, long bytesOfReceipt) {
+        receiptBytes += bytesOfReceipt;
         callers.add(write);
         outcomes.add(outcome);
     }

@@ -39,9 +39,18 @@ final class ForwardReplies {
     }
 
     private void add(RequestId.Forwarded id, Outcome outcome) {
-        replies.computeIfAbsent(new Origin(id.node(), id.forward()), _ -> new ArrayList<>())
-                .add(new Answer(id.index(), outcome));
+        var answers = replies.computeIfAbsent(new Origin(id.node(), id.forward()),
+                _ -> new ArrayList<>());
+        if (!id.wantsReceipt() || !isAboutThisNode(outcome))
+            answers.add(new Answer(id.index(), outcome));
         context.scheduleTurn();
+    }
+
+    /// Whether the outcome only says that this node has lost its majority, or stops. The log gives
+    /// the client a better one.
+    private static boolean isAboutThisNode(Outcome outcome) {
+        return outcome instanceof Outcome.Unknown || outcome instanceof Outcome.Overloaded busy
+                && busy.cause() != Outcome.Busy.FULL;
     }
 
     void send() {

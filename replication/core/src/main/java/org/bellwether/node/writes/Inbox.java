@@ -2,6 +2,7 @@ package org.bellwether.node.writes;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.bellwether.api.Command;
@@ -10,15 +11,18 @@ import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
-import org.bellwether.transport.PeerMessage.Forward;
 
 /// Writes that wait for the end of their loop turn, or for a leader. None of them is appended or forwarded yet, so
 /// a caller that gets an error knows that nothing happened.
 public final class Inbox {
+    static final Outcome LOST_WITH_LEADERSHIP = new Outcome.Overloaded(Busy.NO_LEADER,
+            "no majority confirmed the leader; the write has changed nothing");
+
     private final Limits limits;
     private List<PendingWrite> writes = new ArrayList<>();
-    /// Writes that a former leader refused. They come before all others.
-    private List<PendingWrite> refused = new ArrayList<>();
+    /// False if repeated writes are not in their places yet.
+    private boolean isSorted = true;
+    private long arrivals;
     private long bytes;
     /// The part of `bytes` in writes that exceed an entry.
     private long largeBytes;
@@ -29,11 +33,11 @@ public final class Inbox {
     }
 
     boolean isEmpty() {
-        return writes.isEmpty() && refused.isEmpty();
+        return writes.isEmpty();
     }
 
     public int size() {
-        return refused.size() + writes.size();
+        return writes.size();
     }
 
     long bytes() {
@@ -47,6 +51,7 @@ public final class Inbox {
                     size + " writes of " + bytes + " bytes are waiting"));
             return;
         }
+        write.arrival = ++arrivals;
         enqueue(write);
     }
 
@@ -63,7 +68,7 @@ public final class Inbox {
     }
 
     private void enqueue(PendingWrite write) {
-        (write.refusedForwardId > 0 && writes.isEmpty() ? refused : writes).add(write);
+        writes.add(write);
         count(write);
     }
 
@@ -93,14 +98,19 @@ public final class Inbox {
         return taken;
     }
 
+    private List<PendingWrite> inOrder() {
+        if (!isSorted) writes.sort(Comparator.comparingLong(write -> write.arrival));
+        isSorted = true;
+        return writes;
+    }
+
+    boolean contains(Predicate<PendingWrite> which) {
+        return writes.stream().anyMatch(which);
+    }
+
     List<PendingWrite> takeAll() {
-        var all = writes;
+        var all = inOrder();
         writes = new ArrayList<>();
-        if (!refused.isEmpty()) {
-            refused.addAll(all);
-            all = refused;
-            refused = new ArrayList<>();
-        }
         bytes = 0;
         largeBytes = 0;
         membershipChanges = 0;
@@ -114,34 +124,24 @@ public final class Inbox {
     /// Takes each [Command.StopProgram], which must not wait behind the program.
     List<PendingWrite> takeStops() {
         Predicate<PendingWrite> stops = write -> write.command.change instanceof Command.StopProgram;
-        return membershipChanges > 0 && writes.stream().anyMatch(stops) ? take(stops) : List.of();
+        return membershipChanges > 0 && contains(stops) ? take(stops) : List.of();
     }
 
     /// Takes the writes before the first one that does not fit.
     public List<PendingWrite> takeWhile(Predicate<PendingWrite> fits) {
         int count = 0;
-        while (count < refused.size() && fits.test(refused.get(count)))
+        while (count < size() && fits.test(inOrder().get(count)))
             count++;
-        int ofRefused = count;
-        if (count == refused.size()) {
-            while (count < size() && fits.test(writes.get(count - ofRefused)))
-                count++;
-        }
         if (count == size()) return takeAll();
-        var taken = new ArrayList<PendingWrite>(count);
-        move(refused.subList(0, ofRefused), taken);
-        move(writes.subList(0, count - ofRefused), taken);
-        return taken;
-    }
-
-    private void move(List<PendingWrite> first, List<PendingWrite> taken) {
-        taken.addAll(first);
+        var first = writes.subList(0, count);
+        var taken = new ArrayList<>(first);
         for (var write : first) {
             if (write.command.change != null) membershipChanges--;
             bytes -= write.command.bytes;
             largeBytes -= largeBytesOf(write);
         }
         first.clear();
+        return taken;
     }
 
     /// Takes the writes that other nodes forwarded, before the first one that does not fit.
@@ -149,7 +149,7 @@ public final class Inbox {
         return take(write -> write.hops > 0 && fits.test(write));
     }
 
-    private List<PendingWrite> take(Predicate<PendingWrite> which) {
+    List<PendingWrite> take(Predicate<PendingWrite> which) {
         var taken = new ArrayList<PendingWrite>();
         for (var write : takeAll()) {
             if (which.test(write)) {
@@ -163,32 +163,28 @@ public final class Inbox {
 
     /// Takes back writes that were the first ones here.
     void putFirst(Collection<PendingWrite> first) {
-        if (first.isEmpty()) return;
-        var all = new ArrayList<>(first);
-        all.addAll(takeAll());
-        // Refused writes stay together, so that those refused next are put behind them.
-        for (var write : all) {
-            (write.refusedForwardId > 0 ? refused : writes).add(write);
-            count(write);
-        }
+        writes.addAll(0, first);
+        first.forEach(this::count);
     }
 
-    /// Takes back writes of one forward that a leader refused. The inbox limit does not apply, because the number of
-    /// forwarded writes is limited too.
-    void putBack(List<PendingWrite> ofForward) {
-        if (ofForward.isEmpty()) return;
-        int at = refused.size();
-        while (at > 0
-                && refused.get(at - 1).refusedForwardId > ofForward.getFirst().refusedForwardId)
-            at--;
-        refused.addAll(at, ofForward);
-        ofForward.forEach(this::count);
+    /// Takes back a write that a leader has had and has not run, and puts it before all that
+    /// arrived later. The limits do not apply, because the writes in flight are limited too.
+    void repeat(PendingWrite write) {
+        if (write.isAnswered()) return;
+        if (!write.isBoundToTerm()) {
+            enqueue(write.nextAttempt());
+            isSorted = false;
+        } else {
+            // Its own node finds that out from the log. One of an earlier release must not send it
+            // again, because it would put it behind later writes that were refused first.
+            write.answer(LOST_WITH_LEADERSHIP);
+        }
     }
 
     /// Refuses the writes that were sent to the leader of an earlier term. The nodes that forwarded them know their
     /// order and send them again.
     void refuseForwarded() {
-        PendingCall.answerAll(take(write -> Forward.nameTerm(write.hops)),
+        PendingCall.answerAll(take(PendingWrite::isBoundToTerm),
                 new Outcome.NotLeader(null));
     }
 
@@ -197,22 +193,15 @@ public final class Inbox {
     }
 
     void postpone(long nanos) {
-        PendingCall.postpone(refused, nanos);
         PendingCall.postpone(writes, nanos);
     }
 
     boolean hasOverdue(long nowNanos) {
-        return hasOverdue(refused, nowNanos) || hasOverdue(writes, nowNanos);
+        return contains(write -> write.isOverdue(nowNanos));
     }
 
     void expire(long nowNanos, Outcome outcome) {
         PendingCall.answerAll(take(write -> write.isOverdue(nowNanos)), outcome);
     }
 
-    private static boolean hasOverdue(List<PendingWrite> writes, long nowNanos) {
-        for (var write : writes) {
-            if (write.isOverdue(nowNanos)) return true;
-        }
-        return false;
-    }
 }

@@ -198,6 +198,7 @@ public final class LongValueWrites {
         }
 
         void sendNext() {
+            if (isCancelled(false)) answer(whyLate);
             while (!isAnswered() && !hasFailed && sent < value.length()
                     && unanswered < UNANSWERED_MAX && timeLeft().isPositive())
                 sendPiece();

@@ -27,11 +27,13 @@ final class PiecedEntry {
         return left.isEmpty();
     }
 
-    /// Returns the payload of the next entry.
-    byte[] next() {
-        return isAtEnd()
-                ? MutationPayload.lastPiece(stamp, appended, bytes)
-                : MutationPayload.piece(appended++, left.removeFirst());
+    /// Returns the payload of the next entry before the last one.
+    byte[] nextPiece() {
+        return MutationPayload.piece(appended++, left.removeFirst());
+    }
+
+    byte[] lastPiece(byte[] receipts) {
+        return MutationPayload.lastPiece(stamp, appended, bytes, receipts);
     }
 
     /// Returns the size of the next piece.

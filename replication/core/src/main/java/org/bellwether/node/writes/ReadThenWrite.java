@@ -66,6 +66,11 @@ final class ReadThenWrite implements PatientCaller {
     }
 
     @Override
+    public boolean isCancelled(boolean isRepeat) {
+        return request.reply instanceof PatientCaller caller && caller.isCancelled(isRepeat);
+    }
+
+    @Override
     public void accept(Outcome outcome) {
         if (Machine.longValueBytes(outcome) > 0
                 && (!(request.reply instanceof WriteCaller caller) || caller.holdLaterWrites())) {

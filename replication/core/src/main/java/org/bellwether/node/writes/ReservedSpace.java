@@ -1,5 +1,6 @@
 package org.bellwether.node.writes;
 
+import java.util.ArrayDeque;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.log.LogStore;
@@ -26,14 +27,13 @@ public final class ReservedSpace {
 
     /// Refuses the waiting writes that cannot be admitted. Programs stay, because only their effects tell what they do.
     void filter(Inbox inbox) {
-        for (var write : inbox.takeAll()) {
-            var refusal = !write.command.isProgram ? admit(write) : null;
-            if (refusal == null) {
-                inbox.add(write);
-            } else {
-                write.answer(refusal);
-            }
-        }
+        var refusals = new ArrayDeque<Outcome>();
+        var refused = inbox.take(write -> {
+            var refusal = write.command.isProgram ? null : admit(write);
+            return refusal != null && refusals.add(refusal);
+        });
+        for (var write : refused)
+            write.answer(refusals.removeFirst());
     }
 
     /// Takes the space for a write, or returns the outcome that refuses it.

@@ -43,7 +43,7 @@ final class SpaceCheck {
 
     boolean fitsIntoLog(long mutationBytes) {
         return context.logHasRoomFor(
-                LogStore.recordBytes(MutationPayload.HEADER_BYTES + (int) mutationBytes));
+                LogStore.recordBytes(MutationPayload.FIELDS_BYTES_MAX + (int) mutationBytes));
     }
 
     /// Whether the entry may not fit into tables in memory, beside those that are not applied yet.
@@ -57,11 +57,12 @@ final class SpaceCheck {
     ///
     /// @param hasRoom see [#hasRoom]
     @Nullable
-    Outcome refusal(OpenEntry entry, Ack ack, boolean hasRoom) {
+    Outcome refusal(OpenEntry entry, Ack ack, boolean hasRoom, long receiptBytes) {
         if (!hasRoom) {
             if (entry.hasChanged() && !entry.hasOnlyRemoved()) return ReservedSpace.NO_DATA;
             if (entry.needsPieces()) return NO_PIECES;
-            if ((entry.isNeeded() || ack != Ack.QUORUM) && !fitsIntoLog(entry.bytes()))
+            if ((entry.isNeeded() || ack != Ack.QUORUM)
+                    && !fitsIntoLog(entry.bytes() + receiptBytes))
                 return ReservedSpace.NO_LOG;
         }
         if (!entry.hasChanged()) return null;

@@ -4,7 +4,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.Outcome.Busy;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.raft.Position;
@@ -19,12 +18,11 @@ import org.bellwether.storage.AppliedState;
 /// * It was the latest one: a majority has answered this leader after they arrived, either by a round
 ///   of heartbeats or by committing a later entry of the same term.
 ///
-/// Without these proofs they are *overloaded*, never *not the leader*. A node would forward them
-/// again, and a failed `SETNX` could then take effect after the `DEL` behind it (ADR 13).
+/// If a later term comes first, no write behind them has taken effect, so they run again.
 final class UnchangedWrites {
-    private static final Outcome NOT_CONFIRMED = new Outcome.Overloaded(Busy.NO_LEADER,
-            "no majority confirmed the leader; the write has changed nothing");
+    private static final Outcome NOT_CONFIRMED = Inbox.LOST_WITH_LEADERSHIP;
 
+    private final Inbox inbox;
     private final NodeContext context;
     private final AppliedState tables;
     private final LeaderReads reads;
@@ -47,15 +45,19 @@ final class UnchangedWrites {
     }
 
     UnchangedWrites(NodeContext context, AppliedState tables, LeaderReads reads,
-            WriteSafeguards safeguards) {
+            WriteSafeguards safeguards, Inbox inbox) {
+        this.inbox = inbox;
         this.context = context;
         this.tables = tables;
         this.reads = reads;
         this.safeguards = safeguards;
     }
 
-    boolean isWaiting() {
-        return !batches.isEmpty();
+    boolean hasCallers() {
+        for (var batch : batches) {
+            if (!PendingCall.areAnswered(batch.writes.callers())) return true;
+        }
+        return false;
     }
 
     /// Returns the memory of the waiting outcomes.
@@ -89,8 +91,8 @@ final class UnchangedWrites {
         while (!batches.isEmpty()) {
             var first = batches.getFirst();
             if (at.term() > first.after.term()) {
-                PendingCall.answerAll(removeFirst().callers(), NOT_CONFIRMED);
-            } else if (at.index() > first.after.index()) {
+                removeFirst().callers().forEach(inbox::repeat);
+            } else if (at.term() == first.after.term() && at.index() > first.after.index()) {
                 removeFirst().answerAll();
             } else {
                 return;

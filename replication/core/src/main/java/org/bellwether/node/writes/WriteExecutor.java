@@ -63,6 +63,7 @@ final class WriteExecutor implements EntryMaker {
     private final LayeredLog log;
     private final SpaceCheck space;
     private final LeaseClock leases;
+    private final ReceiptWriter receipts;
     private final DeferredEntries deferred = new DeferredEntries();
     private @Nullable OffLoopWrite running;
     private @Nullable PiecedEntry pieces;
@@ -88,11 +89,16 @@ final class WriteExecutor implements EntryMaker {
         this.log = new LayeredLog(parts.state, context, core, parts.safeguards);
         this.space = new SpaceCheck(context, storage);
         this.leases = new LeaseClock(machine, loop, parts.safeguards);
+        this.receipts = new ReceiptWriter(parts.settings.limits());
         this.busySinceNanos = loop.nanoTime();
     }
 
     LeaseClock leases() {
         return leases;
+    }
+
+    ReceiptWriter receipts() {
+        return receipts;
     }
 
     /// Whether a long or a large write is under way.
@@ -122,7 +128,9 @@ final class WriteExecutor implements EntryMaker {
         if (taken.isEmpty()) return false;
         long began = loop.nanoTime();
         var executed = new ExecutedWrites();
-        if (isLong(taken.getFirst()) && !isEarlyEnd(taken.getFirst())) {
+        if (answerUnrun(taken.getFirst())) {
+            taken.removeFirst();
+        } else if (isLong(taken.getFirst())) {
             boolean starts = !context.awaitsLongWork();
             if (starts) start(taken.removeFirst());
             parts.inbox.putFirst(taken);
@@ -135,7 +143,7 @@ final class WriteExecutor implements EntryMaker {
         while (!taken.isEmpty() && perform(entry, taken.getFirst(), executed, hasRoom)) {
             taken.removeFirst();
             isOver = loop.nanoTime() - began >= TURN_NANOS;
-            if (isOver || entry.isFull()) break;
+            if (isOver || entry.isFull() || receipts.isFull(executed)) break;
             if (taken.isEmpty()) taken = take(onlyForwarded);
         }
         parts.inbox.putFirst(taken);
@@ -174,8 +182,12 @@ final class WriteExecutor implements EntryMaker {
                 || expectsLong && write.command.isProgram;
     }
 
-    private boolean isEarlyEnd(PendingWrite write) {
-        return write.command.ifSmall() instanceof LeaseEdit.End end && !leases.allows(end);
+    /// Answers a write that must not run, and returns whether it is one.
+    private boolean answerUnrun(PendingWrite write) {
+        if (!(write.command.ifSmall() instanceof LeaseEdit.End end) || leases.allows(end))
+            return write.dropIfUnwanted(loop);
+        write.answer(LEASE_LASTS);
+        return true;
     }
 
     private OpenEntry openOnLoop(Stamp stamp, TurnBudget budget) {
@@ -191,10 +203,7 @@ final class WriteExecutor implements EntryMaker {
     /// @return false if the write must wait for the next entry
     private boolean perform(OpenEntry entry, PendingWrite write, ExecutedWrites executed,
             boolean hasRoom) {
-        if (isEarlyEnd(write)) {
-            write.answer(LEASE_LASTS);
-            return true;
-        }
+        if (answerUnrun(write)) return true;
         if (isLong(write)) return false;
         Outcome outcome;
         try {
@@ -223,7 +232,9 @@ final class WriteExecutor implements EntryMaker {
     /// @return false if there is no space for its changes, which must be dropped
     private boolean endExecution(OpenEntry entry, PendingWrite write, Outcome outcome,
             ExecutedWrites executed, boolean hasRoom) {
-        var noSpace = space.refusal(entry, write.ack, hasRoom);
+        long receiptBytes = receipts.bytesOf(write, outcome, hasRoom);
+        var noSpace = space.refusal(entry, write.ack, hasRoom,
+                executed.receiptBytes() + receiptBytes);
         if (noSpace != null) {
             write.answer(noSpace);
             return false;
@@ -234,7 +245,8 @@ final class WriteExecutor implements EntryMaker {
             write.answer(outcome);
         } else {
             boolean describesLease = write.command.ifSmall() instanceof LeaseEdit.Describe;
-            executed.add(write, describesLease ? leases.withTimeLeft(outcome) : outcome);
+            executed.add(write, describesLease ? leases.withTimeLeft(outcome) : outcome,
+                    receiptBytes);
         }
         return true;
     }
@@ -254,20 +266,22 @@ final class WriteExecutor implements EntryMaker {
         if (entry.isNeeded() || executed.needEntry()) {
             appendNeeded(core, entry, executed);
         } else if (!executed.isEmpty()) {
+            if (parts.safeguards.logsUnchangedOutcomes()) receipts.keep(executed);
             parts.unchanged.add(core, executed, entry.heldBytes());
         }
     }
 
     private void appendNeeded(Raft core, OpenEntry entry, ExecutedWrites executed) {
         var finished = entry.finish();
-        if (entry.needsPieces()) {
+        if (entry.needsPieces() || !receipts.fitBeside(finished.bytes(), executed)) {
             pieces = new PiecedEntry(finished, executed);
             busySinceNanos = loop.nanoTime();
             rest();
             return;
         }
         expect(core, executed, entry.heldBytes());
-        log.append(core, MutationPayload.whole(finished.stamp(), finished.mutations()),
+        log.append(core, MutationPayload.whole(finished.stamp(), finished.mutations(),
+                receipts.encode(executed, finished.bytes(), space.hasRoom())),
                 finished.layer());
     }
 
@@ -428,8 +442,10 @@ final class WriteExecutor implements EntryMaker {
             if (entry.isAtEnd()) {
                 pieces = null;
                 expect(core, entry.writes, 0);
+                log.append(core, entry.lastPiece(receipts.encode(entry.writes, 0, true)), null);
+            } else {
+                log.append(core, entry.nextPiece(), null);
             }
-            log.append(core, entry.next(), null);
         }
         rest();
     }
@@ -494,5 +510,6 @@ final class WriteExecutor implements EntryMaker {
         putBack();
         log.dropLayers(core.last().index());
         leases.restart();
+        receipts.dropAll();
     }
 }

@@ -7,9 +7,8 @@ import org.bellwether.transport.PeerMessage.Forward;
 ///
 /// Each forwarded message names the term of its leader, and is appended in that term or never. The
 /// log holds all entries of one term before those of the next. So a write that was forwarded in an
-/// earlier term cannot take effect after one that is forwarded now. Only a write that the former
-/// leader refuses is sent again, and must come first. Later writes therefore wait until the former
-/// leader has answered the earlier ones, or is given up.
+/// earlier term cannot take effect after one that is forwarded now. Only a write that never ran is
+/// sent again, and must come first. Later writes therefore wait until the earlier ones are decided.
 ///
 /// Not final: a test overrides a method to plant a bug, which the simulation must find.
 public class WriteOrder {
@@ -27,6 +26,17 @@ public class WriteOrder {
     /// Whether writes must wait that would be appended in this term. Hook for a planted bug.
     public boolean holdsBack(long next) {
         return next <= endedTerm || unanswered > 0 && next != term;
+    }
+
+    /// Like [#hops], for the pop of a blocking call. Hook for a planted bug.
+    public int hopsOfClaim(long leaderTerm) {
+        return Forward.hopsIn(leaderTerm);
+    }
+
+    /// Whether writes must wait for this node's own entries of an earlier term, or for a fence. Hook
+    /// for a planted bug.
+    public boolean holdsBackInDoubt() {
+        return true;
     }
 
     public void sent(long leaderTerm) {

@@ -4,11 +4,15 @@ import java.util.function.Consumer;
 import org.bellwether.api.Outcome;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
+import org.bellwether.node.requests.SentRequests;
+import org.bellwether.node.requests.UnknownOutcomes;
+import org.bellwether.raft.Position;
+import org.bellwether.raft.Raft;
 import org.bellwether.storage.Storage;
 
-/// The rules that keep clients from seeing a leader's [Layers] unless they are committed, and leases
-/// from ending early. It is not
-/// final, so that the simulation can plant a bug in each.
+/// The rules that keep clients from seeing a leader's [Layers] unless they are committed, leases
+/// from ending early, and writes from running twice. It is not final,
+/// so that the simulation can plant a bug in each.
 public class WriteSafeguards {
     /// Returns the layers with which a leader begins its term. Those of an earlier term may belong
     /// to entries that another leader has truncated.
@@ -26,6 +30,21 @@ public class WriteSafeguards {
     /// last renewal was.
     public long inheritedMillis(long ttlMillis) {
         return ttlMillis;
+    }
+
+    /// Whether an entry has receipts for the earlier writes that have changed nothing too.
+    public boolean logsUnchangedOutcomes() {
+        return true;
+    }
+
+    /// Returns the last entry that can have a fenced write, whether it is committed yet or not.
+    public Position endOfFence(Raft core) {
+        return core.last();
+    }
+
+    /// A snapshot has no receipts, so their absence proves nothing.
+    public void snapshotInstalled(SentRequests sent) {
+        sent.missedReceipts(UnknownOutcomes.Cause.SNAPSHOT);
     }
 
     /// Proves that this node still led after it executed writes that have changed nothing.

@@ -17,6 +17,7 @@ import org.bellwether.api.Result;
 import org.bellwether.log.Recovered;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.MutationPayload;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.EventLog;
@@ -26,20 +27,21 @@ import org.bellwether.node.context.Platform;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.LeaderTerm;
-import org.bellwether.node.membership.Leadership;
 import org.bellwether.node.requests.AppendedEntry;
 import org.bellwether.node.requests.Deadlines;
-import org.bellwether.node.requests.InFlightRequests;
-import org.bellwether.node.requests.InFlightRequests.EntryDoubt;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.RequestId;
+import org.bellwether.node.requests.SentRequests;
+import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.node.requests.Write;
+import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Storage;
+import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.PeerMessage.Forward;
 import org.bellwether.transport.PeerMessage.ForwardReply;
 import org.bellwether.transport.Transport;
@@ -50,8 +52,8 @@ import org.jspecify.annotations.Nullable;
 /// 1. Each becomes a [PendingWrite], and waits in the [Inbox] until the end of the loop's turn.
 /// 2. The leader executes and appends it ([WriteExecutor]). Other nodes forward it to the leader
 ///    ([ForwardedWrites]).
-/// 3. Its caller waits in [InFlightRequests], until the entry is applied ([AppendedWrites]) or the
-///    leader replies.
+/// 3. Its caller waits until the entry is applied ([AppendedWrites]), or until the leader or the log
+///    answers ([SentRequests]). A write that turns out never to have run returns to step 1 (ADR 31).
 public final class Writes {
     private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration MOVE_RETRY = Duration.ofSeconds(1);
@@ -74,7 +76,8 @@ public final class Writes {
     private final WriteOrder order;
     private final UnchangedWrites unchanged;
     private final LeaderReads reads;
-    private final InFlightRequests inFlight;
+    private final SentRequests sent;
+    private final FencedRequests fenced = new FencedRequests();
     private final ForwardReplies replies;
     private final LegacyWrites legacy;
     private final LegacyWrites.LeaderParts legacyParts;
@@ -83,7 +86,6 @@ public final class Writes {
     private @Nullable EntryMaker maker;
     /// The `maker`, unless it follows legacy rules.
     private @Nullable WriteExecutor executor;
-    private long lastLocalNumber;
     private long lastBatchNanos;
     private boolean turnScheduled;
     private boolean moveRequested;
@@ -91,7 +93,7 @@ public final class Writes {
     public Writes(NodeSettings settings, Platform platform, LocalState state, Transport transport,
             WriteOrder order, NodeContext context, EventLog events, ClusterMonitor cluster,
             Slicing slicing, LeaderReads reads, WriteSafeguards safeguards,
-            InFlightRequests inFlight, LegacyWrites legacy) {
+            SentRequests sent, UnknownOutcomes unknown, LegacyWrites legacy) {
         this.limits = settings.limits();
         this.self = settings.self();
         this.loop = platform.loop();
@@ -103,11 +105,11 @@ public final class Writes {
         this.cluster = cluster;
         this.inbox = new Inbox(limits);
         this.leaderAcked = new LeaderAckedWrites(events);
-        this.appended = new AppendedWrites(inFlight, leaderAcked);
+        this.appended = new AppendedWrites(inbox, unknown, leaderAcked);
         this.order = order;
         this.reads = reads;
-        this.unchanged = new UnchangedWrites(context, storage, reads, safeguards);
-        this.inFlight = inFlight;
+        this.unchanged = new UnchangedWrites(context, storage, reads, safeguards, inbox);
+        this.sent = sent;
         this.replies = new ForwardReplies(context);
         this.legacy = legacy;
         this.legacyParts = new LegacyWrites.LeaderParts(state, limits, context, inbox, appended);
@@ -116,8 +118,7 @@ public final class Writes {
         machine.onLease(id -> {
             if (executor != null) executor.leases().changed(id);
         });
-        this.forwarded = new ForwardedWrites(limits,
-                platform.firstRequestId(), order, inFlight, context::send);
+        this.forwarded = new ForwardedWrites(limits, inbox, order, sent, context::send);
     }
 
     /// Whether writes wait for the end of a turn, or for a leader.
@@ -132,8 +133,7 @@ public final class Writes {
 
     /// Whether a caller still waits for an outcome.
     boolean hasUnanswered() {
-        return isWaiting() || inFlight.entryCount() > 0 || unchanged.isWaiting()
-                || inFlight.hasForwards() || inFlight.hasClaims();
+        return isWaiting() || appended.hasCallers() || unchanged.hasCallers() || !sent.isEmpty();
     }
 
     /// Returns the number of writes that wait for the end of a turn, or for a leader.
@@ -143,7 +143,7 @@ public final class Writes {
 
     /// Returns the number of entries with writes of this leader that are not applied yet.
     public int appendedEntries() {
-        return inFlight.entryCount();
+        return appended.entryCount();
     }
 
     /// Returns the number of writes that the leader has received from this node and not answered.
@@ -157,11 +157,16 @@ public final class Writes {
 
     /// Adds a write of a client of this node.
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
-        add(new RequestId.Local(++lastLocalNumber), command, ack, deadlineNanos, reply);
+        add(RequestId.LOCAL, 0, command, ack, deadlineNanos, reply);
     }
 
-    /// Adds a write that has its identity already.
-    public void add(RequestId id, Command command, Ack ack, long deadlineNanos,
+    /// Adds the pop of a blocking call, which this node performs in this term or never.
+    public void addClaimed(RequestId.BlockedPop id, long term, Command pop, long deadlineNanos,
+            Consumer<? super Outcome> reply) {
+        add(id, order.hopsOfClaim(term), pop, Ack.QUORUM, deadlineNanos, reply);
+    }
+
+    private void add(RequestId id, int hops, Command command, Ack ack, long deadlineNanos,
             Consumer<? super Outcome> reply) {
         Write write;
         try {
@@ -170,12 +175,16 @@ public final class Writes {
             reply.accept(notACommand(malformed));
             return;
         }
-        enqueue(new PendingWrite(id, write, ack, 0, deadlineNanos, reply));
+        enqueue(new PendingWrite(id, write, ack, hops, deadlineNanos, reply));
         context.scheduleTurn();
     }
 
     /// The leader reads the rows of a write from a slow disk while the write waits for its turn.
     private void enqueue(PendingWrite write) {
+        if (fenced.contains(write)) {
+            write.answer(Inbox.LOST_WITH_LEADERSHIP);
+            return;
+        }
         inbox.add(write);
         var command = write.command.ifSmall();
         if (executor != null && command instanceof LeaseEdit.Renew renewal)
@@ -198,12 +207,14 @@ public final class Writes {
         int millis = Math.clamp(forward.timeoutMillis(), 0, limits.timeoutMillisMax());
         long deadline = loop.nanoTime() + Duration.ofMillis(millis).toNanos();
         boolean isOutdated = isOutdated(forward);
+        if (executor != null && forward.wantsReceipts())
+            executor.receipts().dropAnswered(from, forward);
         // The sender answers impatient callers itself. With `Ack.ALL`, they need a reply in time.
         long patienceNanos = forward.ack() == Ack.ALL
                 ? 0
                 : deadlines.patienceNanos(Duration.ofMillis(millis));
         for (int i = 0; i < forward.commands().size(); i++) {
-            var id = new RequestId.Forwarded(from, forward.id(), i);
+            var id = new RequestId.Forwarded(from, forward.id(), i, forward.wantsReceipts());
             var reply = replies.callerOf(id, patienceNanos);
             if (isOutdated)
                 reply.accept(new Outcome.NotLeader(null));
@@ -257,7 +268,24 @@ public final class Writes {
     }
 
     public void received(NodeId from, ForwardReply reply) {
-        inbox.putBack(forwarded.received(from, reply));
+        sent.received(from, reply);
+        scheduleTurnIfWaiting();
+    }
+
+    /// Confirms the fence once the covered writes that are here already have run. Their node asks
+    /// again until then.
+    public void received(Raft core, NodeId from, PeerMessage.FenceRequest fence) {
+        if (!core.leads() || core.term() != fence.term()) return;
+        fenced.add(from, fence);
+        if (inbox.contains(fenced::contains)
+                || executor != null && executor.busyWrites().stream().anyMatch(fenced::contains))
+            return;
+        context.send(from, new PeerMessage.FenceReply(fence.lastId(),
+                executorParts.safeguards().endOfFence(core)));
+    }
+
+    public void received(NodeId from, PeerMessage.FenceReply reply) {
+        sent.received(from, reply);
         scheduleTurnIfWaiting();
     }
 
@@ -296,15 +324,20 @@ public final class Writes {
                     lastBatchNanos = loop.nanoTime();
             }
         } else if (!core.leads() && leader != null && transport.isLinked(leader)
-                && !order.holdsBack(core.term())) {
+                && !order.holdsBack(core.term()) && !(isInDoubt() && order.holdsBackInDoubt())) {
             forward(core, leader);
         }
+    }
+
+    /// Whether writes of this replica may have to run again, before those in the inbox.
+    private boolean isInDoubt() {
+        return sent.hasFencedForwards() || appended.hasCallers() || unchanged.hasCallers();
     }
 
     /// Whether to wait for more writes. Each batch costs every node a sync, so the next one collects while another is on
     /// its way: until it is large enough, or until the wait would cost more than the sync.
     private boolean isBatchFilling() {
-        if (inFlight.entryCount() == 0 || inbox.bytes() >= Limits.BATCH_BYTES) return false;
+        if (appended.entryCount() == 0 || inbox.bytes() >= Limits.BATCH_BYTES) return false;
         long left = lastBatchNanos + Limits.BATCH_WAIT.toNanos() - loop.nanoTime();
         if (left <= 0) return false;
         if (!turnScheduled) {
@@ -364,8 +397,9 @@ public final class Writes {
     private void forward(Raft core, NodeId leader) {
         var accepted = new ArrayList<PendingWrite>();
         var taken = new ArrayList<>(inbox.takeStops());
-        taken.addAll(forwarded.takeFrom(inbox, core.membership().members().size()));
+        taken.addAll(forwarded.take(core.membership().members().size()));
         for (var write : taken) {
+            if (write.dropIfUnwanted(loop)) continue;
             var tooNew = legacy.refusalToForward(write.command, machine);
             // The first release cannot read an upgrade.
             if (write.hops >= limits.forwardHopsMax()
@@ -377,9 +411,8 @@ public final class Writes {
                 accepted.add(write);
             }
         }
-        if (accepted.isEmpty()) return;
-        forwarded.forward(core, accepted, loop.nanoTime());
-        scheduleTurnIfWaiting();
+        forwarded.forward(core, accepted, loop.nanoTime(), machine.version() >= RulesVersion.V6);
+        if (!taken.isEmpty()) scheduleTurnIfWaiting();
     }
 
     /// Sends the outcomes of this turn to the nodes that forwarded the writes.
@@ -399,15 +432,25 @@ public final class Writes {
     }
 
     /// An entry of any kind was applied.
-    public void applied(Position at) {
+    public void applied(Entry entry) {
+        var at = entry.position();
         leaderAcked.applied(at);
         unchanged.applied(at);
+        appended.reachedTerm(at.term());
+        sent.applied(at,
+                entry.kind() == Entry.Kind.COMMANDS
+                        ? MutationPayload.receipts(entry.payload())
+                        : null);
+        scheduleTurnIfWaiting();
     }
 
     /// An entry with commands was applied.
     public void applied(Position at, List<Outcome> outcomes) {
         var core = context.core();
         if (executor != null && core != null) executor.applied(core, at.index());
+        // A leader makes entries of the legacy rules until it has applied the upgrade itself.
+        if (!outcomes.isEmpty() && machine.version() >= RulesVersion.V6)
+            sent.missedReceipts(UnknownOutcomes.Cause.NO_RECEIPT);
         unchanged.applying(at);
         appended.applied(at, outcomes);
     }
@@ -421,6 +464,9 @@ public final class Writes {
     public void snapshotInstalled(Position at) {
         leaderAcked.snapshotInstalled(at);
         dropLayers();
+        appended.snapshotInstalled(at);
+        executorParts.safeguards().snapshotInstalled(sent);
+        scheduleTurnIfWaiting();
     }
 
     private void dropLayers() {
@@ -432,23 +478,17 @@ public final class Writes {
     /// The tables turned out to be wrong, and with them the outcomes that they would give.
     public void abandonAppended() {
         dropLayers();
-        appended.abandon(EntryDoubt.WRONG_TABLES);
+        appended.abandon(UnknownOutcomes.Cause.SNAPSHOT,
+                "this node's tables are not the majority's");
     }
 
     /// @param ended the term in which this node led until now; null if it did not lead
-    public void leaderChanged(Raft core, Leadership.Change change, @Nullable LeaderTerm ended) {
+    public void leaderChanged(Raft core, @Nullable LeaderTerm ended) {
         dropEntryMaker();
-        if (!change.handedOver() && change.lost() || core.leads()) unchanged.abandon();
+        fenced.clear();
         if (ended != null) ended.end().forEach(inbox::add);
         inbox.refuseForwarded();
-        if (change.handedOver()) {
-            appended.handOver();
-        } else if (change.lost()) {
-            appended.abandon(EntryDoubt.DEPOSED);
-        }
-        if (core.leads()) {
-            appended.abandon(EntryDoubt.LEADS_AGAIN);
-        }
+        appended.leaderChanged(core);
         giveUpFormerLeaders(core);
     }
 
@@ -460,8 +500,13 @@ public final class Writes {
     }
 
     public void linkClosed(NodeId peer) {
-        inFlight.linkClosed(peer);
+        sent.linkClosed(peer);
         scheduleTurnIfWaiting();
+    }
+
+    /// See [SentRequests#linkReplaced].
+    public void linkReplaced(NodeId peer) {
+        sent.linkReplaced(peer);
     }
 
     /// See [PendingCall#postpone].
@@ -469,7 +514,8 @@ public final class Writes {
         inbox.postpone(nanos);
         if (executor != null) PendingCall.postpone(executor.busyWrites(), nanos);
         unchanged.postpone(nanos);
-        inFlight.postponeWrites(nanos);
+        appended.postpone(nanos);
+        sent.postpone(nanos);
     }
 
     /// Ends the leases whose time is over.
@@ -483,13 +529,18 @@ public final class Writes {
                 _ -> answered.run()));
     }
 
-    public void onHeartbeat(Raft core, long nowNanos) {
+    /// Answers the writes whose time is over.
+    public void expire(Raft core, long nowNanos) {
         if (inbox.hasOverdue(nowNanos)) inbox.expire(nowNanos, whyNotAccepted(core));
         if (executor != null) executor.expire(nowNanos);
-        if (executor != null && context.tablesAreTrusted()) executor.onHeartbeat(core);
         appended.expire(nowNanos);
         unchanged.expire(nowNanos);
-        inFlight.expireForwards(nowNanos);
+        sent.expireForwards(nowNanos);
+    }
+
+    public void onHeartbeat(Raft core) {
+        if (executor != null && context.tablesAreTrusted()) executor.onHeartbeat(core);
+        sent.requestFence(core.term(), context::send);
         giveUpFormerLeaders(core);
         if (core.leader() != null && !moveRequested) correctAddresses(core);
     }
@@ -517,8 +568,8 @@ public final class Writes {
     }
 
     private void giveUpFormerLeaders(Raft core) {
-        if (core.leader() == null || !inFlight.hasForwards()) return;
-        inFlight.giveUpFormerLeaders(core.term(), cluster::silence, loop.nanoTime());
+        if (core.leader() == null || sent.isEmpty()) return;
+        sent.giveUpFormerLeaders(core.term(), cluster::silence, loop.nanoTime());
         scheduleTurnIfWaiting();
     }
 
@@ -526,7 +577,7 @@ public final class Writes {
         dropEntryMaker();
         unchanged.abandon();
         inbox.answerAll(new Outcome.Overloaded(Busy.NOT_READY, why));
-        inFlight.close(why);
-        appended.answerAwaitingAllVoters();
+        sent.close(why);
+        appended.abandon(UnknownOutcomes.Cause.SHUTDOWN, why);
     }
 }

@@ -1,6 +1,5 @@
 package org.bellwether.node.writes;
 
-import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
@@ -17,23 +16,23 @@ import org.junit.jupiter.api.Test;
 class InboxTest {
     private static PendingWrite write(int hops) {
         var put = new Command.Put(Bytes.utf8("key"), Bytes.EMPTY);
-        return new PendingWrite(new RequestId.Local(1), new Write(put, NoCalls.TABLE), Ack.QUORUM,
+        return new PendingWrite(RequestId.LOCAL, new Write(put, NoCalls.TABLE), Ack.QUORUM,
                 hops, 0, _ -> {
                 });
     }
 
-    /// A new leader executes the writes of other nodes while the former one still refuses its own.
+    /// A former leader refuses the last writes at once, and the log decides the earlier ones later.
     @Test
-    void refusedWritesKeepTheirOrder_whenAForwardedWriteIsPutFirstBetweenThem() {
+    void repeatedWritesReturnToTheirPlaces_inWhateverOrderTheyComeBack() {
         var inbox = new Inbox(Limits.DEFAULT);
-        var first = requireNonNull(write(0).resendAfterRefusal(1));
-        var second = requireNonNull(write(0).resendAfterRefusal(2));
-        var forwarded = write(1);
-
-        inbox.putBack(List.of(first));
-        inbox.putFirst(List.of(forwarded));
-        inbox.putBack(List.of(second));
-
-        assertEquals(List.of(first, second, forwarded), inbox.takeAll());
+        var writes = List.of(write(0), write(0), write(0), write(1), write(0));
+        writes.forEach(inbox::add);
+        assertEquals(writes.subList(0, 4), inbox.take(4, Long.MAX_VALUE));
+        inbox.repeat(writes.get(2));
+        inbox.putFirst(List.of(writes.get(3)));
+        inbox.repeat(writes.get(0));
+        inbox.repeat(writes.get(1));
+        assertEquals(writes.stream().map(write -> write.command).toList(),
+                inbox.takeAll().stream().map(write -> write.command).toList());
     }
 }

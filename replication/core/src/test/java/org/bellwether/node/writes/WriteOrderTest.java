@@ -205,7 +205,7 @@ class WriteOrderTest {
             await("the write to be on its way", () -> late.get() != null);
             transfer(former, next);
             assertInstanceOf(Outcome.Applied.class, put(writer, "new"));
-            assertInstanceOf(Outcome.Unknown.class, old.join());
+            assertInstanceOf(Outcome.Applied.class, old.join());
 
             var answers = new AtomicInteger();
             former.transport.sendFilter = message -> {

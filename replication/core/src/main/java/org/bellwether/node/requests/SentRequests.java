@@ -1,0 +1,347 @@
+package org.bellwether.node.requests;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.bellwether.api.Limits;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
+import org.bellwether.fields.FieldReader;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.requests.UnknownOutcomes.Cause;
+import org.bellwether.raft.Position;
+import org.bellwether.transport.PeerMessage;
+import org.jspecify.annotations.Nullable;
+
+/// The forwards and claims that this node has sent to leaders, until their callers have outcomes
+/// (ADR 31). Used on the loop only.
+///
+/// The leader's reply is the usual answer, and its [Receipts] in the log are the second one. A
+/// request is appended in the term for which it was sent, or never. So once this node has applied an
+/// entry of a later term, or all entries up to a [Fence], a request without a receipt never ran, and
+/// is sent again. That proof needs every entry: after a snapshot, only the reply can tell.
+///
+/// A caller may send its next request while it is answered, so all loops run over copies.
+public final class SentRequests {
+    private static final String ENTRIES_SKIPPED = "the leader's reply was lost, and this node has"
+            + " not seen all receipts in the log";
+
+    private final NodeId self;
+    private final ClusterConfig config;
+    private final int claimTicksMax;
+    private final UnknownOutcomes unknown;
+    private final long firstId;
+    private final SequencedMap<Long, SentForward> forwards = new LinkedHashMap<>();
+    private final Map<Long, SentClaim> claims = new LinkedHashMap<>();
+    private long lastId;
+    /// The latest forwarded write that has a receipt or a result: its message, and its index there.
+    private long lastRunId;
+    private int lastRunIndex;
+    private Position applied = new Position(0, 0);
+    /// The newest one. A later term decides the requests to earlier leaders.
+    private @Nullable Fence fence;
+    /// The clock of the claims, on which a pause of this process counts as one tick.
+    private long ticks;
+
+    /// @param firstId far from all IDs that this node has used before a restart
+    public SentRequests(NodeId self, ClusterConfig config, Limits limits, UnknownOutcomes unknown,
+            long firstId) {
+        this.self = self;
+        this.config = config;
+        this.claimTicksMax = config.ticks(
+                config.electionTimeout().plusMillis(limits.timeoutMillisMax()));
+        this.unknown = unknown;
+        this.firstId = firstId;
+        this.lastId = firstId;
+    }
+
+    /// Returns an ID for a forward, a blocking call or a session of such calls.
+    public long nextId() {
+        return ++lastId;
+    }
+
+    public boolean isEmpty() {
+        return forwards.isEmpty() && claims.isEmpty();
+    }
+
+    // Forwards.
+
+    public void add(SentForward forward) {
+        forwards.put(forward.id, forward);
+    }
+
+    /// Returns an ID before which all forwards have their outcomes.
+    public long oldestUnanswered() {
+        return forwards.isEmpty() ? lastId : forwards.firstEntry().getKey();
+    }
+
+    /// Behind a fence only the log answers, because the replies to earlier writes may be lost.
+    public void received(NodeId from, PeerMessage.ForwardReply reply) {
+        var forward = forwards.get(reply.id());
+        if (forward == null || !forward.leader.node().equals(from) || isFenced(forward)) return;
+        for (var answer : reply.answers()) {
+            if (answer.index() < 0 || answer.index() >= forward.callers.size()) continue;
+            var write = forward.callers.get(answer.index());
+            if (answer.outcome() instanceof Outcome.NotLeader) {
+                forward.sender.onRefused();
+                forward.sender.repeat(write);
+            } else if (answer.outcome() instanceof Outcome.Unknown(var why)) {
+                unknown.answer(write,
+                        Objects.requireNonNullElse(forward.blindness, Cause.LARGE_REPLY), why);
+            } else {
+                if (write.command.change == null && isResult(answer.outcome()))
+                    noteRun(forward.id, answer.index());
+                write.answer(answer.outcome());
+            }
+        }
+        removeIfAnswered(forward);
+    }
+
+    /// Whether the outcome shows the keys as the earlier writes have left them.
+    private static boolean isResult(Outcome outcome) {
+        return outcome instanceof Outcome.Applied || outcome instanceof Outcome.Refused(var why)
+                && !(why instanceof Refusal.StorageFull || why instanceof Refusal.Malformed);
+    }
+
+    private void noteRun(long id, int index) {
+        if (id < lastRunId || id == lastRunId && index < lastRunIndex) return;
+        lastRunId = id;
+        lastRunIndex = index;
+    }
+
+    private void removeIfAnswered(SentRequest request) {
+        if (request instanceof SentForward forward && forward.isAnswered()
+                && forwards.remove(forward.id) != null)
+            forward.sender.onSettled();
+    }
+
+    // Claims.
+
+    /// @param caller gets [Outcome.NotLeader] if the claim has taken nothing. It must call
+    ///               [#removeClaim] when it gets an outcome, from here or elsewhere
+    public void addClaim(RequestId.BlockedPop id, KnownLeader leader, Consumer<Outcome> caller) {
+        var claim = new SentClaim(id, leader, ticks, caller);
+        claim.dueTick = ticks
+                + config.ticks(Limits.WAIT_LEADER_TIMEOUT.plus(config.electionTimeout()));
+        claims.put(claim.id, claim);
+    }
+
+    public void removeClaim(long call) {
+        claims.remove(call);
+    }
+
+    /// The leader has replied that it does not know the outcome of a claim.
+    public void claimIsUnknown(long call, String why) {
+        var claim = claims.get(call);
+        if (claim != null) replyIsLost(claim, why);
+    }
+
+    // The log.
+
+    /// @param receipts of the entry; null if it has none
+    public void applied(Position at, @Nullable FieldReader receipts) {
+        boolean endsDoubt = at.term() > applied.term()
+                || fence != null && fence.index() == at.index();
+        applied = at;
+        if (isEmpty()) return;
+        if (receipts != null) Receipts.runsOf(self, receipts).forEach(this::onReceipts);
+        if (endsDoubt) settle();
+    }
+
+    private void onReceipts(Receipts.Run run) {
+        // An earlier process of this node has sent that request.
+        if (run.request() <= firstId || run.request() > lastId) return;
+        // Also if its caller has stopped waiting.
+        if (!run.isOfClaim()) noteRun(run.request(), run.last());
+        SentRequest request = (run.isOfClaim() ? claims : forwards).get(run.request());
+        if (request == null) return;
+        request.onReceipts(run, applied);
+        removeIfAnswered(request);
+    }
+
+    /// Decides the requests for which no more receipts can follow.
+    private void settle() {
+        forEach(request -> {
+            boolean isPastFence = fence != null && isFenced(request)
+                    && applied.index() >= fence.index();
+            if (request.blindness != null
+                    || !isPastFence && applied.term() <= request.leader.term())
+                return;
+            switch (request) {
+                case SentForward forward -> forward.settle(firstRepeatedOf(forward));
+                case SentClaim claim -> {
+                    if (!claim.hasRun()) claim.release();
+                }
+            }
+            // The other callers need the reply, which a leader that has handed over still sends.
+            goBlind(request, Cause.LARGE_REPLY);
+        });
+    }
+
+    private int firstRepeatedOf(SentForward forward) {
+        if (forward.id == lastRunId) return lastRunIndex;
+        return forward.id < lastRunId ? forward.callers.size() : 0;
+    }
+
+    /// This node has passed entries without seeing receipts for their writes.
+    public void missedReceipts(Cause cause) {
+        forEach(request -> {
+            if (request.blindness == null) goBlind(request, cause);
+        });
+    }
+
+    private void goBlind(SentRequest request, Cause cause) {
+        boolean hasLostReply = isFenced(request);
+        request.blindness = cause;
+        removeIfAnswered(request);
+        if (hasLostReply && isWaiting(request)) giveUp(request, cause, ENTRIES_SKIPPED);
+    }
+
+    // Lost replies.
+
+    /// Messages to this peer or from it may be lost.
+    public void linkClosed(NodeId peer) {
+        forEach(request -> {
+            if (request.leader.node().equals(peer))
+                replyIsLost(request, "the link to the leader closed after the write was sent");
+        });
+    }
+
+    /// This peer has opened a new connection, and replies on the one before may be lost. Requests
+    /// that the log cannot answer keep waiting for theirs.
+    public void linkReplaced(NodeId peer) {
+        forEach(request -> {
+            if (request.blindness == null && request.leader.node().equals(peer)) fence(request);
+        });
+    }
+
+    private void replyIsLost(SentRequest request, String why) {
+        if (request.blindness == null)
+            fence(request);
+        else
+            giveUp(request, isRemote(request) ? request.blindness : Cause.SNAPSHOT, why);
+    }
+
+    private void fence(SentRequest request) {
+        if (fence == null || !isFenced(request) && fence.leader().term() <= request.leader.term())
+            fence = new Fence(request.leader, lastId, Fence.UNCONFIRMED);
+    }
+
+    private boolean isFenced(SentRequest request) {
+        return request.blindness == null && isFenced(request.leader, request.fencedId());
+    }
+
+    /// Whether the leader will refuse a forward or a session with this ID.
+    public boolean isFenced(KnownLeader leader, long id) {
+        return fence != null && fence.covers(leader, id);
+    }
+
+    /// Whether forwarded writes wait for a fence. Later ones must not overtake them.
+    public boolean hasFencedForwards() {
+        if (fence == null) return false;
+        for (var forward : forwards.values()) {
+            if (forward.blindness == null) return isFenced(forward);
+        }
+        return false;
+    }
+
+    /// Asks for the fence again and again, until the leader has confirmed it, or its term has ended.
+    public void requestFence(long term, BiConsumer<NodeId, PeerMessage> send) {
+        if (fence == null || fence.index() != Fence.UNCONFIRMED || fence.leader().term() != term)
+            return;
+        send.accept(fence.leader().node(),
+                new PeerMessage.FenceRequest(term, firstId, fence.through()));
+    }
+
+    public void received(NodeId from, PeerMessage.FenceReply reply) {
+        if (fence == null || fence.index() != Fence.UNCONFIRMED || fence.through() != reply.lastId()
+                || !fence.leader().equals(new KnownLeader(from, reply.logEnd().term())))
+            return;
+        fence = new Fence(fence.leader(), fence.through(), reply.logEnd().index());
+        settle();
+    }
+
+    // Time.
+
+    /// See [PendingCall#postpone].
+    public void postpone(long nanos) {
+        for (var forward : forwards.values())
+            PendingCall.postpone(forward.callers, nanos);
+        for (var claim : claims.values())
+            claim.dueTick += Math.ceilDiv(nanos, config.tick().toNanos());
+    }
+
+    /// A claim waits for the log as long as any request may, because to give up would lose its element.
+    public void onTick() {
+        ticks++;
+        if (claims.isEmpty() || ticks % config.ticks(config.heartbeat()) != 0) return;
+        // A session can claim an offer just after its term or its fence was passed.
+        settle();
+        for (var claim : List.copyOf(claims.values())) {
+            if (!isWaiting(claim)) continue;
+            if (ticks - claim.startTick >= claimTicksMax)
+                giveUp(claim, Cause.TIMEOUT, SentRequest.LEADER_IS_LATE);
+            else if (ticks >= claim.dueTick && isRemote(claim))
+                replyIsLost(claim, SentRequest.LEADER_IS_LATE);
+        }
+    }
+
+    /// The reply to a claim at this node itself cannot be lost.
+    private boolean isRemote(SentRequest request) {
+        return !request.leader.node().equals(self);
+    }
+
+    public void expireForwards(long nowNanos) {
+        for (var forward : List.copyOf(forwards.values())) {
+            forward.expire(unknown, nowNanos);
+            removeIfAnswered(forward);
+        }
+    }
+
+    /// Stops waiting for former leaders where only their replies can tell, because later writes wait
+    /// too. A former leader that handed over does answer, once it has applied its last entries.
+    ///
+    /// @param term    of the current leader
+    /// @param silence time since the last message from a node
+    public void giveUpFormerLeaders(long term, Function<NodeId, Duration> silence, long nowNanos) {
+        var timeout = config.electionTimeout();
+        forEach(request -> {
+            var cause = request.blindness;
+            if (cause == null || request.leader.term() == term || !isRemote(request)) return;
+            if (request.newLeaderNanos == null) request.newLeaderNanos = nowNanos;
+            if (nowNanos - request.newLeaderNanos > timeout.toNanos()
+                    || silence.apply(request.leader.node()).compareTo(timeout) > 0)
+                giveUp(request, cause, "the leader was replaced before it answered");
+        });
+    }
+
+    /// The node stops.
+    public void close(String why) {
+        forEach(request -> giveUp(request, Cause.SHUTDOWN, why));
+    }
+
+    private void giveUp(SentRequest request, Cause cause, String why) {
+        request.giveUp(unknown, cause, why);
+        removeIfAnswered(request);
+    }
+
+    private void forEach(Consumer<SentRequest> action) {
+        var all = new ArrayList<SentRequest>(forwards.values());
+        all.addAll(claims.values());
+        for (var request : all) {
+            if (isWaiting(request)) action.accept(request);
+        }
+    }
+
+    private boolean isWaiting(SentRequest request) {
+        return request.equals((request instanceof SentClaim ? claims : forwards).get(request.id));
+    }
+}
