@@ -38,6 +38,8 @@ public enum Setting {
     NOTIFY_KEYSPACE_EVENTS("", Setting::eventClasses),
     /// The oldest server that must load what `SYNC` and `PSYNC` send; see [#RDB_FORMATS].
     RDB_FORMAT("redis-7.0", Setting::rdbFormat),
+    /// The prefixes of the lists whose popped elements return if a node fails; empty for none.
+    REDELIVER_PREFIXES("", Setting::prefixes),
     /// Microseconds from which a command enters the slow log; -1 for none.
     SLOWLOG_LOG_SLOWER_THAN("10000", text -> number(text, -1, Long.MAX_VALUE)),
     /// Entries in each node's slow log.

@@ -139,6 +139,7 @@ public final class Server implements AutoCloseable {
         var scripts = new RespScripts(store, security, config.maintenance().programTime());
         node.runPrograms(scripts);
         this.respBackend = new RespBackend(new RespNode(store, store, store, loop), scripts);
+        respBackend.node().setRedelivery(node.redelivery());
         respBackend.node().setExports(new Exports(loop, store::watchTables));
         for (var endpoint : config.endpoints().resp()) {
             var resp = new RespServer(respBackend, BuildVersion.number(), endpoint.config());

@@ -41,6 +41,8 @@ public final class Simulation {
     private static final int CACHE_SEEDS = 7;
     /// One in this many seeds has transactions, watches and leases, unless it has collections or a cache.
     private static final int TXN_SEEDS = 5;
+    /// One in this many seeds has a job queue, unless it has one of the above. A third of them have no faults.
+    private static final int JOB_SEEDS = 11;
     /// One in this many seeds has clients that accept no error, unless it has collections or a cache.
     private static final int FAILOVER_SEEDS = 3;
     private static final int UPLOAD_SEEDS = 5;
@@ -64,6 +66,8 @@ public final class Simulation {
     private final @Nullable FailoverClients failoverClients;
     private final @Nullable TxnClients txnClients;
     private final @Nullable LeaseClients leaseClients;
+    private final @Nullable JobClients jobClients;
+    private final boolean isHealthy;
 
     /// Runs one seed with the real parts.
     public static Report run(long seed) {
@@ -147,6 +151,10 @@ public final class Simulation {
                 && Math.floorMod(seed, TXN_SEEDS) == 2;
         this.txnClients = hasTxns ? new TxnClients(world, chance.split(), nodes) : null;
         this.leaseClients = hasTxns ? new LeaseClients(world, chance.split(), nodes) : null;
+        boolean hasJobs = collectionClients == null && cacheClients == null && !hasTxns
+                && plan.scenario() == Scenario.Kind.NONE && Math.floorMod(seed, JOB_SEEDS) == 9;
+        this.isHealthy = hasJobs && seed % 3 == 0;
+        this.jobClients = hasJobs ? new JobClients(world, chance.split(), nodes, isHealthy) : null;
     }
 
     private static boolean usesCollections(long seed) {
@@ -154,6 +162,7 @@ public final class Simulation {
     }
 
     private Report run() {
+        if (isHealthy) network.stopFaults();
         for (var node : nodes)
             world.after(node.index() * World.MILLI, node::start);
         boolean playsFirst = plan.scenario() == Scenario.Kind.RETURNING_LEADER;
@@ -161,7 +170,8 @@ public final class Simulation {
         startClients();
         world.runUntil(world.now() + World.SECOND);
         if (plan.scenario() == Scenario.Kind.NONE) {
-            faultInjector.start();
+            if (!isHealthy) faultInjector.start();
+            if (jobClients != null) jobClients.disturb();
             // Runs with collections are shorter, so that they take no more processor time.
             int thirds = collectionClients == null ? 3 : 2;
             world.runUntil(World.SECOND + plan.faultNanos() * thirds / 3);
@@ -169,6 +179,7 @@ public final class Simulation {
             play(plan.scenario());
         }
         faultInjector.stop();
+        if (jobClients != null) jobClients.stop();
         wallClocks.stop();
         // Otherwise a field may expire only after a day.
         if (collectionClients != null) wallClocks.setToLatest();
@@ -203,6 +214,7 @@ public final class Simulation {
         if (cacheClients != null) cacheClients.start();
         if (txnClients != null) txnClients.start();
         if (leaseClients != null) leaseClients.start();
+        if (jobClients != null) jobClients.start();
     }
 
     private void play(Scenario.Kind kind) {
@@ -231,6 +243,10 @@ public final class Simulation {
             if (world.violation() == null) txnClients.judge();
         }
         if (leaseClients != null) await(deadline, "all leases have ended", leaseClients::isIdle);
+        if (jobClients != null) {
+            await(deadline, "all jobs have started, and no pop is kept",
+                    () -> jobClients.finish(invariants.tables().rows()));
+        }
         await(deadline, "all expired keys are gone",
                 () -> !invariants.tables().isAnythingExpiring());
         await(deadline, "all nodes have applied all committed entries, and have equal tables",

@@ -7,6 +7,7 @@ import org.bellwether.api.ProgramRunner;
 import org.bellwether.log.LogStore;
 import org.bellwether.node.CoreFactory;
 import org.bellwether.node.reads.Lease;
+import org.bellwether.node.redelivery.RedeliveryRules;
 import org.bellwether.node.state.ChecksumQuorum;
 import org.bellwether.node.writes.WriteOrder;
 import org.bellwether.node.writes.WriteSafeguards;
@@ -26,16 +27,17 @@ import org.jspecify.annotations.Nullable;
 /// @param scenario played by every run instead of random faults; with NONE the seed decides
 /// @param blind    whether the invariants report nothing, so that only the clients can find a bug
 /// @param language of the programs that additional clients send in every run; null for no such clients
+/// @param redelivery decides which popped elements return
 public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums,
         Supplier<Lease> leases,
         Supplier<WriteOrder> orders, Supplier<WriteSafeguards> safeguards, PerNode<LogStore> logs,
         PerNode<Storage> storages,
-        Scenario.Kind scenario, boolean blind, @Nullable ProgramLanguage language) {
+        Scenario.Kind scenario, boolean blind, @Nullable ProgramLanguage language,
+        RedeliveryRules redelivery) {
     public static final Wiring REAL = new Wiring(CoreFactory.STANDARD, ChecksumQuorum::new,
             Lease::new,
             WriteOrder::new, WriteSafeguards::new, (_, log) -> log, (_, storage) -> storage,
-            Scenario.Kind.NONE, false,
-            null);
+            Scenario.Kind.NONE, false, null, new RedeliveryRules());
 
     /// Wraps a part of one node, which is counted from 0.
     @FunctionalInterface
@@ -50,60 +52,65 @@ public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums
     public Wiring withCores(CoreFactory cores) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language);
+                language, redelivery);
     }
 
     public Wiring withChecksumQuorums(Supplier<ChecksumQuorum> juries) {
         return new Wiring(cores, juries, leases, orders, safeguards, logs, storages, scenario,
                 blind,
-                language);
+                language, redelivery);
     }
 
     public Wiring withLeases(Supplier<Lease> leases) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language);
+                language, redelivery);
     }
 
     public Wiring withOrders(Supplier<WriteOrder> orders) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language);
+                language, redelivery);
     }
 
     public Wiring withSafeguards(Supplier<WriteSafeguards> safeguards) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
-                scenario, blind, language);
+                scenario, blind, language, redelivery);
     }
 
     public Wiring withLogs(PerNode<LogStore> logs) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language);
+                language, redelivery);
     }
 
     public Wiring withStorages(PerNode<Storage> storages) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language);
+                language, redelivery);
     }
 
     Wiring withScenario(Scenario.Kind scenario) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language);
+                language, redelivery);
     }
 
     public Wiring withBlindInvariants() {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, true,
-                language);
+                language, redelivery);
     }
 
     public Wiring withLanguage(ProgramLanguage language) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language);
+                language, redelivery);
+    }
+
+    Wiring withRedelivery(RedeliveryRules redelivery) {
+        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+                scenario, blind, language, redelivery);
     }
 
     ProgramRunner newProgramRunner(KeyValueStore node) {

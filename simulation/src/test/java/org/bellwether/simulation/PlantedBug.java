@@ -1,5 +1,6 @@
 package org.bellwether.simulation;
 
+import java.time.Duration;
 import java.util.List;
 import org.bellwether.node.BiasedQuorum;
 import org.bellwether.node.CoreFactory;
@@ -8,12 +9,14 @@ import org.bellwether.node.LateLease;
 import org.bellwether.node.MovingWrites;
 import org.bellwether.node.SurvivingLayers;
 import org.bellwether.node.UnconfirmedLeader;
+import org.bellwether.node.redelivery.RedeliveryRules;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.node.writes.WriteOrder;
 import org.bellwether.node.writes.WriteSafeguards;
 import org.bellwether.raft.BuggyCore;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
+import org.jspecify.annotations.Nullable;
 
 /// A bug that the simulation must find, with a seed that finds it. `mvn -P convict verify` searches
 /// for the first such seed of each bug.
@@ -179,6 +182,43 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                             @Override
                             public long inheritedMillis(long ttlMillis) {
                                 return 0;
+                            }
+                        })),
+                new PlantedBug("pop confirmed despite a failure", 9, "all jobs have started",
+                        Wiring.REAL.withRedelivery(new RedeliveryRules() {
+                            @Override
+                            public boolean returnsAtClose(boolean hasFailure) {
+                                return false;
+                            }
+                        })),
+                new PlantedBug("pop returns at every close", 9, "has run twice",
+                        Wiring.REAL.withRedelivery(new RedeliveryRules() {
+                            @Override
+                            public boolean returnsAtClose(boolean hasFailure) {
+                                return true;
+                            }
+                        })),
+                new PlantedBug("pop that its node has forgotten stays", 9, "all jobs have started",
+                        Wiring.REAL.withRedelivery(new RedeliveryRules() {
+                            @Override
+                            public boolean returnsOwn(boolean isKnown) {
+                                return false;
+                            }
+                        })),
+                new PlantedBug("pop of a lost node stays", 9, "all jobs have started",
+                        Wiring.REAL.withRedelivery(new RedeliveryRules() {
+                            @Override
+                            public boolean returnsForeign(@Nullable Duration silence,
+                                    Duration age) {
+                                return false;
+                            }
+                        })),
+                new PlantedBug("leader returns the pops of a working node", 9, "has run twice",
+                        Wiring.REAL.withRedelivery(new RedeliveryRules() {
+                            @Override
+                            public boolean returnsForeign(@Nullable Duration silence,
+                                    Duration age) {
+                                return true;
                             }
                         })),
                 new PlantedBug("first outcome forgotten", 47, "is not linearizable|has a gap",

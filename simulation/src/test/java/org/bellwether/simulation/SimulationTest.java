@@ -61,6 +61,7 @@ class SimulationTest {
             FaultCounts.Kind.CONGESTED_COMMITS, FaultCounts.Kind.SLOW_COMMITS,
             FaultCounts.Kind.SLOW_PROCESSORS,
             FaultCounts.Kind.LATE_REPORTS, FaultCounts.Kind.SCENARIOS, FaultCounts.Kind.EVICTED,
+            FaultCounts.Kind.JOBS_DROPPED, FaultCounts.Kind.PLANNED_RESTARTS,
             FaultCounts.Kind.PIPELINED, FaultCounts.Kind.TXNS_REPEATED, FaultCounts.Kind.OLD_RANGES,
             FaultCounts.Kind.WATCHED_CHANGES, FaultCounts.Kind.LEASES_ENDED);
 

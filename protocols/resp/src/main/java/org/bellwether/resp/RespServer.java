@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
 public final class RespServer implements FrontEnd {
     private static final long SECOND_MILLIS = 1_000;
     private static final long LEADER_CHECK_MILLIS = 10;
+    /// A proxy may cut its sessions 2 s after `/readyz` fails, with the jobs that are on their way.
+    private static final long WORKERS_DRAIN_MILLIS = 1_750;
 
     private static final byte[] PLAIN_REFUSED = "-ERR this port takes TLS only\r\n"
             .getBytes(StandardCharsets.US_ASCII);
@@ -116,6 +118,12 @@ public final class RespServer implements FrontEnd {
     @Override
     public void onLeaving() {
         state.dismissal().onNodeGoing();
+    }
+
+    @Override
+    public void onStopping() {
+        var _ = loop.schedule(state.dismissal()::dismissWorkers, WORKERS_DRAIN_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
     @Override

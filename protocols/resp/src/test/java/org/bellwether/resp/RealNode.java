@@ -89,6 +89,7 @@ public final class RealNode implements AutoCloseable {
         node.runPrograms(scripts);
         var backend = new RespBackend(
                 new RespNode(node.store(), node.store(), node.store(), eventLoop), scripts);
+        backend.node().setRedelivery(node.redelivery());
         backend.node().setExports(new Exports(loop, node.store()::watchTables));
         server = new RespServer(
                 backend,

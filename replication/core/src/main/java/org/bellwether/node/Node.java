@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.Consistency;
@@ -32,6 +33,8 @@ import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.node.membership.PendingTransfers;
 import org.bellwether.node.reads.Reads;
+import org.bellwether.node.redelivery.Redelivery;
+import org.bellwether.node.redelivery.RedeliveryParts;
 import org.bellwether.node.requests.Deadlines;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.node.requests.UnknownOutcomes;
@@ -91,6 +94,7 @@ public final class Node {
     private final EntryApplier applier;
     private final GracefulShutdown shutdown;
     private final Broadcast broadcast;
+    private final Redelivery redelivery;
     private final NodeStore store;
 
     private State state = State.NEW;
@@ -160,8 +164,12 @@ public final class Node {
             writes.postpone(nanos);
             longValues.postpone(nanos);
         });
+        this.redelivery = new Redelivery(new RedeliveryParts(settings, platform, context,
+                local.machine(), replaceable.redelivery(), this::store,
+                (command, reply) -> writes.add(command, Ack.QUORUM,
+                        deadlines.nanosAfter(Limits.WAIT_LEADER_TIMEOUT), reply)));
         this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
-                sender::hasWaitingMessages);
+                () -> sender.hasWaitingMessages() || redelivery.hasUnconfirmed());
         this.broadcast = new Broadcast(self, limits, context, transport, local.machine());
         local.machine().onMessage(broadcast::deliver);
         var views = new NodeViews(settings, loop, local, cluster, reads, time, events,
@@ -174,6 +182,10 @@ public final class Node {
     /// Returns the node's interface for clients.
     public NodeStore store() {
         return store;
+    }
+
+    public Redelivery redelivery() {
+        return redelivery;
     }
 
     // Life cycle.
@@ -201,12 +213,13 @@ public final class Node {
         writes.start(recovered);
         cluster.start(recovered);
         heaps.update(core);
+        redelivery.start();
         // Term 0 is older than any term in which this process may lead.
         time.tablesReplaced(0);
         logWriter.start(space, driver);
         parts.transport().start(new PeerReceiver(self, context, driver, cluster, writes,
                 maintenance, terms, time, broadcast, waits, sender, assembler, heaps, delays,
-                parts.state().machine()));
+                parts.state().machine(), redelivery.failures()));
         cluster.follow(core.membership());
         loop.schedule(config.tick(), this::tick);
         started.run();
@@ -231,6 +244,7 @@ public final class Node {
     /// @param done run on the loop, after `timeout` at the latest
     public void awaitWritesAnswered(Duration timeout, Runnable done) {
         shutdown.stop(timeout, done);
+        redelivery.stop();
     }
 
     /// Makes the tables durable if that is quick, so that the next start is quick too.
@@ -524,6 +538,7 @@ public final class Node {
         writes.onTick(raft(), terms.leading());
         maintenance.eviction().onTick(raft());
         waits.onTick();
+        redelivery.onTick(raft(), shutdown.isLeaving());
         assembler.acceptOffers();
         delays.onTick(awaitsTransfer());
         if (++ticks % settings.cluster().ticks(settings.cluster().heartbeat()) == 0) heartbeat();
@@ -557,6 +572,7 @@ public final class Node {
         terms.onHeartbeat(raft(), now);
         maintenance.onHeartbeat(raft(), now);
         cluster.onHeartbeat(raft(), now);
+        redelivery.onHeartbeat();
         if (reads.probeFreshness() || writes.isWaiting()) context.scheduleTurn();
         if (raft().leads()) cluster.broadcastStatus(raft(), time.elapsedMillis(), now);
     }

@@ -8,6 +8,7 @@ import org.bellwether.machine.Machine;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.membership.MemberHeaps;
+import org.bellwether.node.redelivery.FailureWatch;
 import org.bellwether.node.state.ClusterTime;
 import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.Waits;
@@ -21,7 +22,8 @@ import org.bellwether.transport.Transport;
 record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, ClusterMonitor cluster,
         Writes writes, StateMaintenance maintenance, TermChanges terms, ClusterTime time,
         Broadcast broadcast, Waits waits, PeerSender sender, MessageAssembler assembler,
-        MemberHeaps heaps, WriteDelays delays, Machine machine) implements Transport.Receiver {
+        MemberHeaps heaps, WriteDelays delays, Machine machine,
+        FailureWatch failures) implements Transport.Receiver {
     @Override
     public void received(NodeId from, PeerMessage message) {
         context.guard(() -> {
@@ -54,6 +56,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                     var whole = assembler.received(from, piece);
                     if (whole != null) received(from, whole);
                 }
+                case PeerMessage.Stopping _ -> failures.stops(from);
                 case PeerMessage.Heaps known -> heaps.received(driver.core(), from, known);
                 case PeerMessage.LeaderBusy news -> delays.received(driver.core(), from, news);
             }
@@ -67,6 +70,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
             writes.linkReplaced(peer);
             driver.handle(new Event.Connected(peer));
             maintenance.connected(peer);
+            failures.connected(peer);
         });
     }
 
@@ -76,6 +80,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
             repliesLost(peer);
             assembler.linkClosed(peer);
             terms.disconnected(peer);
+            failures.disconnected(peer);
             driver.handle(new Event.Disconnected(peer));
         });
     }

@@ -2,6 +2,7 @@ package org.bellwether.node;
 
 import org.bellwether.node.config.Slicing;
 import org.bellwether.node.reads.Lease;
+import org.bellwether.node.redelivery.RedeliveryRules;
 import org.bellwether.node.state.ChecksumQuorum;
 import org.bellwether.node.writes.WriteOrder;
 import org.bellwether.node.writes.WriteSafeguards;
@@ -13,11 +14,13 @@ import org.bellwether.node.writes.WriteSafeguards;
 /// @param lease          decides whether the leader may serve reads by itself
 /// @param writeOrder     keeps writes in order while leadership moves
 /// @param safeguards     keep what is not committed from clients
+/// @param redelivery     decides which popped elements return
 /// @param slicing        divides long entries
 public record ReplaceableParts(CoreFactory coreFactory, ChecksumQuorum checksumQuorum, Lease lease,
-        WriteOrder writeOrder, WriteSafeguards safeguards, Slicing slicing) {
+        WriteOrder writeOrder, WriteSafeguards safeguards, RedeliveryRules redelivery,
+        Slicing slicing) {
     public static ReplaceableParts standard() {
         return new ReplaceableParts(CoreFactory.STANDARD, new ChecksumQuorum(), new Lease(),
-                new WriteOrder(), new WriteSafeguards(), Slicing.STANDARD);
+                new WriteOrder(), new WriteSafeguards(), new RedeliveryRules(), Slicing.STANDARD);
     }
 }

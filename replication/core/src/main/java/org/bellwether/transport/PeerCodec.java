@@ -59,6 +59,7 @@ public final class PeerCodec {
     static final int LEADER_BUSY = 54;
     static final int NOTICE = 55;
     static final int KEYS_READ = 56;
+    static final int STOPPING = 57;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -161,6 +162,7 @@ public final class PeerCodec {
             }
             case PeerMessage.Notice(var content) -> withPayload(begin(32).u8(NOTICE), content);
             case PeerMessage.KeysRead(var hashes) -> withPayload(begin(32).u8(KEYS_READ), hashes);
+            case PeerMessage.Stopping _ -> finish(begin(32).u8(STOPPING), List.of());
             case PeerMessage.LeaderBusy(int millis) ->
                 finish(begin(32).u8(LEADER_BUSY).i32(millis), List.of());
             case PeerMessage.Report(int versionMax, var newest) -> {
@@ -290,6 +292,7 @@ public final class PeerCodec {
             case PIECE -> new PeerMessage.Piece(in.i64(), in.i32(), readPayload(in, payloads));
             case HEAPS -> readHeaps(in);
             case NOTICE -> new PeerMessage.Notice(readPayload(in, payloads));
+            case STOPPING -> new PeerMessage.Stopping();
             case KEYS_READ -> new PeerMessage.KeysRead(readPayload(in, payloads));
             case LEADER_BUSY -> new PeerMessage.LeaderBusy(in.i32());
             default ->

@@ -169,6 +169,9 @@ public sealed interface PeerMessage {
     /// version 5 of the rules.
     record LeaderBusy(int millis) implements PeerMessage {}
 
+    /// The sender is about to stop as planned. Sent only under version 6 of the rules.
+    record Stopping() implements PeerMessage {}
+
     /// Messages for the transfer of a snapshot.
     sealed interface OfSnapshot extends PeerMessage {}
 

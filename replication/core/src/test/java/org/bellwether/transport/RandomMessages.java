@@ -103,6 +103,7 @@ final class RandomMessages {
         all.add(new PeerMessage.Piece(random.nextLong(), random.nextInt(1 << 28), payload()));
         all.add(new PeerMessage.Heaps(Map.of(node(), natural())));
         all.add(new PeerMessage.LeaderBusy(random.nextInt(60_000)));
+        all.add(new PeerMessage.Stopping());
         all.add(new PeerMessage.Notice(new byte[]{(byte) random.nextInt()}));
         all.add(new PeerMessage.KeysRead(new byte[Integer.BYTES * random.nextInt(9)]));
         all.add(new PeerMessage.SnapshotGone(random.nextLong()));

@@ -25,6 +25,7 @@ import org.bellwether.frontend.connections.RefusedWrites;
 import org.bellwether.frontend.connections.RequestStatistics.Ending;
 import org.bellwether.frontend.connections.RequestStatistics.Operation;
 import org.bellwether.node.Node;
+import org.bellwether.node.redelivery.Redelivery;
 import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.resp.statistics.ClientStatistics;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,18 @@ final class NodeSampler {
         loopDelay.start();
     }
 
+    private static void sampleRedelivery(Samples samples, Redelivery.Figures figures) {
+        samples.gauge("bellwether_redelivery_kept_pops",
+                "Pops in the whole cluster that are neither confirmed nor returned.",
+                figures.keptPops());
+        samples.gauge("bellwether_redelivery_kept_bytes", "Size of the kept pops.",
+                figures.keptBytes());
+        samples.counter("bellwether_redelivery_confirmed_pops_total",
+                "Pops that this node has confirmed.", figures.confirmed());
+        samples.counter("bellwether_redelivery_returned_pops_total",
+                "Pops whose elements this node has returned to their lists.", figures.returned());
+    }
+
     private static void sampleBackups(Samples samples, KeyValueStore store) {
         var note = BackupNote.of(store.settings());
         samples.gauge("bellwether_backup_interval_seconds",
@@ -112,6 +125,7 @@ final class NodeSampler {
         // The others only know what the leader has told them.
         if (node.store().node().leads()) sampleCluster(samples, node.store().cluster());
         sampleQueues(samples);
+        sampleRedelivery(samples, node.redelivery().figures());
         sampleBackups(samples, node.store());
         if (redisClients != null) RedisSampler.sample(samples, redisClients, node.store());
         ports.forEach((protocol, port) -> samplePort(samples, protocol, port));

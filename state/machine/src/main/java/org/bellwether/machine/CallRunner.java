@@ -12,6 +12,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.StoreCall;
 import org.bellwether.machine.call.CallDefinition;
 import org.bellwether.machine.call.CallTable;
+import org.bellwether.machine.call.KeepingPop;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
@@ -156,7 +157,10 @@ final class CallRunner {
     }
 
     private Function<CommandScope, Result> taskOf(StoreCall call) {
-        return scope -> definitionOf(call).perform(call, scope);
+        return scope -> {
+            if (call.signature() instanceof KeepingPop pop) scope.keepPopsAs(pop.popId());
+            return definitionOf(call).perform(call, scope);
+        };
     }
 
     /// Only a read can be unknown here: the node has checked each write before it entered the log.

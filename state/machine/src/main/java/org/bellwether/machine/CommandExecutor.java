@@ -209,6 +209,8 @@ public final class CommandExecutor {
     }
 
     Outcome editSettings(SettingsEdit edit) {
+        var tooNew = refusalByVersion(edit);
+        if (tooNew != null) return tooNew;
         var before = keyspace.catalog().settings();
         var after = before.with(edit);
         if (!after.equals(before)) keys.apply(new Mutation.Configure(after));

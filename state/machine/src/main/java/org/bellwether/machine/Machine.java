@@ -20,11 +20,13 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.ScriptEdit;
 import org.bellwether.api.Settings;
 import org.bellwether.api.Versioned;
+import org.bellwether.fields.PopId;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.AppliedKeyspace;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.HistoryPage;
+import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.machine.keyspace.ViewKeyspace;
 import org.bellwether.machine.keyspace.WrittenRows;
@@ -210,6 +212,11 @@ public final class Machine implements ChangeFeed {
     /// See [LeaseRow#idAt].
     public long leaseIdAt(int slot) {
         return LeaseRow.idAt(applied, slot);
+    }
+
+    /// See [KeptPops#page].
+    public List<KeptPops.Summary> keptPops(@Nullable PopId below, int popsMax, long bytesMax) {
+        return KeptPops.page(applied, below, popsMax, bytesMax);
     }
 
     /// See [HistoryPage#read].

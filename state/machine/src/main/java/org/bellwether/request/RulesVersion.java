@@ -13,6 +13,7 @@ import org.bellwether.api.Once;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
 import org.bellwether.api.ScriptEdit;
+import org.bellwether.api.Setting;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.api.Txn;
@@ -61,7 +62,9 @@ public final class RulesVersion {
             case Read.Program _, Read.ScanDatabase _ -> V4;
             case Txn _, LeaseEdit _, Once _, KeepHistory _, Adopt _, Read.Fetch _ -> V5;
             case RangeRead _, ChangesRead _ -> V5;
-            case Command.StopProgram _, ScriptEdit _, SettingsEdit _, NoteEdit _ -> V5;
+            case Command.StopProgram _, ScriptEdit _, NoteEdit _ -> V5;
+            case SettingsEdit(var values) ->
+                values.containsKey(Setting.REDELIVER_PREFIXES) ? V6 : V5;
         };
     }
 

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Random;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
@@ -13,13 +12,10 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
-import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.PieceReader;
 import org.bellwether.redis.Calls;
-import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
-import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 import org.junit.jupiter.api.Test;
 
@@ -28,8 +24,6 @@ class MutationsOnAnyStateTest {
     private static final long SEED = Long.getLong("bellwether.seed", 1);
     private static final long START_MILLIS = 1_700_000_000_000L;
     private static final int KEYS = 3;
-    private static final WriteLimits LIMITS = new WriteLimits(
-            Limits.DEFAULT.forWritesOf(Limits.WRITE_BYTES_MIN), 1 << 20);
     /// `K` is a key, `N` a small number, and `E` an element that fills a fifth of a block.
     private static final List<String> CALLS = List.of("RPUSH K E E E E E E E E E E E E",
             "LINSERT K BEFORE E E", "LSET K N E", "LPOP K N", "LTRIM K N -2",
@@ -38,33 +32,8 @@ class MutationsOnAnyStateTest {
             "XADD K * f E", "SETBIT K N 1", "MOVE K 1", "COPY K K DB 1 REPLACE", "SWAPDB 0 1");
 
     private final Random random = new Random(SEED);
-    private final Replica leader = new Replica();
+    private final LeadingMachine leader = new LeadingMachine(RulesVersion.V5, START_MILLIS);
     private long millis = START_MILLIS;
-
-    private static final class Replica {
-        final MemoryStorage tables = new MemoryStorage();
-        final Machine machine = new Machine(tables, RedisCommands.ALL, LegacyRules.ALL);
-
-        Replica() {
-            apply(Payload.upgrade(RulesVersion.V5, new Stamp(START_MILLIS, START_MILLIS)));
-        }
-
-        void apply(byte[] payload) {
-            machine.apply(tables.appliedIndex() + 1, payload);
-        }
-
-        /// Executes and applies one entry, and returns its payload.
-        byte[] lead(long millis, Consumer<OpenEntry> writes) {
-            var layers = new Layers(machine, tables);
-            var entry = machine.open(layers, new Stamp(millis, millis), LIMITS,
-                    new DirectHost(layers)).get();
-            writes.accept(entry);
-            var executed = entry.finish();
-            var payload = MutationPayload.whole(executed.stamp(), executed.mutations());
-            apply(payload);
-            return payload;
-        }
-    }
 
     private byte[] nextEntry() {
         return leader.lead(++millis, entry -> entry.perform(anyCommand(), (_, _) -> Bytes.EMPTY));
@@ -101,7 +70,7 @@ class MutationsOnAnyStateTest {
 
     @Test
     void aReplicaWithOtherKeysAppliesThem_andKeepsEachBlockInOneTree() {
-        var replica = new Replica();
+        var replica = new LeadingMachine(RulesVersion.V5, START_MILLIS);
         for (int i = 0; i < 6_000; i++) {
             var payload = nextEntry();
             if (random.nextInt(4) > 0) replica.apply(payload);

@@ -76,12 +76,14 @@ class ArchitectureTest {
             module("machine.number").outside(JDK),
             module("machine.keyspace").uses("machine.tree", "request", "fields", "storage", "api")
                     .outside(JDK),
-            module("machine.mutation").uses("machine.keyspace", "machine.tree", "storage", "api")
+            module("machine.mutation")
+                    .uses("fields", "machine.keyspace", "machine.tree", "storage", "api")
                     .outside(JDK),
-            module("machine.scope")
+            module("machine.scope").uses("fields")
                     .uses("machine.mutation", "machine.keyspace", "machine.tree", "storage", "api")
                     .outside(JDK),
-            module("machine.call").uses("machine.scope", "machine.keyspace", "fields", "api")
+            module("machine.call")
+                    .uses("request", "machine.scope", "machine.keyspace", "fields", "api")
                     .outside(JDK),
             module("machine.range").uses("machine.keyspace", "storage", "api").outside(JDK),
             module("machine").uses("machine.range")
@@ -158,7 +160,10 @@ class ArchitectureTest {
                             "transport", "machine",
                             "machine.call", "machine.keyspace", "machine.tree", "api")
                     .outside(JDK),
-            module("node").uses("node.watches")
+            module("node.redelivery").uses("node.context", "node.config", "node.loop", "transport",
+                    "machine", "machine.call", "machine.keyspace", "request", "fields", "storage",
+                    "raft", "api").outside(JDK),
+            module("node").uses("node.watches", "node.redelivery")
                     .uses("request", "node.waits", "node.writes", "node.reads", "node.membership",
                             "node.state", "node.log", "node.requests", "node.context",
                             "node.config", "node.loop", "transport", "machine", "machine.keyspace",
@@ -225,7 +230,7 @@ class ArchitectureTest {
                     "resp.protocol", "frontend.security", "fields"),
             respPart("resp.rights").uses("resp.statistics", "resp.pubsub",
                     "frontend.security"),
-            respPart("resp.connection")
+            respPart("resp.connection").uses("node.redelivery", "machine.call", "request")
                     .uses("resp.nodes", "resp.statistics", "redis", "redis.stream",
                             "redis.dump", "archive.exporting")
                     .uses("resp.rights", "resp.pubsub", "resp.protocol",
@@ -241,7 +246,7 @@ class ArchitectureTest {
                             "resp.pubsub", "resp.protocol", "frontend.connections",
                             "frontend.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
-            respPart("resp.commands")
+            respPart("resp.commands").uses("node.redelivery")
                     .uses("archive.backups", "archive.importing", "archive.resp")
                     .uses("resp.nodes", "resp.statistics", "fields")
                     .uses("resp.scripts", "resp.cluster", "resp.table",
@@ -259,7 +264,7 @@ class ArchitectureTest {
                             JDK,
                             SLF4J,
                             NETTY),
-            module("server.metrics").uses("archive.backups")
+            module("server.metrics").uses("node.redelivery", "archive.backups")
                     .uses("resp.statistics", "frontend.connections", "storage.rocksdb", "node",
                             "api")
                     .outside(JDK, SLF4J, "io.micrometer..", "io.prometheus.."),
@@ -281,7 +286,7 @@ class ArchitectureTest {
                             "node.log", "node.config", "transport", "machine", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("server").uses("legacy", "node.writes")
+            module("server").uses("node.redelivery", "legacy", "node.writes")
                     .uses("archive.exporting", "archive.backups", "http.exchange",
                             "resp.statistics")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",
@@ -312,7 +317,7 @@ class ArchitectureTest {
             module("simulation.history").outside(JDK),
             module("simulation.collections").uses("redis", "simulation.history", "api")
                     .outside(JDK),
-            module("simulation").uses("legacy")
+            module("simulation").uses("node.redelivery", "legacy")
                     .uses("redis", "machine.call", "request", "simulation.collections",
                             "simulation.history", "node", "node.writes",
                             "node.reads", "node.state", "node.context", "node.config", "node.loop",

@@ -25,7 +25,8 @@ class ManualTest {
     /// With the cluster that the README starts.
     private static final String[] FIRST_HOUR = {"README.md", "docs/command-line.md", "docs/http.md",
             "docs/redis-compatibility.md", "docs/scripts.md", "docs/monitoring.md",
-            "docs/coordination.md", "docs/coming-from-etcd.md", "docs/cache.md"};
+            "docs/coordination.md", "docs/coming-from-etcd.md", "docs/cache.md",
+            "docs/redelivery.md"};
     /// With nodes of their own.
     private static final String[] OPERATION = {"docs/running-nodes.md", "docs/membership.md",
             "docs/backup-and-repair.md"};

@@ -174,15 +174,17 @@ final class ConfigCommand {
         session.store().configure(edit, RespRequest.TIMEOUT, done);
     }
 
-    /// Only the leader evicts, by the settings in its log.
+    /// Only the leader evicts and keeps pops, by the settings in its log.
     private static void setLocally(RespNode node, SettingsEdit edit) {
         edit.values().forEach((setting, value) -> {
-            if (setting.word().startsWith("maxmemory")
+            boolean isRedelivery = setting == Setting.REDELIVER_PREFIXES;
+            if ((isRedelivery || setting.word().startsWith("maxmemory"))
                     && !value.equals(node.settings().get(setting))) {
                 throw new CommandError(failed(setting.word(),
                         Capability.CLUSTER_SETTINGS.isIn(node.store())
                                 ? "it cannot be changed inside a transaction"
-                                : "this needs version 5 of the cluster's rules; see `bell upgrade`"));
+                                : "this needs version " + (isRedelivery ? 6 : 5)
+                                        + " of the cluster's rules; see `bell upgrade`"));
             }
         });
         node.setLocally(edit);

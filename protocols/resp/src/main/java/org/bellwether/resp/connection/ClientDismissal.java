@@ -22,6 +22,7 @@ public final class ClientDismissal {
 
     private final ClientPort<RespConnection> port;
     private boolean isNodeGoing;
+    private boolean dismissesWorkers;
     private long goingSinceNanos;
     private boolean hasLed;
     private long leaderlessNanos;
@@ -44,6 +45,17 @@ public final class ClientDismissal {
         if (port.hasStopped()) return;
         isNodeGoing = false;
         dismiss(_ -> true);
+    }
+
+    /// Ends the pops with redelivery, and lets each further one close its connection.
+    public void dismissWorkers() {
+        dismissesWorkers = true;
+        for (var connection : port.connections())
+            if (connection.pops().isWorker()) connection.retire();
+    }
+
+    boolean dismissesWorkers() {
+        return dismissesWorkers || isNodeGoing;
     }
 
     boolean isNodeGoing() {

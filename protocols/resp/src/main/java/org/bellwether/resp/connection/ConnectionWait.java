@@ -61,9 +61,10 @@ public final class ConnectionWait {
             return;
         }
         var session = connection.session();
-        var call = Objects
-                .requireNonNull(callOf(started.action(), started.arguments(), session.isResp3()));
         started.expectOutcome(FORMAT);
+        var call = connection.pops().begin(started, Objects
+                .requireNonNull(callOf(started.action(), started.arguments(), session.isResp3())));
+        if (call == null) return;
         request = started;
         var waiting = new WaitingCall(session.database(), call);
         boolean isOfGroup = call.signature().waitForm() == WaitForm.GROUP_READ;

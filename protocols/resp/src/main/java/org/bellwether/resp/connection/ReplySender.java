@@ -80,6 +80,7 @@ final class ReplySender {
                 isSilent = true;
                 connection.endSilently();
             }
+            isSilent |= connection.pops().withholds(first, isSilent);
             long errors = out.errorCount();
             order.beginReply();
             first.writeReply(out);
@@ -109,9 +110,14 @@ final class ReplySender {
         } else if (isLast) {
             hasSentLast = true;
             var sent = ctx.writeAndFlush(replies == null ? Unpooled.EMPTY_BUFFER : replies);
+            connection.pops().onSending(sent);
             connection.socket().whenDone(sent, () -> gracefulClose.start(ctx.channel(), sent));
         } else if (replies != null && replies.readableBytes() > RECOUNTED_BYTES) {
-            connection.socket().whenDone(ctx.writeAndFlush(replies), connection::activate);
+            var sent = ctx.writeAndFlush(replies);
+            connection.pops().onSending(sent);
+            connection.socket().whenDone(sent, connection::activate);
+        } else if (replies != null && connection.pops().hasWritten()) {
+            connection.pops().onSending(ctx.writeAndFlush(replies));
         } else if (replies != null) {
             var _ = ctx.writeAndFlush(replies, ctx.voidPromise());
         }

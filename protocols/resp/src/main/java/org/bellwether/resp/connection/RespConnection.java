@@ -50,6 +50,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     private final ClientWrites writes;
     private final ConnectionWait blocking = new ConnectionWait(this);
     private final LongValueQuota longValues;
+    private final ConnectionPops pops;
     private final CeleryDetector celery = new CeleryDetector();
     private @Nullable ChannelHandlerContext context;
     private @Nullable ClientSocket socket;
@@ -81,6 +82,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     public RespConnection(RespPortState server) {
         this.server = server;
+        this.pops = new ConnectionPops(server, this);
         this.reader = new RequestReader(server, this);
         this.pending = new PendingRequests(server.bounds(), server.memory());
         this.quota = new ClientQuota(server.memory(), server.bounds().unsentBytesMax());
@@ -123,6 +125,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         ending = true;
         pending.dropWaiting();
         blocking.onClientGone();
+        pops.onClosed();
         sender().release();
         reader.close();
         quota.close();
@@ -209,6 +212,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     void onRequest(RespRequest request) {
         request.setArrived(timeouts.lastReadNanos());
         celery.onRequest(request.arguments());
+        pops.onRequest(request);
         pending.add(request);
         if (!pending.hasWaiting() && mayStart(request) && pending.mayStart(request)) {
             initialized(dispatcher).start(request);
@@ -415,6 +419,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         if (!endsTls && !(event instanceof ChannelInputShutdownEvent)) return;
         writes.onInputEnd();
         blocking.onClientGone();
+        pops.onClientGone();
         if (gracefulClose.onInputEnd(ctx.channel())) return;
         if (!reader.hasUnparsed()) ending = true;
         activate();
@@ -544,6 +549,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
     @Override
     public long readsAnswered() {
         return pending.readsAnswered();
+    }
+
+    ConnectionPops pops() {
+        return pops;
     }
 
     public ConnectionWait blocking() {

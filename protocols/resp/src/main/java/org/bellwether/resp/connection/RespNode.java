@@ -19,6 +19,7 @@ import org.bellwether.api.Settings;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.archive.exporting.Exports;
 import org.bellwether.frontend.Capability;
+import org.bellwether.node.redelivery.Redelivery;
 import org.bellwether.resp.nodes.AppliedRevisions;
 import org.bellwether.resp.nodes.NodeNotices;
 import org.bellwether.resp.nodes.NodeQueries;
@@ -56,6 +57,7 @@ public final class RespNode {
     /// Whether the local values wait for the end of an upgrade.
     private boolean awaitsUpgrade;
     private @Nullable Exports exports;
+    private @Nullable Redelivery redelivery;
     private long lastId;
     private int number;
 
@@ -110,6 +112,15 @@ public final class RespNode {
     /// Returns null if this node has none.
     public @Nullable Exports exports() {
         return exports;
+    }
+
+    public void setRedelivery(Redelivery ofNode) {
+        redelivery = ofNode;
+    }
+
+    /// Returns null if this node has none.
+    public @Nullable Redelivery redelivery() {
+        return redelivery;
     }
 
     public void addPort(RespPortState port) {

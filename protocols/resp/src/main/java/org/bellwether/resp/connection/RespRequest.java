@@ -316,7 +316,11 @@ public final class RespRequest implements ReadCaller {
         if (action instanceof Action.Reads != plan.step() instanceof Read)
             throw new IllegalStateException(name() + " has a plan that contradicts its action");
         switch (plan.step()) {
-            case Command.Plain command -> write(command, plan.format());
+            case Command.Plain command -> {
+                format = plan.format();
+                var begun = connection.pops().begin(this, command);
+                if (begun != null) write(begun, plan.format());
+            }
             case Read.GetMany(var keys) -> readAll(0, keys, plan.format());
             case Read.InDatabase(int database, Read.GetMany(var keys)) ->
                 readAll(database, keys, plan.format());
@@ -645,6 +649,11 @@ public final class RespRequest implements ReadCaller {
 
     boolean isMute() {
         return mute;
+    }
+
+    @Nullable
+    Outcome outcome() {
+        return outcome;
     }
 
     boolean foundNoLeader() {

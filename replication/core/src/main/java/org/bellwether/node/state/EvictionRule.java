@@ -11,7 +11,9 @@ import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.QueuePrefixes;
 import org.bellwether.machine.keyspace.StoredKey;
+import org.bellwether.machine.keyspace.ValueType;
 import org.jspecify.annotations.Nullable;
 
 /// The settings that say when keys are evicted, and which.
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param order     null if no key is evicted
 /// @param prefixes  of the keys that may be evicted; none starts with another
 record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boolean needsExpiry,
-        List<Location> prefixes) {
+        List<Location> prefixes, QueuePrefixes queues) {
     /// Which keys go first.
     enum Order {
         /// Those that were not used for the longest time.
@@ -40,7 +42,7 @@ record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boo
         var order = Stream.of(Order.values()).filter(each -> policy.endsWith("-" + each))
                 .findFirst().orElse(null);
         return new EvictionRule(settings, settings.number(Setting.MAXMEMORY), order,
-                policy.startsWith("VOLATILE-"), prefixesIn(settings));
+                policy.startsWith("VOLATILE-"), prefixesIn(settings), QueuePrefixes.of(settings));
     }
 
     private static List<Location> prefixesIn(Settings settings) {
@@ -67,7 +69,10 @@ record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boo
     }
 
     /// A key with a lease may be a lock, whose holder would not learn that it is gone.
+    /// A list with redelivery holds jobs.
     boolean allows(StoredKey key) {
+        if (queues.cover(key.size().key()) && key.size().type().equals(ValueType.LIST.redisName()))
+            return false;
         return !key.isLeased() && (!needsExpiry || key.deadline() != Versioned.NEVER);
     }
 }

@@ -2,8 +2,8 @@ package org.bellwether.machine.call;
 
 import java.util.HashSet;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.StoreCall;
 import org.bellwether.api.RedisSignature;
+import org.bellwether.api.StoreCall;
 import org.bellwether.fields.NamedCall;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.scope.CommandScope;
@@ -28,7 +28,9 @@ public interface CallTable {
 
     /// @throws IllegalArgumentException if the name or the number of arguments is wrong
     default StoreCall resolve(NamedCall call) {
-        return new StoreCall(require(call.name()), call.arguments(), call.isResp3());
+        var defined = require(call.name());
+        return new StoreCall(call.pop() == null ? defined : new KeepingPop(defined, call.pop()),
+                call.arguments(), call.isResp3());
     }
 
     /// Returns the definition for a call, which a user of the `api` may have made with a signature
@@ -36,7 +38,9 @@ public interface CallTable {
     ///
     /// @throws IllegalArgumentException if the call does not fit a definition
     default CallDefinition definitionOf(StoreCall call) {
-        var given = call.signature();
+        var given = call.signature() instanceof KeepingPop keeping
+                ? keeping.pop()
+                : call.signature();
         var defined = require(given.name());
         if (defined.equals(given)) return defined;
         // The decoder of each node must accept it.
@@ -52,6 +56,7 @@ public interface CallTable {
 
     private CallDefinition require(String name) {
         var defined = find(name);
+        if (defined == null) defined = PopRelease.named(name);
         if (defined == null) throw new IllegalArgumentException("no call is named " + name);
         return defined;
     }

@@ -1,6 +1,7 @@
 package org.bellwether.machine.keyspace;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
@@ -37,9 +38,11 @@ public final class Catalog {
     /// The ID of the first row of [Garbage]; 0 if there is none.
     long garbage;
     ScriptPages scripts = ScriptPages.NONE;
-    Settings settings = Settings.DEFAULT;
+    private Settings settings = Settings.DEFAULT;
+    private QueuePrefixes queues = new QueuePrefixes(List.of());
     SideRows side = SideRows.NONE;
     HistoryExtent history = HistoryExtent.NONE;
+    KeptTotals kept = KeptTotals.NONE;
 
     private Catalog() {
         Arrays.setAll(spaces, database -> database);
@@ -67,10 +70,11 @@ public final class Catalog {
         }
         if (row.length() > BYTES_WITHOUT_SCRIPTS)
             catalog.scripts = new ScriptPages(in.i64(), in.i64(), in.i32());
-        if (!in.isAtEnd()) catalog.settings = SettingsFields.decode(in.bytes());
+        if (!in.isAtEnd()) catalog.setSettings(SettingsFields.decode(in.bytes()));
         if (in.isAtEnd()) return catalog;
         catalog.side = SideRows.read(in);
         catalog.history = HistoryExtent.read(in);
+        if (!in.isAtEnd()) catalog.kept = KeptTotals.read(in);
         return catalog;
     }
 
@@ -86,6 +90,7 @@ public final class Catalog {
             side.write(out);
             history.write(out);
         }
+        if (kept.pops() > 0) kept.write(out);
         return Bytes.wrap(out.toBytes());
     }
 
@@ -102,6 +107,8 @@ public final class Catalog {
         copy.settings = settings;
         copy.side = side;
         copy.history = history;
+        copy.kept = kept;
+        copy.queues = queues;
         return copy;
     }
 
@@ -110,7 +117,8 @@ public final class Catalog {
     }
 
     private boolean hasSideRowsOrHistory() {
-        return !side.equals(SideRows.NONE) || !history.equals(HistoryExtent.NONE);
+        return !side.equals(SideRows.NONE) || !history.equals(HistoryExtent.NONE)
+                || kept.pops() > 0;
     }
 
     public SideRows side() {
@@ -130,6 +138,19 @@ public final class Catalog {
     /// Whether there are scripts, settings or counters, which stay when all keys are deleted.
     boolean hasLastingParts() {
         return scripts.version() > 0 || hasSettings() || hasSideRowsOrHistory();
+    }
+
+    public KeptTotals kept() {
+        return kept;
+    }
+
+    public QueuePrefixes queues() {
+        return queues;
+    }
+
+    void setSettings(Settings next) {
+        settings = next;
+        queues = QueuePrefixes.of(next);
     }
 
     public Settings settings() {

@@ -306,11 +306,12 @@ public final class ChangedKeyspace implements Keyspace {
 
     private boolean write(int database, Bytes key, RowValue value, long deadline,
             @Nullable Traits traits) {
+        var rowKey = catalog().rowKey(database, key);
+        QueueRow.onWrite(this, rowKey, value, deadline);
         if (isPast(deadline)) {
             if (value.isCollection) release(value.bytes);
             return unlink(database, key);
         }
-        var rowKey = catalog().rowKey(database, key);
         // The old row has expired but is still stored, and this write replaces it.
         if (hasExpired(rowKey)) removeExpired(database, rowKey);
         var current = rows.get(rowKey);
@@ -471,7 +472,7 @@ public final class ChangedKeyspace implements Keyspace {
         boolean changes = catalog().allKeys(rows.count()) > 0;
         if (catalog().hasLastingRows(now)) {
             for (int database = 0; database < Limits.DATABASES; database++)
-                if (catalog().keys(database, rows.count()) > 0) abandonKeys(database);
+                abandonKeys(database);
         } else {
             int lastingRows = catalog().hasLastingParts() ? catalog().scripts.pages() + 1 : 0;
             changes |= rows.count() > lastingRows;
@@ -491,15 +492,17 @@ public final class ChangedKeyspace implements Keyspace {
         if (!kept.hasLastingParts()) return;
         kept.scripts.write(pages, rows);
         var catalog = rows.editCatalog();
-        catalog.settings = kept.settings;
+        catalog.setSettings(kept.settings());
         catalog.side = kept.side.cleared();
         catalog.history = kept.history.cleared();
     }
 
-    /// The rows stay until the leader names them.
+    /// The rows stay until the leader names them. A database without keys needs a new space too, if
+    /// popped elements could return to it.
     private void abandonKeys(int database) {
-        rows.editCatalog().flush(database);
-        if (database == 0) loseHistory();
+        boolean hasKeys = catalog().keys(database, rows.count()) > 0;
+        if (hasKeys || catalog().kept.pops() > 0) rows.editCatalog().flush(database);
+        if (hasKeys && database == 0) loseHistory();
     }
 
     /// Called before the revision that replaces all keys of database 0. No change is recorded for each.
@@ -517,19 +520,20 @@ public final class ChangedKeyspace implements Keyspace {
     /// Replaces the cluster's settings. That takes no revision.
     public void configure(Settings settings) {
         var catalog = rows.editCatalog();
-        catalog.settings = settings;
+        catalog.setSettings(settings);
         catalog.history = catalog.history.under(settings, revision);
     }
 
     /// Deletes all keys of one database. If others have keys too, its rows stay until the leader names them.
     public void flush(int database) {
         long keys = catalog().keys(database, rows.count());
-        if (keys == 0) return;
-        if (keys == catalog().allKeys(rows.count()) && !catalog().hasLastingRows(now)) {
+        if (keys > 0 && keys == catalog().allKeys(rows.count()) && !catalog().hasLastingRows(now)
+                && catalog().kept.pops() == 0) {
             clearKeys();
         } else {
             abandonKeys(database);
         }
+        if (keys == 0) return;
         advance();
         notifier.replaced(database, revision, true);
     }

@@ -6,6 +6,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Result;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.tree.Block;
+import org.bellwether.machine.tree.Tree;
 import org.jspecify.annotations.Nullable;
 
 /// The value in the row of a key that holds a collection; see `docs/formats.md`. Such a row has a negative
@@ -18,11 +19,28 @@ import org.jspecify.annotations.Nullable;
 public record CollectionRow(ValueType type, Block root, boolean isLarge, long timer,
         int lengthBits, long[] numbers) {
     private static final List<ValueType> TYPES = List.of(ValueType.values());
+    private static final long[] NO_NUMBERS = {};
     private static final int LARGE = 1;
     private static final int HAS_TIMER = 2;
     private static final int FLAG_BITS = 2;
     /// For the size of a collection that has more than one block.
     private static final int ELEMENT_BYTES_MIN = 16;
+
+    public static CollectionRow empty(ValueType type) {
+        return new CollectionRow(type, Block.EMPTY, false, Versioned.NEVER, 0, NO_NUMBERS);
+    }
+
+    /// Returns the row after a change of its tree.
+    CollectionRow with(Tree changed) {
+        return new CollectionRow(type, changed.root(), isLarge, timer,
+                lengthBits(lengthBits, changed), numbers);
+    }
+
+    /// Returns the [#lengthBits] after a change of the tree.
+    public static int lengthBits(int before, Tree changed) {
+        return Math.max(before,
+                Integer.SIZE - Integer.numberOfLeadingZeros(changed.longestAdded()));
+    }
 
     public static boolean isIn(@Nullable Versioned row) {
         return row != null && row.version() < 0;

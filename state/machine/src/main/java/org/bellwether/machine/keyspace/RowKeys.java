@@ -32,9 +32,12 @@ public final class RowKeys {
     private static final byte LEASE = 'l';
     private static final byte LEASED_KEY = 'm';
     private static final byte OUTCOME = 'o';
+    private static final byte QUEUE = 'q';
+    private static final byte QUEUE_NAME = 'n';
 
     public static final Bytes CATALOG = Bytes.wrap(begin((byte) 'c', 0).array());
 
+    static final Bytes KEPT_POPS = Bytes.wrap(begin((byte) 'j', 0).array());
     /// The rows of keys begin with this, unless they are their own row keys.
     static final Bytes KEYS = Bytes.wrap(begin(KEY, 0).array());
     /// The smallest row key after all that begin with [#PREFIX].
@@ -114,6 +117,14 @@ public final class RowKeys {
 
     static Bytes ofHistoryPage(long number) {
         return Bytes.wrap(begin(HISTORY_PAGE, Long.BYTES).putLong(number).array());
+    }
+
+    static Bytes ofQueue(Bytes rowKey) {
+        return Bytes.wrap(begin(QUEUE, rowKey.length()).put(rowKey.array()).array());
+    }
+
+    static Bytes ofQueueName(long serial) {
+        return Bytes.wrap(begin(QUEUE_NAME, Long.BYTES).putLong(serial).array());
     }
 
     static Bytes ofOutcome(Bytes id) {

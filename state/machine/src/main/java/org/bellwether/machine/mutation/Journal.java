@@ -156,6 +156,12 @@ public final class Journal {
                 for (var rowKey : rowKeys)
                     out.bytes(rowKey);
             }
+            case Mutation.ReleasePops(var ids, boolean returns) -> {
+                out.u8(MutationCodes.RELEASE_POPS).number(ids.size());
+                for (var id : ids)
+                    out.bytes(id.encode());
+                out.u8(returns ? 1 : 0);
+            }
             case Mutation.Publish(var channel, var message) ->
                 out.u8(MutationCodes.PUBLISH).bytes(channel).bytes(message);
             case Mutation.EditScripts(boolean appends, var content) ->
@@ -200,6 +206,8 @@ public final class Journal {
                 out.u8(MutationCodes.ANNOUNCE).u8(event.group()).bytes(Bytes.utf8(event.name()));
             case Mutation.Commit(boolean changesContents) ->
                 out.u8(MutationCodes.COMMIT).u8(changesContents ? 1 : 0);
+            case Mutation.KeepPop keep -> out.u8(MutationCodes.KEEP_POP).bytes(keep.id().encode())
+                    .u8(keep.isLeft() ? 1 : 0).number(keep.count());
             case Mutation.Discard _ -> out.u8(MutationCodes.DISCARD);
             case Mutation.Create create ->
                 out.u8(MutationCodes.CREATE).u8(MutationCodes.TYPES.indexOf(create.type()));

@@ -10,6 +10,8 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Upload;
+import org.bellwether.fields.FieldReader;
+import org.bellwether.fields.PopId;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.SettingsFields;
 import org.bellwether.machine.keyspace.ValueType;
@@ -77,6 +79,7 @@ public final class JournalReader {
             case MutationCodes.REMOVE_DUE -> new Mutation.RemoveDue(list(in::bytes));
             case MutationCodes.PUBLISH -> new Mutation.Publish(in.bytes(), in.bytes());
             case MutationCodes.EDIT_SCRIPTS -> new Mutation.EditScripts(bool(), in.bytes());
+            case MutationCodes.RELEASE_POPS -> new Mutation.ReleasePops(list(this::popId), bool());
             default -> staged(code);
         };
     }
@@ -90,6 +93,7 @@ public final class JournalReader {
 
     private Mutation staged(int code) {
         return switch (code) {
+            case MutationCodes.KEEP_POP -> new Mutation.KeepPop(key(), popId(), bool(), position());
             case MutationCodes.DISCARD -> new Mutation.Discard(key());
             case MutationCodes.CREATE -> new Mutation.Create(key(), type());
             case MutationCodes.MOVE -> new Mutation.Move(key(), database());
@@ -159,6 +163,13 @@ public final class JournalReader {
 
     private Element element() {
         return new Element(in.array(), in.array());
+    }
+
+    private PopId popId() {
+        var fields = new FieldReader(in.array());
+        var id = PopId.read(fields);
+        fields.end("the ID of a pop");
+        return id;
     }
 
     private UUID uuid() {

@@ -11,9 +11,11 @@ import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.OutcomeRows;
+import org.bellwether.machine.keyspace.QueueRow;
 import org.bellwether.machine.keyspace.ScriptPages;
 import org.bellwether.machine.keyspace.UploadedPieces;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +105,10 @@ public final class KeyMutator {
                 UploadedPieces.discard(keyspace, id);
                 return false;
             }
+            case Mutation.ReleasePops(var ids, boolean returns) -> {
+                KeptPops.release(keyspace, ids, returns);
+                return false;
+            }
             case Mutation.Clear _ -> {
                 keyspace.clear();
                 return false;
@@ -161,6 +167,7 @@ public final class KeyMutator {
     }
 
     private boolean remove(Location key) {
+        QueueRow.discard(keyspace, key);
         keyspace.release(stored(key));
         return keyspace.unlink(key.database(), key.key());
     }
@@ -175,6 +182,7 @@ public final class KeyMutator {
 
     private boolean rename(Location from, Location to) {
         if (!transfer(from, to)) return false;
+        QueueRow.move(keyspace, from, to);
         keyspace.unlink(from.database(), from.key());
         notifier.add(Kind.RENAMED_FROM, from, next(), null);
         notifier.add(Kind.RENAMED_TO, to, next(), stored(to));

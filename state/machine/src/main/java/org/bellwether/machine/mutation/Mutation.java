@@ -10,9 +10,11 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.Settings;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Upload;
+import org.bellwether.fields.PopId;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.ScriptPages;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Element;
@@ -124,6 +126,14 @@ public sealed interface Mutation {
 
     /// Raises the revision to this one, if it is lower. The history so far ends.
     record SkipTo(Revision revision) implements Direct {}
+
+    // Redelivery, from version 6 on.
+
+    /// Copies elements from an end of a list to the [KeptPops]. Their removal follows.
+    record KeepPop(Location key, PopId id, boolean isLeft, long count) implements Staged, OfKey {}
+
+    /// See [KeptPops#release].
+    record ReleasePops(List<PopId> ids, boolean returns) implements Direct {}
 
     // Collections as a whole.
 

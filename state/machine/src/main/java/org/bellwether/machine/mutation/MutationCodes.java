@@ -49,6 +49,8 @@ final class MutationCodes {
     static final int BEGIN_HISTORY = 39;
     static final int BACKDATE = 40;
     static final int SKIP_TO = 41;
+    static final int KEEP_POP = 42;
+    static final int RELEASE_POPS = 43;
 
     /// Flags of a put.
     static final int SETS_EXPIRY = 1;

@@ -1,7 +1,10 @@
 package org.bellwether.machine.scope;
 
+import java.util.List;
 import java.util.Objects;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.fields.PopId;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.mutation.Journal;
@@ -76,6 +79,29 @@ public class CommandScope {
     /// Exchanges two databases, like [#flush].
     public final void swap(int one, int other) {
         applyAtOnce(new Mutation.Swap(one, other));
+    }
+
+    /// Lets [#beforePop] keep elements.
+    public final void keepPopsAs(PopId id) {
+        staged.popId = id;
+    }
+
+    /// Keeps the elements that the command removes from an end of a list next, if the command has an ID
+    /// and the list has redelivery.
+    public final void beforePop(Bytes key, boolean isLeft, long count) {
+        var id = staged.popId;
+        if (id == null || !staged.keyspace.catalog().queues().cover(key)) return;
+        staged.keep(new Mutation.KeepPop(new ChangedKeyspace.Location(setting.database, key), id,
+                isLeft, count), Limits.KEPT_POP_BYTES_MAX);
+    }
+
+    /// Confirms or returns kept pops, like [#flush].
+    ///
+    /// @return the number of pops that have returned
+    public final long releasePops(List<PopId> ids, boolean returns) {
+        long before = staged.keyspace.revision().number();
+        applyAtOnce(new Mutation.ReleasePops(ids, returns));
+        return staged.keyspace.revision().number() - before;
     }
 
     private void applyAtOnce(Mutation.Direct mutation) {

@@ -9,29 +9,38 @@ import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Versioned;
+import org.bellwether.fields.PopId;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
 import org.bellwether.machine.keyspace.CollectionRow;
+import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.KeyNote;
 import org.bellwether.machine.keyspace.Keyspace;
 import org.bellwether.machine.keyspace.LongStrings;
+import org.bellwether.machine.keyspace.QueueRow;
 import org.bellwether.machine.keyspace.StagedBlocks;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.Patch;
 import org.bellwether.machine.tree.Work;
+import org.bellwether.machine.tree.WorkLimitException;
 import org.jspecify.annotations.Nullable;
 
 /// The keys that one command has used, with its changes and events. They count only after [#commit].
 final class StagedKeys {
     /// See [CommandScope#keepContents].
     boolean keepsContents;
+    /// See [CommandScope#keepPopsAs].
+    @Nullable
+    PopId popId;
     /// Finding a key's row, and the objects for it.
     private static final int KEY_STEPS = 40;
     /// A slot with its entry in the map, its key, its row and its tree.
     private static final int KEY_OBJECTS = 10;
+    /// See [org.bellwether.api.Limits#KEPT_POP_BYTES_MAX].
+    private static final int KEPT_ELEMENT_BYTES = 32;
     private static final List<String> REPLACING_EVENTS = List.of("set", "restore", "copy_to");
 
     final Keyspace keyspace;
@@ -40,6 +49,7 @@ final class StagedKeys {
     private final @Nullable Journal journal;
     private final Map<Location, Slot> slots = new LinkedHashMap<>(2);
     private final List<KeyEvent> events = new ArrayList<>(2);
+    private KeptPops.@Nullable Taken taken;
 
     /// One key. It holds a string, a collection or nothing.
     static final class Slot {
@@ -132,6 +142,25 @@ final class StagedKeys {
         if (journal != null) journal.add(mutation);
     }
 
+    /// Reads the elements that the commit keeps.
+    ///
+    /// @param bytesMax for more than one element, so that a single write can return them
+    void keep(Mutation.KeepPop pop, long bytesMax) {
+        var slot = slot(pop.key().database(), pop.key().key());
+        if (slot.collection == null || slot.type() != ValueType.LIST) return;
+        record(pop);
+        var list = slot.collection.tree();
+        var elements = new ArrayList<byte[]>(1);
+        long bytes = 0;
+        for (long i = 0; i < Math.min(pop.count(), list.size()); i++) {
+            elements.add(list.at(pop.isLeft() ? i : list.size() - 1 - i).value());
+            bytes += KEPT_ELEMENT_BYTES + elements.getLast().length;
+            if (i > 0 && bytes > bytesMax)
+                throw new WorkLimitException("pop with redelivery", bytes, bytesMax, "bytes");
+        }
+        taken = new KeptPops.Taken(pop.id(), pop.key(), slot.deadline, pop.isLeft(), elements);
+    }
+
     /// Lets a slot be committed after all others so far.
     void moveToEnd(Slot slot) {
         if (slots.size() > 1) slots.put(slot.key, slots.remove(slot.key));
@@ -169,9 +198,27 @@ final class StagedKeys {
             if (slot.note != null) to.keepNote(slot.key, slot.note);
         }
         if (!isChanged) return;
+        if (to.catalog().kept().pops() > 0) updateQueues(to);
+        if (taken != null) KeptPops.add(to, taken);
         for (var event : events)
             to.notifier().addEvent(event);
         to.advance();
+    }
+
+    /// Only the events tell a list that was replaced or moved from one that was emptied or changed.
+    private void updateQueues(ChangedKeyspace to) {
+        Location previous = null;
+        for (var event : events) {
+            var key = new Location(event.database(), event.key());
+            var name = event.name();
+            if (name.equals("move_to") && previous != null) {
+                QueueRow.move(to, previous, key);
+            } else if (REPLACING_EVENTS.contains(name) || name.equals("sortstore")
+                    || name.equals("del") && !key.equals(previous)) {
+                QueueRow.discard(to, key);
+            }
+            previous = key;
+        }
     }
 
     /// See [CommandScope#commitSameContents].

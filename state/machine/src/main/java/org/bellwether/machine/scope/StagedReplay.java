@@ -36,6 +36,7 @@ public final class StagedReplay {
                 else
                     staged.commitSameContents(keyspace);
             }
+            case Mutation.KeepPop keep -> staged.keep(keep, Long.MAX_VALUE);
             case Mutation.Discard(var key) -> databaseOf(key).emptied(slot(key));
             case Mutation.Create(var key, var type) -> databaseOf(key).replace(key.key(), type);
             case Mutation.Move(var key, int database) -> {

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The collection of one key, as one command sees and changes it: a tree, whose elements the type defines, and a few numbers.
 public final class StoredCollection {
-    private static final long[] NO_NUMBERS = {};
-
     private final ValueType type;
     private final Tree tree;
     private final int lengthBits;
@@ -41,9 +39,7 @@ public final class StoredCollection {
     }
 
     static StoredCollection empty(ValueType type, StagedBlocks blocks) {
-        return new StoredCollection(
-                new CollectionRow(type, Block.EMPTY, false, Versioned.NEVER, 0, NO_NUMBERS),
-                blocks);
+        return new StoredCollection(CollectionRow.empty(type), blocks);
     }
 
     /// Adds all later changes of the tree to a journal.
@@ -104,9 +100,8 @@ public final class StoredCollection {
     }
 
     CollectionRow toRow(Block root) {
-        int addedBits = Integer.SIZE - Integer.numberOfLeadingZeros(tree.longestAdded());
-        return new CollectionRow(type, root, isLarge, timer, Math.max(lengthBits, addedBits),
-                numbers);
+        return new CollectionRow(type, root, isLarge, timer,
+                CollectionRow.lengthBits(lengthBits, tree), numbers);
     }
 
     /// Returns the mutation that [#restore] takes.

@@ -28,8 +28,7 @@ final class ListPops {
         } else {
             long taken = Math.min(count, list.size());
             if (hasCount) call.reply().array(taken);
-            if (taken > 0) take(call, list, end, taken);
-            if (taken > 0) call.keys().announce(call.key(1), end.popEvent);
+            if (taken > 0) take(call, call.key(1), list, end, taken);
         }
     }
 
@@ -42,8 +41,7 @@ final class ListPops {
             if (list == null) continue;
             call.reply().array(2);
             call.reply().bulkString(call.raw(i));
-            take(call, list, end, 1);
-            call.keys().announce(call.key(i), end.popEvent);
+            take(call, call.key(i), list, end, 1);
             return;
         }
     }
@@ -60,21 +58,22 @@ final class ListPops {
             call.reply().array(2);
             call.reply().bulkString(call.raw(i));
             call.reply().array(taken);
-            take(call, list, end, taken);
-            call.keys().announce(call.key(i), end.popEvent);
+            take(call, call.key(i), list, end, taken);
             return;
         }
         if (!blocks) call.reply().nullArray();
     }
 
     /// Moves elements from the list into the reply.
-    private static void take(Invocation call, Tree list, ListEnd end, long count) {
+    private static void take(Invocation call, Bytes key, Tree list, ListEnd end, long count) {
+        call.beforePop(key, end == ListEnd.LEFT, count);
         var cursor = end.cursor(list);
         for (long i = 0; i < count; i++) {
             call.reply().bulkString(cursor.value());
             end.advance(cursor);
         }
         end.remove(list, count);
+        call.keys().announce(key, end.popEvent);
     }
 
     /// `LMOVE` and `RPOPLPUSH`.

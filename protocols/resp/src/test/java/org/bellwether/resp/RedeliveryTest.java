@@ -1,0 +1,98 @@
+package org.bellwether.resp;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What the connections of one real node confirm and return.
+@Timeout(120)
+class RedeliveryTest {
+    private RealNode node;
+    private RespClient admin;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws Exception {
+        node = new RealNode(dir);
+        admin = node.connect();
+        FakeNode.await("the rules", () -> "+OK".equals(ask("CONFIG SET redeliver-prefixes q")));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        admin.close();
+        node.close();
+    }
+
+    private String ask(String line) {
+        try {
+            return String.valueOf(admin.say(line));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private void awaitPops(int kept, int confirmed, int returned) {
+        var lines = List.of("redelivery_kept_pops:" + kept,
+                "redelivery_confirmed_pops:" + confirmed, "redelivery_returned_pops:" + returned);
+        FakeNode.await(lines.toString(),
+                () -> ask("INFO stats").lines().toList().containsAll(lines));
+    }
+
+    @Test
+    void onlyPlainPopsWithElementsNeedAConfirmation() throws IOException {
+        for (var line : List.of("SELECT 2", "RPUSH q 1 2 3 4 5 6 7 8 9", "RPUSH other 1",
+                "LPOP other", "MULTI", "LPOP q", "EXEC", "LPOP q 0", "LPOP q", "RPOP q 2",
+                "LMPOP 2 x q LEFT", "BLPOP x q 0", "BRPOP q 0", "BLMPOP 0 1 q LEFT COUNT 5",
+                "LPOP q", "BLPOP q 0.01"))
+            admin.say(line);
+        awaitPops(0, 6, 0);
+        assertEquals("0", ask("DBSIZE"));
+    }
+
+    @Test
+    void aReplyThatCannotBeSentReturnsItsElement_andWakesAWorker() throws IOException {
+        var job = "j".repeat(16 << 20);
+        admin.call("RPUSH", "q", job);
+        try (var dying = node.connect(); var waiting = node.connect()) {
+            dying.line("BRPOP q 0");
+            awaitPops(1, 0, 0);
+            assertEquals("0", ask("DBSIZE"));
+            assertEquals("[0, []]", ask("SCAN 0"));
+            waiting.line("BRPOP q 0");
+            dying.reset();
+            assertTrue(List.of("q", job).equals(waiting.read()));
+            waiting.say("RPOP q");
+            awaitPops(0, 1, 1);
+        }
+    }
+
+    @Test
+    void aClientThatHasClosedItsSideTakesNothing() throws IOException {
+        ask("RPUSH q a b");
+        ask("CLIENT PAUSE 500 WRITE");
+        try (var gone = node.connect()) {
+            gone.line("RPOP q").endOutput().assertEnded();
+        }
+        awaitPops(0, 0, 1);
+        assertEquals("[a, b]", ask("LRANGE q 0 -1"));
+    }
+
+    @Test
+    void queuesAreNeverEvicted() throws IOException {
+        ask("RPUSH q " + "j".repeat(9_000));
+        ask("RPUSH other a");
+        ask("SET q:string a");
+        ask("CONFIG SET maxmemory 1000 maxmemory-policy allkeys-lrm");
+        FakeNode.await("evictions", () -> ask("EXISTS other q:string").equals("0"));
+        assertEquals("1", ask("LLEN q"));
+    }
+}

@@ -1,0 +1,103 @@
+package org.bellwether.node.redelivery;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.bellwether.api.ClusterView;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.NodeView;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.loop.Loop;
+
+/// Notices failures that can make a worker drop a job which it was sent. That of any node counts: a
+/// worker may record its job through a second connection, which a proxy has routed there.
+public final class FailureWatch {
+    /// A node that stands still or is silent for this long has failed.
+    private static final long SILENCE_NANOS = Duration.ofMillis(1_500).toNanos();
+    /// A proxy sends clients to a failed node until several of its checks have failed.
+    private static final long AFTERMATH_NANOS = Duration.ofSeconds(4).toNanos();
+
+    private final Loop loop;
+    private final NodeContext context;
+    /// When each member was last heard, unless it has stopped or failed.
+    private final Map<NodeId, Long> heardNanos = new TreeMap<>();
+    /// Members that have announced their stop, or have lost their link.
+    private final Set<NodeId> gone = new TreeSet<>();
+    private final Set<NodeId> linked = new TreeSet<>();
+    private long nowNanos;
+    private long readNanos;
+    private long calmFromNanos;
+
+    FailureWatch(Loop loop, NodeContext context) {
+        this.loop = loop;
+        this.context = context;
+    }
+
+    /// Returns a time that leaves out the stalls of this process, in which it has read no socket.
+    long nowNanos() {
+        return nowNanos;
+    }
+
+    /// Whether there was a failure after this time, or shortly before.
+    boolean hasFailureAround(long nanos) {
+        return nanos < calmFromNanos;
+    }
+
+    private void noteFailure() {
+        calmFromNanos = nowNanos + AFTERMATH_NANOS;
+    }
+
+    void onTick() {
+        long step = nowNanos == 0 ? 1 : loop.nanoTime() - readNanos;
+        readNanos = loop.nanoTime();
+        if (step < SILENCE_NANOS) {
+            nowNanos += step;
+        } else {
+            noteFailure();
+        }
+    }
+
+    void observe(NodeView node, ClusterView cluster) {
+        var staleness = node.staleness();
+        if (staleness != null && staleness.toNanos() >= SILENCE_NANOS) noteFailure();
+        heardNanos.keySet().removeIf(id -> gone.contains(id) || !isMember(id));
+        for (var peer : cluster.members()) {
+            var silence = peer.sinceHeard();
+            var id = peer.member().id();
+            // A new leader reports nothing about a member at first, so the latest time counts.
+            if (silence != null && silence.toNanos() < SILENCE_NANOS && !gone.contains(id))
+                heardNanos.merge(id, nowNanos - silence.toNanos(), Math::max);
+        }
+        if (heardNanos.values().removeIf(heard -> nowNanos - heard >= SILENCE_NANOS)) noteFailure();
+    }
+
+    /// Called in place of [#observe] while redelivery is off.
+    void forgetMembers() {
+        heardNanos.clear();
+    }
+
+    private boolean isMember(NodeId id) {
+        var core = context.core();
+        return core != null && core.membership().find(id) != null;
+    }
+
+    /// A peer has announced that it stops.
+    public void stops(NodeId peer) {
+        gone.add(peer);
+    }
+
+    /// A second link shows that the first has ended unnoticed, as it does at a power loss.
+    public void connected(NodeId peer) {
+        if (linked.contains(peer)) disconnected(peer);
+        linked.add(peer);
+        gone.remove(peer);
+    }
+
+    public void disconnected(NodeId peer) {
+        linked.remove(peer);
+        if (gone.add(peer) && isMember(peer)) noteFailure();
+        gone.removeIf(id -> !isMember(id));
+    }
+}

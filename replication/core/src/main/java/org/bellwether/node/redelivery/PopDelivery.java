@@ -1,0 +1,55 @@
+package org.bellwether.node.redelivery;
+
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
+import org.bellwether.api.StoreCall;
+import org.bellwether.fields.PopId;
+import org.bellwether.machine.call.KeepingPop;
+import org.jspecify.annotations.Nullable;
+
+/// One pop of a client of this node, from its start until it is confirmed or given up. The front end
+/// calls [#sent] or [#abandon] for each. Used on the loop only.
+public final class PopDelivery {
+    /// The longest reply without an element is `$-1` and a line break.
+    private static final int EMPTY_REPLY_BYTES_MAX = 5;
+
+    final PopId id;
+    final Recipient recipient;
+    private final Redelivery owner;
+    /// By [FailureWatch#nowNanos].
+    long sentNanos;
+    int bytes;
+
+    PopDelivery(Redelivery owner, Recipient recipient, PopId id) {
+        this.owner = owner;
+        this.recipient = recipient;
+        this.id = id;
+    }
+
+    /// Returns the call to give to the store in place of the client's.
+    public StoreCall keeping(StoreCall pop) {
+        return KeepingPop.of(pop, id);
+    }
+
+    /// Takes the outcome of the call, and [abandons][#abandon] a pop without elements.
+    ///
+    /// @param outcome null if the front end has answered by itself
+    /// @return whether there are elements to send
+    public boolean answered(@Nullable Outcome outcome) {
+        bytes = outcome instanceof Outcome.Applied(Result.Output(var reply), var _)
+                ? reply.length()
+                : 0;
+        if (bytes <= EMPTY_REPLY_BYTES_MAX) abandon();
+        return bytes > EMPTY_REPLY_BYTES_MAX;
+    }
+
+    /// The socket has taken the whole reply, and the client had not closed it before.
+    public void sent() {
+        owner.sent(this);
+    }
+
+    /// The client gets no elements. Whatever the pop has taken, or still takes, returns.
+    public void abandon() {
+        owner.forget(this);
+    }
+}

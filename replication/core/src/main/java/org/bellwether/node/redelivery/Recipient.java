@@ -1,0 +1,37 @@
+package org.bellwether.node.redelivery;
+
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
+
+/// One connection that pops from lists with redelivery. Used on the loop only.
+public final class Recipient {
+    /// Sent and not decided; oldest first.
+    final SequencedSet<PopDelivery> sent = new LinkedHashSet<>();
+    private final Redelivery owner;
+    boolean isClosed;
+
+    Recipient(Redelivery owner) {
+        this.owner = owner;
+    }
+
+    /// Called when any pop arrives. That shows that the client has read one reply, and no more if it
+    /// pipelines its pops.
+    public void onNextPop() {
+        if (!sent.isEmpty()) owner.confirm(sent.getFirst());
+    }
+
+    /// Begins a pop that redelivery [covers][Redelivery#covers].
+    ///
+    /// @return null if the node has too many; see [Redelivery#FULL]
+    public @Nullable PopDelivery begin() {
+        return owner.begin(this);
+    }
+
+    /// Called when either side has closed the connection.
+    public void close() {
+        if (isClosed) return;
+        isClosed = true;
+        owner.closed(this);
+    }
+}

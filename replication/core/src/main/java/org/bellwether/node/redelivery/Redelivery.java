@@ -1,0 +1,211 @@
+package org.bellwether.node.redelivery;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Settings;
+import org.bellwether.api.StoreCall;
+import org.bellwether.fields.PopId;
+import org.bellwether.machine.call.KeepingPop;
+import org.bellwether.machine.call.PopRelease;
+import org.bellwether.machine.keyspace.KeptTotals;
+import org.bellwether.machine.keyspace.QueuePrefixes;
+import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.transport.PeerMessage;
+import org.jspecify.annotations.Nullable;
+
+/// Follows the pops of this node's clients from lists with redelivery (ADR 32). Used on the loop only.
+///
+/// Redis's protocol has no acknowledgements. So a pop whose reply was sent is *confirmed* by the
+/// connection's next pop, or after 3 s. If a node has failed around that time, the pop is *in doubt*
+/// instead: it returns if the connection closes within 30 s. To return a pop, this class forgets it, as
+/// a crash does, and [OrphanSweep] finds it.
+public final class Redelivery {
+    /// The outcome of a pop for which [Recipient#begin] has no room.
+    public static final Outcome FULL = new Outcome.Overloaded(Outcome.Busy.FULL,
+            Limits.KEPT_POPS_MAX + " pops of this node's clients are not confirmed yet");
+
+    private static final long CONFIRM_NANOS = Duration.ofSeconds(3).toNanos();
+    private static final long DOUBT_NANOS = Duration.ofSeconds(30).toNanos();
+    /// Confirmations collect for this long, because they may need an entry of their own.
+    private static final long BATCH_NANOS = Duration.ofMillis(20).toNanos();
+    private static final int BATCHES_IN_FLIGHT_MAX = 8;
+
+    private final RedeliveryParts parts;
+    private final FailureWatch failures;
+    private final OrphanSweep sweep;
+    /// The pops that must not return: from their start until their confirmation is committed.
+    private final Set<PopId> known = new HashSet<>();
+    /// These three are in the order of time, and have no pop in common.
+    private final SequencedSet<PopDelivery> sent = new LinkedHashSet<>();
+    private final SequencedSet<PopDelivery> inDoubt = new LinkedHashSet<>();
+    private final Deque<PopDelivery> toConfirm = new ArrayDeque<>();
+    private QueuePrefixes queues = QueuePrefixes.of(Settings.DEFAULT);
+    private KeptTotals kept = KeptTotals.NONE;
+    private int batchesInFlight;
+    private long lastBatchNanos;
+    private long lastNumber;
+    private long confirmed;
+    private boolean isStopping;
+
+    /// @param keptPops  in the whole cluster, like `keptBytes`
+    /// @param confirmed by this process, like `returned`
+    public record Figures(long keptPops, long keptBytes, long confirmed, long returned) {}
+
+    public Redelivery(RedeliveryParts parts) {
+        this.parts = parts;
+        this.failures = new FailureWatch(parts.platform().loop(), parts.context());
+        this.sweep = new OrphanSweep(parts, known::contains);
+    }
+
+    // For front ends.
+
+    /// Whether the call is a pop that may take from a list with redelivery.
+    public boolean covers(StoreCall call) {
+        if (queues.prefixes().isEmpty() || !KeepingPop.isPop(call.signature().redisName()))
+            return false;
+        for (var key : call.keys())
+            if (queues.cover(key)) return true;
+        return false;
+    }
+
+    public Recipient newRecipient() {
+        return new Recipient(this);
+    }
+
+    public Figures figures() {
+        return new Figures(kept.pops(), kept.bytes(), confirmed, sweep.returned());
+    }
+
+    @Nullable
+    PopDelivery begin(Recipient recipient) {
+        if (known.size() >= Limits.KEPT_POPS_MAX) return null;
+        if (lastNumber == 0) lastNumber = parts.platform().firstRequestId();
+        var id = new PopId(parts.settings().self(), ++lastNumber);
+        known.add(id);
+        return new PopDelivery(this, recipient, id);
+    }
+
+    void sent(PopDelivery pop) {
+        pop.sentNanos = failures.nowNanos();
+        sent.add(pop);
+        pop.recipient.sent.add(pop);
+    }
+
+    void closed(Recipient recipient) {
+        for (var pop : List.copyOf(recipient.sent))
+            if (inDoubt.contains(pop)) decide(pop);
+    }
+
+    void confirm(PopDelivery pop) {
+        stopTimer(pop);
+        toConfirm.add(pop);
+    }
+
+    void forget(PopDelivery pop) {
+        stopTimer(pop);
+        known.remove(pop.id);
+    }
+
+    private void stopTimer(PopDelivery pop) {
+        if (!sent.remove(pop)) inDoubt.remove(pop);
+        pop.recipient.sent.remove(pop);
+    }
+
+    private void decide(PopDelivery pop) {
+        boolean hasFailure = failures.hasFailureAround(pop.sentNanos);
+        if (pop.recipient.isClosed && parts.rules().returnsAtClose(hasFailure)) {
+            forget(pop);
+        } else if (hasFailure && !pop.recipient.isClosed) {
+            sent.remove(pop);
+            inDoubt.add(pop);
+        } else {
+            confirm(pop);
+        }
+    }
+
+    // For the node.
+
+    public FailureWatch failures() {
+        return failures;
+    }
+
+    public void start() {
+        parts.machine().followSettings(settings -> queues = QueuePrefixes.of(settings));
+    }
+
+    /// @param isLeaving whether the node is about to be removed, and cannot wait for its timers
+    public void onTick(Raft core, boolean isLeaving) {
+        failures.onTick();
+        kept = parts.machine().catalog().kept();
+        long now = failures.nowNanos();
+        while (!sent.isEmpty()
+                && (isStopping || isLeaving || now - sent.getFirst().sentNanos >= CONFIRM_NANOS))
+            decide(sent.getFirst());
+        while (!inDoubt.isEmpty() && now - inDoubt.getFirst().sentNanos >= DOUBT_NANOS)
+            confirm(inDoubt.getFirst());
+        if (now - lastBatchNanos >= BATCH_NANOS) {
+            lastBatchNanos = now;
+            for (int i = batchesInFlight; i < BATCHES_IN_FLIGHT_MAX && !toConfirm.isEmpty(); i++)
+                writeConfirmations();
+        }
+        sweep.onTick(core);
+    }
+
+    public void onHeartbeat() {
+        if (queues.prefixes().isEmpty() && known.isEmpty()) {
+            failures.forgetMembers();
+        } else {
+            failures.observe(parts.views().get().node(), parts.views().get().cluster());
+        }
+    }
+
+    private void writeConfirmations() {
+        var batch = new ArrayList<PopDelivery>();
+        var ids = new ArrayList<PopId>();
+        long bytes = 0;
+        while (!toConfirm.isEmpty() && ids.size() < parts.batchPopsMax()
+                && bytes < RedeliveryParts.BATCH_BYTES_MAX) {
+            var pop = toConfirm.removeFirst();
+            batch.add(pop);
+            ids.add(pop.id);
+            bytes += pop.bytes;
+        }
+        batchesInFlight++;
+        parts.writes().accept(PopRelease.CONFIRM_POPS.of(ids), outcome -> {
+            batchesInFlight--;
+            if (outcome instanceof Outcome.Applied) {
+                ids.forEach(known::remove);
+                confirmed += ids.size();
+            } else {
+                toConfirm.addAll(batch);
+            }
+        });
+    }
+
+    /// Confirms sent pops without delay from now on, and tells the other nodes that the end of this
+    /// process is no failure.
+    public void stop() {
+        var core = parts.context().core();
+        isStopping = true;
+        if (core == null || parts.machine().version() < RulesVersion.V6) return;
+        for (var member : core.membership().members()) {
+            if (!member.id().equals(parts.settings().self()))
+                parts.context().send(member.id(), new PeerMessage.Stopping());
+        }
+    }
+
+    /// Whether the end of this process would repeat pops that are not in doubt.
+    public boolean hasUnconfirmed() {
+        return known.size() > inDoubt.size();
+    }
+}

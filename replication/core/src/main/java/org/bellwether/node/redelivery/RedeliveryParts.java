@@ -1,0 +1,29 @@
+package org.bellwether.node.redelivery;
+
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.bellwether.api.Command;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Outcome;
+import org.bellwether.fields.PopId;
+import org.bellwether.machine.Machine;
+import org.bellwether.node.config.NodeSettings;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.context.Platform;
+
+/// What redelivery needs of its node.
+///
+/// @param views  for the state of the node and the cluster
+/// @param writes performs a write, also while the node leaves the cluster
+public record RedeliveryParts(NodeSettings settings, Platform platform, NodeContext context,
+        Machine machine, RedeliveryRules rules, Supplier<KeyValueStore> views,
+        BiConsumer<Command, Consumer<Outcome>> writes) {
+    /// The elements of one confirmation or return, unless it has a single pop.
+    static final long BATCH_BYTES_MAX = 1024 * 1024;
+    private static final int BATCH_POPS_MAX = 512;
+
+    int batchPopsMax() {
+        return Math.min(BATCH_POPS_MAX, settings.limits().valueBytesMax() / PopId.BYTES);
+    }
+}

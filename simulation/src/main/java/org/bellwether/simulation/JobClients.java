@@ -1,0 +1,247 @@
+package org.bellwether.simulation;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Result;
+import org.bellwether.api.Setting;
+import org.bellwether.api.SettingsEdit;
+import org.bellwether.api.StoreCall;
+import org.bellwether.api.Versioned;
+import org.bellwether.api.Wait;
+import org.bellwether.api.WaitingCall;
+import org.bellwether.machine.keyspace.Catalog;
+import org.bellwether.node.Node;
+import org.bellwether.node.redelivery.PopDelivery;
+import org.bellwether.node.redelivery.Recipient;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
+import org.jspecify.annotations.Nullable;
+
+/// A producer and workers on a list with redelivery. Each job that was pushed must start, and in a
+/// healthy cluster only once. A job counts when its worker starts it, not when its reply is sent.
+final class JobClients {
+    private static final String QUEUE = "queue:jobs";
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final int WORKERS = 5;
+    private static final List<StoreCall> POPS = Stream.of("BRPOP queue:idle # 0.3", "BLPOP # 0.3",
+            "BLMPOP 0.3 1 # RIGHT COUNT 3", "RPOP #", "LPOP # 2", "LMPOP 2 other # LEFT")
+            .map(line -> RedisCommands.call(line.replace("#", QUEUE).split(" ", -1))).toList();
+
+    private final World world;
+    private final Chance chance;
+    private final List<SimulatedNode> nodes;
+    private final boolean isHealthy;
+    private final SortedSet<String> unstarted = new TreeSet<>();
+    private final Set<String> started = new HashSet<>();
+    private @Nullable SimulatedNode stopping;
+    private boolean isConfigured;
+    private boolean injectsFaults;
+    private boolean isStopped;
+    private boolean isOver;
+    private int pushed;
+
+    /// @param isHealthy whether the run has only handovers and clean stops
+    JobClients(World world, Chance chance, List<SimulatedNode> nodes, boolean isHealthy) {
+        this.world = world;
+        this.chance = chance;
+        this.nodes = nodes;
+        this.isHealthy = isHealthy;
+    }
+
+    void start() {
+        produce();
+        for (int i = 0; i < WORKERS; i++)
+            connect();
+    }
+
+    /// Begins the events that are aimed at the workers.
+    void disturb() {
+        injectsFaults = !isHealthy;
+        if (isHealthy) operate();
+    }
+
+    /// The workers continue.
+    void stop() {
+        isStopped = true;
+        injectsFaults = false;
+    }
+
+    /// Whether all jobs have started, and none can return. The workers end then.
+    boolean finish(Map<Bytes, Versioned> rows) {
+        isOver = unstarted.isEmpty() && !rows.containsKey(Bytes.utf8(QUEUE))
+                && Catalog.read(RulesVersion.V6, rows::get).kept().pops() == 0;
+        return isOver;
+    }
+
+    private SimulatedNode anyNode() {
+        return nodes.get(chance.below(nodes.size()));
+    }
+
+    private void produce() {
+        if (isStopped) return;
+        world.after(chance.untilNext(25 * World.MILLI), this::produce);
+        var job = "job" + ++pushed + ".".repeat(chance.below(500));
+        boolean pushes = isConfigured;
+        Command command = pushes
+                ? new Command.DefinedCall(RedisCommands.call("LPUSH", QUEUE, job))
+                : new SettingsEdit(Map.of(Setting.REDELIVER_PREFIXES, "queue:"));
+        anyNode().onLoop(node -> node.store().write(command, TIMEOUT, outcome -> {
+            if (!(outcome instanceof Outcome.Applied)) return;
+            isConfigured = true;
+            if (pushes && !started.contains(job)) unstarted.add(job);
+        }));
+    }
+
+    /// Hands leadership over, or restarts a node in the order of `Server.close`.
+    private void operate() {
+        if (isStopped) return;
+        var node = anyNode();
+        if (nodes.stream().filter(SimulatedNode::isReady).count() < 3 || !node.isReady()
+                || chance.percent(50)) {
+            nodes.forEach(SimulatedNode::transfer);
+            world.after(World.SECOND, this::operate);
+            return;
+        }
+        stopping = node;
+        node.onDeath(() -> world.after(chance.between(0, World.SECOND), () -> {
+            world.counts().count(FaultCounts.Kind.PLANNED_RESTARTS);
+            stopping = null;
+            node.start();
+            world.after(2 * World.SECOND, this::operate);
+        }));
+        node.onLoop(it -> it.transfer(null, TIMEOUT, _ -> node.onLoop(_ -> it.awaitWritesAnswered(
+                Duration.ofSeconds(3),
+                () -> world.after(200 * World.MILLI, node::stopGracefully)))));
+    }
+
+    private void connect() {
+        if (isOver) return;
+        world.after(chance.between(World.MILLI, 40 * World.MILLI), () -> {
+            var node = anyNode();
+            if (node.isReady()) {
+                new Worker(node).pop();
+            } else {
+                connect();
+            }
+        });
+    }
+
+    /// A worker for the time of one connection, and the front end's part of that connection.
+    private final class Worker {
+        private final SimulatedNode host;
+        private @Nullable Recipient recipient;
+        private Wait wait = Wait.ENDED;
+        private boolean isClosed;
+
+        Worker(SimulatedNode host) {
+            this.host = host;
+            host.onDeath(this::reconnect);
+        }
+
+        private void reconnect() {
+            if (!isClosed) connect();
+            isClosed = true;
+        }
+
+        private void close() {
+            if (isClosed) return;
+            reconnect();
+            host.onLoop(_ -> {
+                if (recipient != null) recipient.close();
+                wait.end();
+            });
+        }
+
+        void pop() {
+            if (!isClosed) host.onLoop(this::serve);
+        }
+
+        private void serve(Node node) {
+            var call = POPS.get(chance.below(POPS.size()));
+            if (recipient == null) recipient = node.redelivery().newRecipient();
+            recipient.onNextPop();
+            var delivery = isOver || host == stopping || !node.redelivery().covers(call)
+                    ? null
+                    : recipient.begin();
+            if (delivery == null) {
+                close();
+                return;
+            }
+            // A worker that is killed while it waits.
+            if (!isStopped && chance.percent(5)) close();
+            Consumer<Outcome> reply = outcome -> answer(node, delivery, outcome);
+            if (WaitingCall.mayWait(call)) {
+                wait = node.store().await(new WaitingCall(0, delivery.keeping(call)),
+                        Consistency.LINEARIZABLE, reply);
+            } else {
+                node.store().write(new Command.DefinedCall(delivery.keeping(call)), TIMEOUT, reply);
+            }
+        }
+
+        private void answer(Node node, PopDelivery delivery, Outcome outcome) {
+            if (!delivery.answered(outcome)) {
+                world.after(20 * World.MILLI, this::pop);
+            } else if (isClosed) {
+                delivery.abandon();
+            } else {
+                delivery.sent();
+                var other = secondNode(node);
+                var reply = ((Result.Output) outcome.orThrow().result()).bytes().toUtf8();
+                world.after(chance.between(0, 10 * World.MILLI), () -> receive(reply, other));
+            }
+        }
+
+        /// Returns a working node to which a proxy routes the worker's second connection.
+        private SimulatedNode secondNode(Node first) {
+            var other = anyNode();
+            boolean works = other.isReady() && first.store().cluster().members().stream().anyMatch(
+                    peer -> peer.member().id().equals(other.id()) && peer.sinceHeard() != null
+                            && peer.sinceHeard().toMillis() < 200);
+            return works ? other : host;
+        }
+
+        private void receive(String reply, SimulatedNode second) {
+            if (!isClosed && injectsFaults && chance.percent(1)) {
+                // The worker fails to record its job there.
+                if (chance.percent(30)) {
+                    second.stopFor(2_500 * World.MILLI);
+                } else {
+                    second.crash(chance.percent(50));
+                }
+                close();
+            }
+            if (isClosed) {
+                world.counts().count(FaultCounts.Kind.JOBS_DROPPED);
+                return;
+            }
+            reply.lines().filter(line -> line.startsWith("job")).forEach(JobClients.this::run);
+            if (!isStopped && chance.percent(10)) {
+                close();
+            } else {
+                world.after(
+                        chance.percent(1) ? 4 * World.SECOND : chance.between(0, 20 * World.MILLI),
+                        this::pop);
+            }
+        }
+    }
+
+    private void run(String job) {
+        unstarted.remove(job);
+        boolean isFirst = started.add(job);
+        world.counts()
+                .count(isFirst ? FaultCounts.Kind.JOBS_STARTED : FaultCounts.Kind.JOBS_REPEATED);
+        if (!isFirst && isHealthy)
+            world.violated(job.replace(".", "") + " has run twice in a healthy cluster");
+    }
+}

@@ -1,0 +1,139 @@
+package org.bellwether.machine.keyspace;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.KeyEvent;
+import org.bellwether.api.Versioned;
+import org.bellwether.fields.FieldReader;
+import org.bellwether.fields.FieldWriter;
+import org.bellwether.fields.PopId;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.ChangedKeyspace.RowValue;
+import org.bellwether.machine.tree.Block;
+import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.Work;
+import org.jspecify.annotations.Nullable;
+
+/// The popped elements that may not have reached their clients (ADR 32). They are in one tree, by
+/// [PopId], because the loop cannot scan rows, and neighbouring pops then share a block.
+public final class KeptPops {
+    private final StagedBlocks blocks;
+    private final Tree tree;
+
+    /// What a pop takes from a list.
+    ///
+    /// @param deadline of the list
+    /// @param elements beginning at that end
+    public record Taken(PopId id, Location key, long deadline, boolean isLeft,
+            List<byte[]> elements) {}
+
+    /// A kept pop without its elements.
+    ///
+    /// @param poppedMillis see [org.bellwether.storage.Stamp#elapsedMillis]
+    public record Summary(PopId id, long poppedMillis) {}
+
+    private record Header(long serial, long poppedMillis, boolean isLeft) {
+        static final int BYTES = 2 * Long.BYTES + 1;
+
+        static Header read(FieldReader in) {
+            return new Header(in.i64(), in.i64(), in.bool());
+        }
+    }
+
+    private KeptPops(Keyspace keyspace) {
+        var root = keyspace.row(RowKeys.KEPT_POPS);
+        this.blocks = new StagedBlocks(keyspace, new Work(Long.MAX_VALUE));
+        this.tree = blocks.tree(root == null ? Block.EMPTY : new Block(root.value().array()));
+    }
+
+    private void store(ChangedKeyspace keyspace) {
+        if (!tree.isChanged()) return;
+        blocks.commit(keyspace);
+        keyspace.rows().put(RowKeys.KEPT_POPS, tree.size() == 0
+                ? null
+                : ChangedRows.ownRow(Bytes.wrap(tree.root().array()), Versioned.NEVER));
+    }
+
+    /// Keeps the elements of a pop, unless its ID is in use.
+    public static void add(ChangedKeyspace keyspace, Taken pop) {
+        var kept = new KeptPops(keyspace);
+        var id = pop.id.encode();
+        if (pop.elements.isEmpty() || kept.tree.get(id) != null) return;
+        int bytes = Header.BYTES;
+        for (var element : pop.elements)
+            bytes += Integer.BYTES + element.length;
+        var out = new FieldWriter(bytes).i64(QueueRow.addPop(keyspace, pop.key, pop.deadline))
+                .i64(keyspace.now().elapsedMillis()).bool(pop.isLeft);
+        for (var element : pop.elements)
+            out.bytes(element);
+        kept.tree.put(id, out.toBytes());
+        kept.store(keyspace);
+        var catalog = keyspace.rows().editCatalog();
+        catalog.kept = catalog.kept.withPop(bytes);
+    }
+
+    /// Removes those of the pops that are kept.
+    ///
+    /// @param returns whether their elements go back into their lists, at a revision for each pop
+    public static void release(ChangedKeyspace keyspace, List<PopId> ids, boolean returns) {
+        var kept = new KeptPops(keyspace);
+        var removed = new ArrayList<byte[]>(ids.size());
+        for (var id : ids) {
+            var pop = kept.tree.remove(id.encode());
+            if (pop != null) removed.add(pop);
+        }
+        kept.store(keyspace);
+        for (var pop : removed) {
+            var in = new FieldReader(pop);
+            var header = Header.read(in);
+            var queue = QueueRow.withSerial(keyspace, header.serial);
+            if (queue != null) queue.countPops(keyspace, -1);
+            if (queue != null && returns) pushBack(keyspace, queue, header.isLeft, in);
+            var catalog = keyspace.rows().editCatalog();
+            catalog.kept = catalog.kept.withoutPop(pop.length);
+        }
+    }
+
+    private static void pushBack(ChangedKeyspace keyspace, QueueRow queue, boolean isLeft,
+            FieldReader elements) {
+        int database = keyspace.catalog().databaseOf(queue.rowKey());
+        if (database == Catalog.NO_DATABASE || keyspace.isPast(queue.deadline())) return;
+        var key = keyspace.catalog().keyOf(queue.rowKey());
+        // A write of another type has removed the queue's row, so this is a list or nothing.
+        var row = keyspace.stored(database, key);
+        var before = row == null
+                ? CollectionRow.empty(ValueType.LIST)
+                : CollectionRow.decode(row.value());
+        var blocks = new StagedBlocks(keyspace, new Work(Long.MAX_VALUE));
+        var list = blocks.tree(before.root());
+        for (long fromEnd = 0; !elements.isAtEnd(); fromEnd++)
+            list.insert(isLeft ? fromEnd : list.size() - fromEnd, elements.bytes().array());
+        blocks.commit(keyspace);
+        keyspace.write(database, key, new RowValue(before.with(list).encode(), true),
+                queue.deadline());
+        keyspace.notifier().addEvent(new KeyEvent(database, key, ValueType.LIST.eventGroup(),
+                isLeft ? "lpush" : "rpush", keyspace.revision().next()));
+        keyspace.advance();
+    }
+
+    /// Lists pops by descending IDs, so the newest of each node comes first.
+    ///
+    /// @param below    null to begin with the last one
+    /// @param bytesMax for their elements; a larger pop is listed alone
+    public static List<Summary> page(Keyspace keyspace, @Nullable PopId below, int popsMax,
+            long bytesMax) {
+        var tree = new KeptPops(keyspace).tree;
+        var page = new ArrayList<Summary>();
+        long bytes = 0;
+        var cursor = tree.at((below == null ? tree.size() : tree.rank(below.encode())) - 1);
+        for (; cursor.isValid() && page.size() < popsMax; cursor.previous()) {
+            var pop = cursor.value();
+            bytes += pop.length;
+            if (bytes > bytesMax && !page.isEmpty()) break;
+            page.add(new Summary(PopId.read(new FieldReader(cursor.key())),
+                    Header.read(new FieldReader(pop)).poppedMillis));
+        }
+        return page;
+    }
+}

@@ -1,0 +1,44 @@
+package org.bellwether.machine.keyspace;
+
+import java.util.Arrays;
+import org.bellwether.api.Bytes;
+import org.bellwether.fields.FieldReader;
+import org.bellwether.fields.FieldWriter;
+
+/// The catalog's figures about the [KeptPops]. They start again whenever no pop is kept.
+///
+/// @param bytes      of the encoded pops
+/// @param lastSerial of the newest [QueueRow]
+/// @param filter     has a bit for the hash of each key with a [QueueRow]. It spares the writes of most
+///                   other keys a lookup
+public record KeptTotals(long pops, long bytes, long lastSerial, long filter) {
+    public static final KeptTotals NONE = new KeptTotals(0, 0, 0, 0);
+
+    static KeptTotals read(FieldReader in) {
+        return new KeptTotals(in.i64(), in.i64(), in.i64(), in.i64());
+    }
+
+    void write(FieldWriter out) {
+        out.i64(pops).i64(bytes).i64(lastSerial).i64(filter);
+    }
+
+    KeptTotals withPop(int popBytes) {
+        return new KeptTotals(pops + 1, bytes + popBytes, lastSerial, filter);
+    }
+
+    KeptTotals withoutPop(int popBytes) {
+        return pops == 1 ? NONE : new KeptTotals(pops - 1, bytes - popBytes, lastSerial, filter);
+    }
+
+    KeptTotals withQueue(long serial, Bytes rowKey) {
+        return new KeptTotals(pops, bytes, Math.max(lastSerial, serial), filter | bitOf(rowKey));
+    }
+
+    boolean mayHaveQueue(Bytes rowKey) {
+        return filter != 0 && (filter & bitOf(rowKey)) != 0;
+    }
+
+    private static long bitOf(Bytes rowKey) {
+        return 1L << Math.floorMod(Arrays.hashCode(rowKey.array()), Long.SIZE);
+    }
+}
