@@ -42,7 +42,9 @@ final class Scenario {
         REPAIR_FROM_BEHIND(5),
         /// A leader executes writes after it was replaced, and later leads again. The clients begin
         /// afterwards, because their writes would end its log with entries that cannot commit.
-        RETURNING_LEADER(3);
+        RETURNING_LEADER(3),
+        /// A follower misses the reply to its write, and gets the entry only as part of a snapshot.
+        RECEIPT_IN_SNAPSHOT(3);
 
         /// The required number of nodes; 0 for any number.
         final int nodes;
@@ -90,11 +92,30 @@ final class Scenario {
                 case SNAPSHOT_OVERTAKEN -> overtakeSnapshot(leader, first, second);
                 case LATE_SYNC_REPORT -> reportSyncLate(leader, first);
                 case CANDIDATE_WITHOUT_REPLIES -> isolateIncoming(leader);
+                case RECEIPT_IN_SNAPSHOT -> hideReceipt(leader, first, second);
                 case RETURNING_LEADER -> returnAsLeader(leader);
                 case REPAIR_FROM_BEHIND -> repairFromBehind(leader, first, second);
             }
         });
         poll();
+    }
+
+    private void hideReceipt(int leader, int follower, int next) {
+        writer = leader;
+        network.intercept((_, to, message) -> to == follower ? null : message);
+        var outcome = new CompletableFuture<Outcome>();
+        nodes.get(follower).onLoop(node -> node.store().write(
+                new Command.Put(Bytes.utf8("~once"), KEY, Condition.ABSENT),
+                Duration.ofNanos(2 * STEP_MAX), outcome::complete));
+        when(() -> raft(next).base().index() > raft(follower).last().index(), () -> {
+            writer = -1;
+            nodes.get(leader).transfer(nodes.get(next).id());
+        });
+        when(() -> leader() == next, () -> network.intercept(SimulatedNetwork.Interception.NONE));
+        when(outcome::isDone, () -> {
+            if (outcome.join() instanceof Outcome.Refused(Refusal.ConditionFailed _))
+                world.violated("a write through n" + (follower + 1) + " has run twice");
+        });
     }
 
     private void overtakeSnapshot(int leader, int follower, int next) {

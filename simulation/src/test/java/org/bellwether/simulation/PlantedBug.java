@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param verdict a regular expression for the expected violation
 record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
-    private static final String RAN_TWICE = "got a wrong reply|has lost a job|is not linearizable"
+    private static final String RAN_TWICE = "has run twice|got a wrong reply|has lost a job|is not linearizable"
             + "|took effect in another order|were answered wrongly|contradict each other";
 
     static List<PlantedBug> all() {
@@ -162,7 +162,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
                             @Override
                             public void snapshotInstalled(SentRequests sent) {}
-                        })),
+                        }).withScenario(Scenario.Kind.RECEIPT_IN_SNAPSHOT)),
                 new PlantedBug("reply from a layer that is not committed", 1,
                         "which is not committed|is not linearizable",
                         Wiring.REAL.withSafeguards(EarlyRefusals::new)),

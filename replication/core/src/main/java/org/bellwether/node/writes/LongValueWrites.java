@@ -16,7 +16,6 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
-import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Upload;
 import org.bellwether.machine.Machine;
@@ -206,7 +205,7 @@ public final class LongValueWrites {
             if (timeLeft().isPositive()) {
                 unanswered++;
                 store.get().write(finish, ack, timeLeft(),
-                        PatientCaller.of(patienceNanos(), this::finished));
+                        new LastStepCaller(patienceNanos(), this::isCancelled, this::finished));
             } else {
                 answer(whyLate);
             }

@@ -129,7 +129,7 @@ final class ReadThenWrite implements PatientCaller {
             request.reply.accept(new Outcome.Refused(new Refusal.ConditionFailed(current, at)));
             return;
         }
-        store.write(ifUnchanged(current), request.ack, timeLeft(), outcome -> {
+        var caller = new LastStepCaller(0, this::isCancelled, outcome -> {
             if (outcome instanceof Outcome.Refused(Refusal.ConditionFailed _)) {
                 read();
             } else if (outcome instanceof Outcome.Applied(var result, var writtenAt)) {
@@ -141,6 +141,7 @@ final class ReadThenWrite implements PatientCaller {
                 request.reply.accept(outcome);
             }
         });
+        store.write(ifUnchanged(current), request.ack, timeLeft(), caller);
     }
 
     private Command ifUnchanged(@Nullable Versioned current) {
