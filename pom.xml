@@ -440,7 +440,6 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
-            <fork>true</fork>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <compilerArgs>
@@ -450,7 +449,8 @@
               <arg>-Xlint:all,-processing,-serial,-try</arg>
               <arg>-Werror</arg>
               <arg>${javac.checks}</arg>
-              <!-- The compiler runs only for seconds, too short for C2 and a parallel collector to pay off. -->
+              <!-- A Maven on an older Java starts a JVM for each compilation; otherwise .mvn/jvm.config applies.
+                   It runs only for seconds, too short for C2 and a parallel collector to pay off. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
@@ -512,7 +512,7 @@
             </goals>
             <configuration>
               <version>${jdk.range}</version>
-              <useJdk>Never</useJdk>
+              <useJdk>IfMatch</useJdk>
             </configuration>
           </execution>
         </executions>
