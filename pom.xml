@@ -53,7 +53,9 @@
          OperatorPrecedence    we write `a || b && c` without parentheses
          MissingSummary        a comment that only explains a parameter or the result is enough
          ArrayRecordComponent  keys, values and messages are byte arrays, which we do not copy -->
-    <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RemoveUnusedImports:WARN -Xep:OperatorPrecedence:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF @${repository.root}/build/unused-checks.txt</javac.checks>
+    <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RemoveUnusedImports:WARN -Xep:OperatorPrecedence:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF @${javac.root}/build/unused-checks.txt</javac.checks>
+    <javac.root>${repository.root}</javac.root>
+    <javac.useMavenJdk>Never</javac.useMavenJdk>
     <repository.root>..</repository.root>
     <!-- Published libraries change both. -->
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -449,7 +451,7 @@
               <arg>-Xlint:all,-processing,-serial,-try</arg>
               <arg>-Werror</arg>
               <arg>${javac.checks}</arg>
-              <!-- A Maven on an older Java starts a JVM for each compilation; otherwise .mvn/jvm.config applies.
+              <!-- Each compilation starts a JVM, except with the profile in-process, where .mvn/jvm.config applies.
                    It runs only for seconds, too short for C2 and a parallel collector to pay off. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
@@ -512,7 +514,7 @@
             </goals>
             <configuration>
               <version>${jdk.range}</version>
-              <useJdk>IfMatch</useJdk>
+              <useJdk>${javac.useMavenJdk}</useJdk>
             </configuration>
           </execution>
         </executions>
@@ -573,6 +575,19 @@
   </build>
 
   <profiles>
+    <!-- For build/jvm.sh. It needs a Maven that runs on JDK 25, in the root of the repository. -->
+    <profile>
+      <id>in-process</id>
+      <activation>
+        <property>
+          <name>javac.inProcess</name>
+        </property>
+      </activation>
+      <properties>
+        <javac.root>.</javac.root>
+        <javac.useMavenJdk>IfMatch</javac.useMavenJdk>
+      </properties>
+    </profile>
     <!-- Publishes the libraries for programs that run a node themselves; docs/java.md has the command. -->
     <profile>
       <id>release</id>
