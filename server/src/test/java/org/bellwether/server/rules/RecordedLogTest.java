@@ -33,11 +33,15 @@ import org.junit.jupiter.api.Test;
 /// version of the rules. `src/test/rules/README.md` says how a log is recorded.
 class RecordedLogTest {
     private static final int FIRST_RECORDED_VERSION = 4;
+    private static final int LAST_RELEASED_VERSION = RulesVersion.V5;
+    /// Those of version 6, which is recorded at its release.
+    private static final List<Class<?>> UNRELEASED_MUTATIONS = List.of(Mutation.KeepPop.class,
+            Mutation.ReleasePops.class);
     private static final List<Recording> RECORDINGS = new ArrayList<>();
 
     @BeforeAll
     static void read() throws IOException {
-        for (int version = FIRST_RECORDED_VERSION; version <= RulesVersion.NEWEST; version++)
+        for (int version = FIRST_RECORDED_VERSION; version <= LAST_RELEASED_VERSION; version++)
             RECORDINGS.add(Recording.read("version-" + version));
         RECORDINGS.add(Recording.read(CoordinationRecorder.LOG));
     }
@@ -98,6 +102,7 @@ class RecordedLogTest {
     void eachMutationOfTheRulesIsRecorded() {
         var missing = new TreeSet<String>();
         addKinds(Mutation.class, missing);
+        UNRELEASED_MUTATIONS.forEach(type -> missing.remove(type.getName()));
 
         RECORDINGS.stream().flatMap(recording -> recording.entries().stream())
                 .map(Recording.Entry::payload).filter(MutationPayload::isOne)
