@@ -12,7 +12,7 @@ public interface PatientCaller extends Consumer<Outcome> {
 
     /// Whether the client has gone, and the store should drop a write that has had no effect so far.
     ///
-    /// @param isRepeat whether an earlier leader has had the write, and has not run it
+    /// @param isRepeat whether the write was lost with an earlier leader, or with the link to it
     default boolean isCancelled(boolean isRepeat) {
         return false;
     }

@@ -170,7 +170,7 @@ final class JobClients {
         private void serve(Node node) {
             var call = POPS.get(chance.below(POPS.size()));
             if (recipient == null) recipient = node.redelivery().newRecipient();
-            recipient.onNextPop();
+            recipient.onNextPop(false);
             var delivery = isOver || host == stopping || !node.redelivery().covers(call)
                     ? null
                     : recipient.begin();

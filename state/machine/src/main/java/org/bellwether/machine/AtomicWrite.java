@@ -24,6 +24,7 @@ import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Step;
 import org.bellwether.api.Txn;
 import org.bellwether.api.Upload;
+import org.bellwether.machine.call.PopRelease;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.OutcomeRows;
 import org.bellwether.machine.mutation.Mutation;
@@ -189,6 +190,7 @@ final class AtomicWrite implements Draft {
     private <C extends Command> Outcome change(C command,
             BiFunction<CommandExecutor, C, Outcome> how) {
         if (keyspace.catalog().settings().isImporting() && !isNoted
+                && !PopRelease.isConfirmation(command)
                 && (command instanceof Command.Plain || command instanceof Upload))
             return IMPORTING;
         long writes = keyspace.rowWrites();

@@ -110,6 +110,30 @@ class RedeliveryFaultsTest {
         }
     }
 
+    /// A proxy sends the worker's second connection to a frozen node until its checks time out.
+    @Test
+    void pipelinedJobsReturn_ifTheirWorkerLeavesWhileAnotherNodeStaysFrozen() throws Exception {
+        try (var cluster = TestCluster.steadyWithRedis(dir)) {
+            enable(cluster);
+            int leader = cluster.awaitLeader(cluster.nodes());
+            int frozen = cluster.others(leader).getFirst();
+            var node = cluster.resp(leader);
+            try (var worker = client(node)) {
+                assertNull(worker.blpop(1, "q"));
+                cluster.signal(frozen, "STOP");
+                assertNull(worker.blpop(8, "q"));
+                worker.rpush("q", "a", "b");
+                try (var pipeline = worker.pipelined()) {
+                    pipeline.lpop("q");
+                    pipeline.lpop("q");
+                }
+                assertNull(worker.lpop("q"));
+            }
+            Await.until("both jobs", () -> ask(node, client -> client.llen("q")) == 2);
+            cluster.signal(frozen, "CONT");
+        }
+    }
+
     @Test
     void aRollingRestartRepeatsNoJob_ofWorkersThatStayOrExit() throws Exception {
         try (var cluster = TestCluster.steadyWithRedis(dir)) {

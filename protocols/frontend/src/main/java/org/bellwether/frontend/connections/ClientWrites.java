@@ -120,7 +120,7 @@ public final class ClientWrites {
         return closed;
     }
 
-    /// Called when the client has closed its side. Its writes are not sent to a second leader.
+    /// Called when the client has closed its side. Its writes are not repeated after a failure.
     public void onInputEnd() {
         if (inputEndedNanos == null) inputEndedNanos = System.nanoTime();
     }

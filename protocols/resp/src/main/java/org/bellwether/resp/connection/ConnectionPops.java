@@ -42,7 +42,8 @@ final class ConnectionPops {
     }
 
     void onRequest(RespRequest request) {
-        if (recipient != null && KeepingPop.isPop(request.name())) recipient.onNextPop();
+        if (recipient != null && KeepingPop.isPop(request.name()))
+            recipient.onNextPop(!running.isEmpty() || hasWritten());
     }
 
     /// Returns the call that the store gets for a request; null if this has answered the request.

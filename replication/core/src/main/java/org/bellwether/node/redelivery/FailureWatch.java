@@ -18,11 +18,15 @@ public final class FailureWatch {
     private static final long SILENCE_NANOS = Duration.ofMillis(1_500).toNanos();
     /// A proxy sends clients to a failed node until several of its checks have failed.
     private static final long AFTERMATH_NANOS = Duration.ofSeconds(4).toNanos();
+    /// Those checks take much longer if they must time out.
+    private static final long SILENT_AFTERMATH_NANOS = Duration.ofSeconds(26).toNanos();
 
     private final Loop loop;
     private final NodeContext context;
     /// When each member was last heard, unless it has stopped or failed.
     private final Map<NodeId, Long> heardNanos = new TreeMap<>();
+    /// Since when members are silent that a proxy may still use.
+    private final Map<NodeId, Long> silentNanos = new TreeMap<>();
     /// Members that have announced their stop, or have lost their link.
     private final Set<NodeId> gone = new TreeSet<>();
     private final Set<NodeId> linked = new TreeSet<>();
@@ -70,7 +74,15 @@ public final class FailureWatch {
             if (silence != null && silence.toNanos() < SILENCE_NANOS && !gone.contains(id))
                 heardNanos.merge(id, nowNanos - silence.toNanos(), Math::max);
         }
-        if (heardNanos.values().removeIf(heard -> nowNanos - heard >= SILENCE_NANOS)) noteFailure();
+        heardNanos.forEach((id, heard) -> {
+            if (nowNanos - heard >= SILENCE_NANOS)
+                silentNanos.put(id, heard);
+            else
+                silentNanos.remove(id);
+        });
+        heardNanos.keySet().removeAll(silentNanos.keySet());
+        silentNanos.values().removeIf(since -> nowNanos - since >= SILENT_AFTERMATH_NANOS);
+        if (!silentNanos.isEmpty()) noteFailure();
     }
 
     /// Called in place of [#observe] while redelivery is off.

@@ -39,13 +39,18 @@ final class OrphanSweep {
 
     void onTick(Raft core) {
         if (isWriting || ticksToSkip-- > 0) return;
+        var self = parts.settings().self();
+        // A replica returns only its own pops.
+        if (position == null && !core.leads()) position = new PopId(self, Long.MAX_VALUE);
         var page = parts.machine().catalog().kept().pops() == 0
                 || !parts.context().tablesAreTrusted()
                         ? List.<KeptPops.Summary>of()
                         : parts.machine().keptPops(position, parts.batchPopsMax(),
                                 RedeliveryParts.BATCH_BYTES_MAX);
-        position = page.isEmpty() ? null : page.getLast().id();
-        ticksToSkip = page.isEmpty() ? parts.settings().cluster().ticks(PAUSE) : 0;
+        boolean isAtEnd = page.isEmpty()
+                || !core.leads() && !page.getLast().id().node().equals(self);
+        position = isAtEnd ? null : page.getLast().id();
+        ticksToSkip = isAtEnd ? parts.settings().cluster().ticks(PAUSE) : 0;
         var orphans = new ArrayList<PopId>(0);
         for (var pop : page)
             if (isOrphan(core, pop)) orphans.add(pop.id());

@@ -10,15 +10,19 @@ public final class Recipient {
     final SequencedSet<PopDelivery> sent = new LinkedHashSet<>();
     private final Redelivery owner;
     boolean isClosed;
+    private boolean pipelines;
 
     Recipient(Redelivery owner) {
         this.owner = owner;
     }
 
-    /// Called when any pop arrives. That shows that the client has read one reply, and no more if it
-    /// pipelines its pops.
-    public void onNextPop() {
-        if (!sent.isEmpty()) owner.confirm(sent.getFirst());
+    /// Called when any pop arrives. That shows that the client has read the reply before it, unless it
+    /// pipelines its pops. Those wait for the timer, as long as the node has room for them.
+    ///
+    /// @param overlaps whether an earlier pop of the connection has no reply yet
+    public void onNextPop(boolean overlaps) {
+        pipelines |= overlaps;
+        if (!sent.isEmpty() && (!pipelines || owner.isHalfFull())) owner.confirm(sent.getFirst());
     }
 
     /// Begins a pop that redelivery [covers][Redelivery#covers].

@@ -95,6 +95,10 @@ public final class Redelivery {
         return new PopDelivery(this, recipient, id);
     }
 
+    boolean isHalfFull() {
+        return known.size() >= Limits.KEPT_POPS_MAX / 2;
+    }
+
     void sent(PopDelivery pop) {
         pop.sentNanos = failures.nowNanos();
         sent.add(pop);

@@ -38,19 +38,19 @@ public final class PendingWrite extends PendingCall {
         this.isRepeat = false;
     }
 
-    private PendingWrite(PendingWrite first) {
+    private PendingWrite(PendingWrite first, boolean wasInDoubt) {
         super(first);
         this.id = first.id;
         this.command = first.command;
         this.ack = first.ack;
         this.hops = first.hops;
         this.arrival = first.arrival;
-        this.isRepeat = true;
+        this.isRepeat = first.isRepeat || wasInDoubt;
     }
 
     /// Moves the caller to a new object, which late replies to this attempt do not reach.
-    public PendingWrite nextAttempt() {
-        return new PendingWrite(this);
+    public PendingWrite nextAttempt(boolean wasInDoubt) {
+        return new PendingWrite(this, wasInDoubt);
     }
 
     /// Whether the write is for the leader of one term. Only its sender may pass it to another.

@@ -22,8 +22,8 @@ public final class SentForward extends SentRequest {
         /// Takes back a write that never ran.
         void repeat(PendingWrite write);
 
-        /// The receiver has refused a write, because its term has ended.
-        void onRefused();
+        /// Takes back a write that the receiver has refused, because its term has ended.
+        void onRefused(PendingWrite write);
 
         /// No caller of the message waits any more.
         void onSettled();

@@ -10,6 +10,7 @@ import java.util.SequencedMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.bellwether.api.Ack;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -91,13 +92,13 @@ public final class SentRequests {
             if (answer.index() < 0 || answer.index() >= forward.callers.size()) continue;
             var write = forward.callers.get(answer.index());
             if (answer.outcome() instanceof Outcome.NotLeader) {
-                forward.sender.onRefused();
-                forward.sender.repeat(write);
+                forward.sender.onRefused(write);
             } else if (answer.outcome() instanceof Outcome.Unknown(var why)) {
                 unknown.answer(write,
                         Objects.requireNonNullElse(forward.blindness, Cause.LARGE_REPLY), why);
             } else {
-                if (write.command.change == null && isResult(answer.outcome()))
+                if (write.command.change == null && write.ack != Ack.LEADER
+                        && isResult(answer.outcome()))
                     noteRun(forward.id, answer.index());
                 write.answer(answer.outcome());
             }
@@ -108,7 +109,8 @@ public final class SentRequests {
     /// Whether the outcome shows the keys as the earlier writes have left them.
     private static boolean isResult(Outcome outcome) {
         return outcome instanceof Outcome.Applied || outcome instanceof Outcome.Refused(var why)
-                && !(why instanceof Refusal.StorageFull || why instanceof Refusal.Malformed);
+                && !(why instanceof Refusal.StorageFull || why instanceof Refusal.Malformed
+                        || why instanceof Refusal.OverLimit);
     }
 
     private void noteRun(long id, int index) {

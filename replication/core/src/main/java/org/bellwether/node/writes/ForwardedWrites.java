@@ -136,7 +136,8 @@ final class ForwardedWrites {
         }
 
         @Override
-        public void onRefused() {
+        public void onRefused(PendingWrite write) {
+            inbox.putBack(write, false);
             order.refused(term);
         }
 

@@ -167,12 +167,19 @@ public final class Inbox {
         first.forEach(this::count);
     }
 
-    /// Takes back a write that a leader has had and has not run, and puts it before all that
-    /// arrived later. The limits do not apply, because the writes in flight are limited too.
+    /// Takes back a write of which the log has shown that it never ran.
     void repeat(PendingWrite write) {
+        putBack(write, true);
+    }
+
+    /// Puts a write before all that arrived later. The limits do not apply, because the writes in
+    /// flight are limited too.
+    ///
+    /// @param wasInDoubt false if a former leader has refused it, which is as if it had never left
+    void putBack(PendingWrite write, boolean wasInDoubt) {
         if (write.isAnswered()) return;
         if (!write.isBoundToTerm()) {
-            enqueue(write.nextAttempt());
+            enqueue(write.nextAttempt(wasInDoubt));
             isSorted = false;
         } else {
             // Its own node finds that out from the log. One of an earlier release must not send it

@@ -31,6 +31,12 @@ public enum PopRelease implements CallDefinition {
         return null;
     }
 
+    /// Such a command changes no key.
+    public static boolean isConfirmation(Command command) {
+        return command instanceof Command.DefinedCall(var call)
+                && call.signature().equals(CONFIRM_POPS);
+    }
+
     public Command.Plain of(List<PopId> ids) {
         var out = new FieldWriter(Integer.BYTES + PopId.BYTES * ids.size()).i32(ids.size());
         for (var id : ids)

@@ -100,11 +100,13 @@ public final class KeptPops {
         int database = keyspace.catalog().databaseOf(queue.rowKey());
         if (database == Catalog.NO_DATABASE || keyspace.isPast(queue.deadline())) return;
         var key = keyspace.catalog().keyOf(queue.rowKey());
-        // A write of another type has removed the queue's row, so this is a list or nothing.
+        // A write of another type has removed the queue's row, so only wrong tables have one here.
         var row = keyspace.stored(database, key);
+        if (row != null && !CollectionRow.isIn(row)) return;
         var before = row == null
                 ? CollectionRow.empty(ValueType.LIST)
                 : CollectionRow.decode(row.value());
+        if (before.type() != ValueType.LIST) return;
         var blocks = new StagedBlocks(keyspace, new Work(Long.MAX_VALUE));
         var list = blocks.tree(before.root());
         for (long fromEnd = 0; !elements.isAtEnd(); fromEnd++)
