@@ -184,7 +184,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return 0;
                             }
                         })),
-                new PlantedBug("pop confirmed despite a failure", 9, "all jobs have started",
+                new PlantedBug("pop confirmed despite a failure", 20, "all jobs have started",
                         Wiring.REAL.withRedelivery(new RedeliveryRules() {
                             @Override
                             public boolean returnsAtClose(boolean hasFailure) {
@@ -205,7 +205,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return false;
                             }
                         })),
-                new PlantedBug("pop of a lost node stays", 9, "all jobs have started",
+                new PlantedBug("pop of a lost node stays", 20, "all jobs have started",
                         Wiring.REAL.withRedelivery(new RedeliveryRules() {
                             @Override
                             public boolean returnsForeign(@Nullable Duration silence,

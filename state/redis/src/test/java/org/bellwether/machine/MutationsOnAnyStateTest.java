@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
@@ -12,6 +14,12 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Setting;
+import org.bellwether.api.SettingsEdit;
+import org.bellwether.fields.PopId;
+import org.bellwether.machine.call.KeepingPop;
+import org.bellwether.machine.call.PopRelease;
 import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.PieceReader;
 import org.bellwether.redis.Calls;
@@ -24,6 +32,8 @@ class MutationsOnAnyStateTest {
     private static final long SEED = Long.getLong("bellwether.seed", 1);
     private static final long START_MILLIS = 1_700_000_000_000L;
     private static final int KEYS = 3;
+    private static final List<PopId> POPS = Stream.of(1, 2, 3)
+            .map(number -> new PopId(new NodeId(new UUID(1, 2)), number)).toList();
     /// `K` is a key, `N` a small number, and `E` an element that fills a fifth of a block.
     private static final List<String> CALLS = List.of("RPUSH K E E E E E E E E E E E E",
             "LINSERT K BEFORE E E", "LSET K N E", "LPOP K N", "LTRIM K N -2",
@@ -32,7 +42,7 @@ class MutationsOnAnyStateTest {
             "XADD K * f E", "SETBIT K N 1", "MOVE K 1", "COPY K K DB 1 REPLACE", "SWAPDB 0 1");
 
     private final Random random = new Random(SEED);
-    private final LeadingMachine leader = new LeadingMachine(RulesVersion.V5, START_MILLIS);
+    private final LeadingMachine leader = new LeadingMachine(RulesVersion.V6, START_MILLIS);
     private long millis = START_MILLIS;
 
     private byte[] nextEntry() {
@@ -40,19 +50,28 @@ class MutationsOnAnyStateTest {
     }
 
     private Command anyCommand() {
-        return switch (random.nextInt(16)) {
+        return switch (random.nextInt(20)) {
             case 0 -> new Command.Delete(anyKey());
             case 1 -> new Command.Put(anyKey(), anyKey());
             case 2 -> new Command.Rename(anyKey(), anyKey(), true);
             case 3 -> new Command.Copy(anyKey(), anyKey(), true);
             case 4 -> new Command.Edit(anyKey(), new Amendment.Append(anyKey()));
             case 5 -> new Command.Expire(anyKey(), new Expiry.In(random.nextInt(9)), When.ALWAYS);
+            case 6 -> (random.nextBoolean() ? PopRelease.RETURN_POPS : PopRelease.CONFIRM_POPS)
+                    .of(List.of(anyPop()));
+            case 7 -> new SettingsEdit(Map.of(Setting.REDELIVER_PREFIXES, filled("K") + " key0"));
             default -> {
                 var words = CALLS.get(random.nextInt(CALLS.size())).split(" ", -1);
-                yield new Command.DefinedCall(Calls.of(words[0],
-                        Stream.of(words).skip(1).map(this::filled).toArray(String[]::new)));
+                var call = Calls.of(words[0],
+                        Stream.of(words).skip(1).map(this::filled).toArray(String[]::new));
+                yield new Command.DefinedCall(
+                        words[0].equals("LPOP") ? KeepingPop.of(call, anyPop()) : call);
             }
         };
+    }
+
+    private PopId anyPop() {
+        return POPS.get(random.nextInt(POPS.size()));
     }
 
     private Bytes anyKey() {
@@ -70,12 +89,14 @@ class MutationsOnAnyStateTest {
 
     @Test
     void aReplicaWithOtherKeysAppliesThem_andKeepsEachBlockInOneTree() {
-        var replica = new LeadingMachine(RulesVersion.V5, START_MILLIS);
+        var replica = new LeadingMachine(RulesVersion.V6, START_MILLIS);
         for (int i = 0; i < 6_000; i++) {
             var payload = nextEntry();
             if (random.nextInt(4) > 0) replica.apply(payload);
         }
 
+        replica.lead(millis,
+                entry -> entry.perform(PopRelease.RETURN_POPS.of(POPS), (_, _) -> Bytes.EMPTY));
         for (int i = 0; i < 2 * KEYS; i++) {
             var delete = new Command.InDatabase(i / KEYS,
                     new Command.Delete(Bytes.utf8("key" + i % KEYS)));

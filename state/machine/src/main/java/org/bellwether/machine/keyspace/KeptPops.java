@@ -2,6 +2,7 @@ package org.bellwether.machine.keyspace;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Versioned;
@@ -55,11 +56,10 @@ public final class KeptPops {
                 : ChangedRows.ownRow(Bytes.wrap(tree.root().array()), Versioned.NEVER));
     }
 
-    /// Keeps the elements of a pop, unless its ID is in use.
+    /// Keeps the elements of a pop, in place of any with the same ID.
     public static void add(ChangedKeyspace keyspace, Taken pop) {
         var kept = new KeptPops(keyspace);
-        var id = pop.id.encode();
-        if (pop.elements.isEmpty() || kept.tree.get(id) != null) return;
+        if (pop.elements.isEmpty()) return;
         int bytes = Header.BYTES;
         for (var element : pop.elements)
             bytes += Integer.BYTES + element.length;
@@ -67,10 +67,11 @@ public final class KeptPops {
                 .i64(keyspace.now().elapsedMillis()).bool(pop.isLeft);
         for (var element : pop.elements)
             out.bytes(element);
-        kept.tree.put(id, out.toBytes());
+        var replaced = kept.tree.put(pop.id.encode(), out.toBytes());
         kept.store(keyspace);
         var catalog = keyspace.rows().editCatalog();
         catalog.kept = catalog.kept.withPop(bytes);
+        if (replaced != null) onRemoved(keyspace, List.of(replaced), false);
     }
 
     /// Removes those of the pops that are kept.
@@ -84,15 +85,27 @@ public final class KeptPops {
             if (pop != null) removed.add(pop);
         }
         kept.store(keyspace);
-        for (var pop : removed) {
+        onRemoved(keyspace, removed, returns);
+    }
+
+    private static void onRemoved(ChangedKeyspace keyspace, List<byte[]> pops, boolean returns) {
+        var popsBySerial = new TreeMap<Long, Integer>();
+        long bytes = 0;
+        for (var pop : pops) {
             var in = new FieldReader(pop);
             var header = Header.read(in);
-            var queue = QueueRow.withSerial(keyspace, header.serial);
-            if (queue != null) queue.countPops(keyspace, -1);
-            if (queue != null && returns) pushBack(keyspace, queue, header.isLeft, in);
-            var catalog = keyspace.rows().editCatalog();
-            catalog.kept = catalog.kept.withoutPop(pop.length);
+            var queue = returns ? QueueRow.withSerial(keyspace, header.serial) : null;
+            if (queue != null) pushBack(keyspace, queue, header.isLeft, in);
+            popsBySerial.merge(header.serial, 1, Integer::sum);
+            bytes += pop.length;
         }
+        if (pops.isEmpty()) return;
+        popsBySerial.forEach((serial, count) -> {
+            var queue = QueueRow.withSerial(keyspace, serial);
+            if (queue != null) queue.countPops(keyspace, -count);
+        });
+        var catalog = keyspace.rows().editCatalog();
+        catalog.kept = catalog.kept.without(pops.size(), bytes);
     }
 
     private static void pushBack(ChangedKeyspace keyspace, QueueRow queue, boolean isLeft,

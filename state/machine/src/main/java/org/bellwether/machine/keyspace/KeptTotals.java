@@ -26,8 +26,10 @@ public record KeptTotals(long pops, long bytes, long lastSerial, long filter) {
         return new KeptTotals(pops + 1, bytes + popBytes, lastSerial, filter);
     }
 
-    KeptTotals withoutPop(int popBytes) {
-        return pops == 1 ? NONE : new KeptTotals(pops - 1, bytes - popBytes, lastSerial, filter);
+    KeptTotals without(int count, long popBytes) {
+        return pops == count
+                ? NONE
+                : new KeptTotals(pops - count, bytes - popBytes, lastSerial, filter);
     }
 
     KeptTotals withQueue(long serial, Bytes rowKey) {

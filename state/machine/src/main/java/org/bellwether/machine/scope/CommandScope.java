@@ -81,18 +81,20 @@ public class CommandScope {
         applyAtOnce(new Mutation.Swap(one, other));
     }
 
-    /// Lets [#beforePop] keep elements.
+    /// Lets [#keepPop] keep elements.
     public final void keepPopsAs(PopId id) {
         staged.popId = id;
     }
 
-    /// Keeps the elements that the command removes from an end of a list next, if the command has an ID
-    /// and the list has redelivery.
-    public final void beforePop(Bytes key, boolean isLeft, long count) {
-        var id = staged.popId;
-        if (id == null || !staged.keyspace.catalog().queues().cover(key)) return;
-        staged.keep(new Mutation.KeepPop(new ChangedKeyspace.Location(setting.database, key), id,
-                isLeft, count), Limits.KEPT_POP_BYTES_MAX);
+    /// Whether the command has the ID of a pop, and this list has redelivery.
+    public final boolean keepsPopsOf(Bytes key) {
+        return staged.popId != null && staged.keyspace.catalog().queues().cover(key);
+    }
+
+    /// Keeps the elements that the command removes from an end of a list next; see [#keepsPopsOf].
+    public final void keepPop(Bytes key, boolean isLeft, List<byte[]> elements) {
+        staged.keep(new Mutation.KeepPop(new ChangedKeyspace.Location(setting.database, key),
+                Objects.requireNonNull(staged.popId), isLeft, elements.size()), elements);
     }
 
     /// Confirms or returns kept pops, like [#flush].

@@ -25,7 +25,6 @@ import org.bellwether.machine.mutation.Journal;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.Patch;
 import org.bellwether.machine.tree.Work;
-import org.bellwether.machine.tree.WorkLimitException;
 import org.jspecify.annotations.Nullable;
 
 /// The keys that one command has used, with its changes and events. They count only after [#commit].
@@ -39,8 +38,6 @@ final class StagedKeys {
     private static final int KEY_STEPS = 40;
     /// A slot with its entry in the map, its key, its row and its tree.
     private static final int KEY_OBJECTS = 10;
-    /// See [org.bellwether.api.Limits#KEPT_POP_BYTES_MAX].
-    private static final int KEPT_ELEMENT_BYTES = 32;
     private static final List<String> REPLACING_EVENTS = List.of("set", "restore", "copy_to");
 
     final Keyspace keyspace;
@@ -142,23 +139,11 @@ final class StagedKeys {
         if (journal != null) journal.add(mutation);
     }
 
-    /// Reads the elements that the commit keeps.
-    ///
-    /// @param bytesMax for more than one element, so that a single write can return them
-    void keep(Mutation.KeepPop pop, long bytesMax) {
-        var slot = slot(pop.key().database(), pop.key().key());
-        if (slot.collection == null || slot.type() != ValueType.LIST) return;
+    /// Lets the commit keep elements that are still in their list.
+    void keep(Mutation.KeepPop pop, List<byte[]> elements) {
         record(pop);
-        var list = slot.collection.tree();
-        var elements = new ArrayList<byte[]>(1);
-        long bytes = 0;
-        for (long i = 0; i < Math.min(pop.count(), list.size()); i++) {
-            elements.add(list.at(pop.isLeft() ? i : list.size() - 1 - i).value());
-            bytes += KEPT_ELEMENT_BYTES + elements.getLast().length;
-            if (i > 0 && bytes > bytesMax)
-                throw new WorkLimitException("pop with redelivery", bytes, bytesMax, "bytes");
-        }
-        taken = new KeptPops.Taken(pop.id(), pop.key(), slot.deadline, pop.isLeft(), elements);
+        taken = new KeptPops.Taken(pop.id(), pop.key(),
+                slot(pop.key().database(), pop.key().key()).deadline, pop.isLeft(), elements);
     }
 
     /// Lets a slot be committed after all others so far.

@@ -1,7 +1,9 @@
 package org.bellwether.machine.scope;
 
+import java.util.ArrayList;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.mutation.Patch;
 import org.bellwether.machine.scope.StagedKeys.Slot;
@@ -36,7 +38,7 @@ public final class StagedReplay {
                 else
                     staged.commitSameContents(keyspace);
             }
-            case Mutation.KeepPop keep -> staged.keep(keep, Long.MAX_VALUE);
+            case Mutation.KeepPop keep -> keep(keep);
             case Mutation.Discard(var key) -> databaseOf(key).emptied(slot(key));
             case Mutation.Create(var key, var type) -> databaseOf(key).replace(key.key(), type);
             case Mutation.Move(var key, int database) -> {
@@ -55,6 +57,18 @@ public final class StagedReplay {
             }
             case Mutation.StoreNothing(var key) -> databaseOf(key).emptied(stored(key));
         }
+    }
+
+    private void keep(Mutation.KeepPop pop) {
+        var list = slot(pop.key()).collection;
+        if (list == null || list.type() != ValueType.LIST) return;
+        long size = list.tree().size();
+        long count = Math.min(pop.count(), size);
+        var elements = new ArrayList<byte[]>(1);
+        for (var at = list.tree().at(pop.isLeft() ? 0 : size - count); elements.size() < count; at
+                .next())
+            elements.add(at.value());
+        staged.keep(pop, pop.isLeft() ? elements : elements.reversed());
     }
 
     private static void change(Tree tree, Mutation.OfCollection mutation) {

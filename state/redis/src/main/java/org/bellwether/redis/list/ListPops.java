@@ -1,8 +1,11 @@
 package org.bellwether.redis.list;
 
+import java.util.ArrayList;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Tree;
+import org.bellwether.machine.tree.WorkLimitException;
 import org.bellwether.redis.collection.BlockingTimeout;
 import org.bellwether.redis.collection.MultiPop;
 import org.bellwether.redis.command.Invocation;
@@ -11,6 +14,9 @@ import org.bellwether.redis.toolkit.CommandError;
 /// The commands that take elements from an end of a list. The blocking ones write no reply if
 /// they find none.
 final class ListPops {
+    /// See [Limits#KEPT_POP_BYTES_MAX].
+    private static final int KEPT_ELEMENT_BYTES = 32;
+
     private ListPops() {}
 
     /// `LPOP` and `RPOP`.
@@ -66,12 +72,23 @@ final class ListPops {
 
     /// Moves elements from the list into the reply.
     private static void take(Invocation call, Bytes key, Tree list, ListEnd end, long count) {
-        call.beforePop(key, end == ListEnd.LEFT, count);
+        var kept = call.keepsPopsOf(key) ? new ArrayList<byte[]>(1) : null;
+        long keptBytes = 0;
         var cursor = end.cursor(list);
         for (long i = 0; i < count; i++) {
-            call.reply().bulkString(cursor.value());
+            byte[] element = cursor.value();
+            call.reply().bulkString(element);
             end.advance(cursor);
+            if (kept == null) continue;
+            kept.add(element);
+            keptBytes += KEPT_ELEMENT_BYTES + element.length;
+            // A single write must be able to return them.
+            if (i > 0 && keptBytes > Limits.KEPT_POP_BYTES_MAX) {
+                throw new WorkLimitException("pop with redelivery", keptBytes,
+                        Limits.KEPT_POP_BYTES_MAX, "bytes");
+            }
         }
+        if (kept != null) call.keepPop(key, end == ListEnd.LEFT, kept);
         end.remove(list, count);
         call.keys().announce(key, end.popEvent);
     }
