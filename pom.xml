@@ -53,8 +53,7 @@
          OperatorPrecedence    we write `a || b && c` without parentheses
          MissingSummary        a comment that only explains a parameter or the result is enough
          ArrayRecordComponent  keys, values and messages are byte arrays, which we do not copy -->
-    <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RemoveUnusedImports:WARN -Xep:OperatorPrecedence:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF @${javac.root}/build/unused-checks.txt</javac.checks>
-    <javac.root>${repository.root}</javac.root>
+    <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:RemoveUnusedImports:WARN -Xep:OperatorPrecedence:OFF -Xep:MissingSummary:OFF -Xep:ArrayRecordComponent:OFF @${repository.root}/build/unused-checks.txt</javac.checks>
     <javac.useMavenJdk>Never</javac.useMavenJdk>
     <repository.root>..</repository.root>
     <!-- Published libraries change both. -->
@@ -451,7 +450,7 @@
               <arg>-Xlint:all,-processing,-serial,-try</arg>
               <arg>-Werror</arg>
               <arg>${javac.checks}</arg>
-              <!-- Each compilation starts a JVM, except with the profile in-process, where .mvn/jvm.config applies.
+              <!-- Each compilation starts a JVM, except with the profile in-process.
                    It runs only for seconds, too short for C2 and a parallel collector to pay off. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
@@ -575,7 +574,7 @@
   </build>
 
   <profiles>
-    <!-- For build/jvm.sh. It needs a Maven that runs on JDK 25, in the root of the repository. -->
+    <!-- For build/jvm.sh. In Maven's JVM, Error Prone does not see the links in Markdown comments. -->
     <profile>
       <id>in-process</id>
       <activation>
@@ -584,7 +583,7 @@
         </property>
       </activation>
       <properties>
-        <javac.root>.</javac.root>
+        <javac.checks>-proc:none</javac.checks>
         <javac.useMavenJdk>IfMatch</javac.useMavenJdk>
       </properties>
     </profile>

@@ -29,6 +29,7 @@ find_jdk() {
 }
 
 # On JDK 25, Maven compiles all modules in its own JVM, which is faster than starting one for each.
+# That leaves out Error Prone.
 run_maven_on() {
   export JAVA_HOME="$1"
   export MAVEN_OPTS="-Djavac.inProcess=true --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}"
