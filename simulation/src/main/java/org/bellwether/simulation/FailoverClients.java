@@ -7,7 +7,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -16,9 +15,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.api.StoreCall;
 import org.bellwether.api.WaitingCall;
-import org.bellwether.fields.NamedCall;
 import org.bellwether.node.Node;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
@@ -186,7 +183,7 @@ final class FailoverClients {
             if (!isPopping) pop(node);
             if (isPushing || pushed > taken + 1 || chance.percent(50)) return;
             isPushing = true;
-            var push = call("RPUSH", key, "job" + pushed, "job" + (pushed + 1));
+            var push = RedisCommands.call("RPUSH", key, "job" + pushed, "job" + (pushed + 1));
             node.store().write(new Command.DefinedCall(push), TIMEOUT, checked(node, outcome -> {
                 isPushing = false;
                 if (outcome instanceof Outcome.Applied) pushed += 2;
@@ -196,7 +193,7 @@ final class FailoverClients {
         private void pop(Node node) {
             isPopping = true;
             boolean isJobWaiting = pushed > taken;
-            var pop = new WaitingCall(0, call("BLPOP", key, "5"));
+            var pop = new WaitingCall(0, RedisCommands.call("BLPOP", key, "5"));
             node.store().await(pop, Consistency.LINEARIZABLE, checked(node, outcome -> {
                 isPopping = false;
                 if (!(outcome instanceof Outcome.Applied(var result, var _))) return;
@@ -208,8 +205,4 @@ final class FailoverClients {
         }
     }
 
-    private static StoreCall call(String name, String... arguments) {
-        return RedisCommands.ALL.resolve(
-                new NamedCall(name, false, Stream.of(arguments).map(Bytes::utf8).toList()));
-    }
 }

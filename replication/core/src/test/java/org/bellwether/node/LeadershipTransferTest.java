@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
@@ -193,7 +194,8 @@ class LeadershipTransferTest {
             cluster.awaitReady();
             var leader = cluster.leader();
             var leaving = cluster.replica();
-            var held = leader.holdDisk();
+            // Neither the reply nor the receipt can answer the write.
+            var held = List.of(leader.holdDisk(), leaving.holdDisk());
             long last = leader.lastIndex();
             var write = leaving.store.write(new Command.Put(KEY, Bytes.utf8("v")), TIMEOUT);
             LocalCluster.await("the write to be appended", () -> leader.lastIndex() > last);
@@ -201,7 +203,7 @@ class LeadershipTransferTest {
             var late = leaving.store.write(new Command.Put(KEY, Bytes.utf8("late")), TIMEOUT);
             assertInstanceOf(Outcome.Overloaded.class, late.join());
             assertFalse(write.isDone());
-            held.countDown();
+            held.forEach(CountDownLatch::countDown);
             assertInstanceOf(Outcome.Applied.class, write.join());
             assertInstanceOf(Outcome.Applied.class, leave.join());
         }

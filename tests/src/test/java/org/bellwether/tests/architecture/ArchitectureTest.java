@@ -121,7 +121,7 @@ class ArchitectureTest {
                     .uses("node.loop", "transport", "machine", "machine.keyspace", "storage",
                             "raft", "api")
                     .outside(JDK),
-            module("node.requests").uses("node.config", "raft")
+            module("node.requests").uses("fields", "node.config", "raft")
                     .uses("machine.call", "request", "node.loop", "transport", "machine",
                             "machine.keyspace", "api")
                     .outside(JDK),
@@ -238,7 +238,7 @@ class ArchitectureTest {
                     .outside(SLF4J, NETTY),
             respPart("resp.table").uses("resp.connection", "resp.rights",
                     "redis"),
-            respPart("resp.cluster").uses("redis.key", "resp.table",
+            respPart("resp.cluster").uses("resp.nodes", "redis.key", "resp.table",
                     "resp.connection",
                     "resp.rights", "resp.pubsub", "resp.protocol"),
             respPart("resp.scripts").uses("resp.statistics")
@@ -264,7 +264,7 @@ class ArchitectureTest {
                             JDK,
                             SLF4J,
                             NETTY),
-            module("server.metrics").uses("node.redelivery", "archive.backups")
+            module("server.metrics").uses("node.requests", "node.redelivery", "archive.backups")
                     .uses("resp.statistics", "frontend.connections", "storage.rocksdb", "node",
                             "api")
                     .outside(JDK, SLF4J, "io.micrometer..", "io.prometheus.."),

@@ -5,15 +5,15 @@ import org.bellwether.api.NodeId;
 /// Names a write from its arrival at a node to the end of its execution. The ID of a request from
 /// another node consists of the numbers in its message, so both nodes know it.
 public sealed interface RequestId {
-    RequestId LOCAL = new Local();
-
     /// Whether the node of its client looks for the outcome in the log; see [Receipts].
     default boolean wantsReceipt() {
         return false;
     }
 
     /// A write of this node, or of one of its clients. It needs no number, because its caller is here.
-    record Local() implements RequestId {}
+    enum Local implements RequestId {
+        WRITE
+    }
 
     /// A write that a replica has forwarded.
     ///

@@ -1,10 +1,12 @@
 package org.bellwether.node.requests;
 
+import java.util.EnumMap;
+import java.util.Map;
 import org.bellwether.api.Outcome;
 
 /// Counts the writes of this node's clients that have ended as *unknown*. Used on the loop only.
 public final class UnknownOutcomes {
-    private final long[] counts = new long[Cause.values().length];
+    private final Map<Cause, Long> counts = new EnumMap<>(Cause.class);
 
     /// Why a node cannot know an outcome.
     public enum Cause {
@@ -21,11 +23,11 @@ public final class UnknownOutcomes {
     }
 
     public long count(Cause cause) {
-        return counts[cause.ordinal()];
+        return counts.getOrDefault(cause, 0L);
     }
 
     void add(Cause cause) {
-        counts[cause.ordinal()]++;
+        counts.merge(cause, 1L, Long::sum);
     }
 
     /// Does nothing if the caller has its outcome already.

@@ -157,7 +157,7 @@ public final class Writes {
 
     /// Adds a write of a client of this node.
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
-        add(RequestId.LOCAL, 0, command, ack, deadlineNanos, reply);
+        add(RequestId.Local.WRITE, 0, command, ack, deadlineNanos, reply);
     }
 
     /// Adds the pop of a blocking call, which this node performs in this term or never.

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class InboxTest {
     private static PendingWrite write(int hops) {
         var put = new Command.Put(Bytes.utf8("key"), Bytes.EMPTY);
-        return new PendingWrite(RequestId.LOCAL, new Write(put, NoCalls.TABLE), Ack.QUORUM,
+        return new PendingWrite(RequestId.Local.WRITE, new Write(put, NoCalls.TABLE), Ack.QUORUM,
                 hops, 0, _ -> {
                 });
     }
