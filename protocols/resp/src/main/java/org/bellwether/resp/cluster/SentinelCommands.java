@@ -5,6 +5,7 @@ import static org.bellwether.redis.command.CommandFlag.ADMIN;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterView;
 import org.bellwether.api.Command;
@@ -13,6 +14,7 @@ import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.ReplyFormats;
 import org.bellwether.redis.toolkit.ReplyWriter;
 import org.bellwether.resp.connection.Action;
+import org.bellwether.resp.connection.RespPortState;
 import org.bellwether.resp.connection.RespRequest;
 import org.bellwether.resp.connection.ServedCommand;
 import org.bellwether.resp.connection.Session;
@@ -66,17 +68,25 @@ public final class SentinelCommands {
     private static CommandRow afterElection(CommandRow row, Action.Answer answer) {
         return row.exclusive(request -> {
             if (request.arguments().count() > 2) masterName(request.arguments());
-            if (!tryAnswer(request, answer))
-                request.session().server().replicaWaits().add(_ -> tryAnswer(request, answer));
+            var server = request.session().server();
+            long start = System.nanoTime();
+            BooleanSupplier tryAnswer = () -> {
+                if (isElecting(server) && System.nanoTime() - start < ELECTION_WAIT.toNanos())
+                    return false;
+                request.answer(out -> answer.write(request.session(), request.arguments(), out));
+                return true;
+            };
+            if (!tryAnswer.getAsBoolean()) server.replicaWaits().add(_ -> tryAnswer.getAsBoolean());
         }, answer);
     }
 
-    private static boolean tryAnswer(RespRequest request, Action.Answer answer) {
-        var server = request.session().server();
-        if (!server.store().node().leaderServes() && server.sawLeaderWithin(ELECTION_WAIT))
-            return false;
-        request.answer(out -> answer.write(request.session(), request.arguments(), out));
-        return true;
+    /// The link to a leader that has crashed closes before the election begins.
+    private static boolean isElecting(RespPortState server) {
+        var node = server.store().node();
+        var leader = node.leader();
+        if (leader == null || !node.leaderServes()) return server.sawLeaderWithin(ELECTION_WAIT);
+        var linked = server.node().messages().links().peers();
+        return !node.leads() && !linked.isEmpty() && !linked.contains(leader.id());
     }
 
     private static void masterAddress(Session session, Arguments arguments, ReplyWriter out) {
