@@ -228,7 +228,7 @@ public final class FakeNode implements AutoCloseable {
 
     /// Simulates an error of the operating system when it accepts a connection.
     void failToAccept(IOException why) throws Exception {
-        loop.submit(() -> listening().pipeline().fireExceptionCaught(why)).get();
+        listening().eventLoop().submit(() -> listening().pipeline().fireExceptionCaught(why)).get();
     }
 
     @Nullable
@@ -245,7 +245,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     boolean accepts() throws Exception {
-        return loop.submit(() -> listening().config().isAutoRead()).get();
+        return listening().eventLoop().submit(() -> listening().config().isAutoRead()).get();
     }
 
     void hold() throws Exception {

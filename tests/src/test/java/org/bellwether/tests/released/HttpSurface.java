@@ -58,7 +58,7 @@ final class HttpSurface implements AutoCloseable {
         http.serveLoad(_ -> new JsonObject(), JsonObject::new);
         server = http.bind(new Address("127.0.0.1", 0),
                 new FrontEnd.Sockets(NioServerSocketChannel::new,
-                        new SocketLoops(loops.next(), loops)));
+                        new SocketLoops(loops.next(), loops, loops)));
     }
 
     /// @param requests requests that must succeed; together they show all fields

@@ -24,13 +24,16 @@ public final class SocketLoops {
     private static final long TURN_NANOS = 2_000_000;
 
     private final EventLoop node;
+    private final EventLoopGroup acceptor;
     private final EventLoopGroup sockets;
     /// Each socket has a few events here at most: see [ClientSocket].
     private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
-    /// @param sockets further loops of the same kind, or the node's loop itself
-    public SocketLoops(EventLoop node, EventLoopGroup sockets) {
+    /// @param acceptor a further loop of the same kind
+    /// @param sockets  further loops of the same kind, or the node's loop itself
+    public SocketLoops(EventLoop node, EventLoopGroup acceptor, EventLoopGroup sockets) {
+        this.acceptor = acceptor;
         this.node = node;
         this.sockets = sockets;
     }
@@ -52,9 +55,9 @@ public final class SocketLoops {
         return Math.clamp(cores / 2 - 1, 0, USEFUL_MAX);
     }
 
-    /// Returns a bootstrap that accepts on the node's loop, and spreads the sockets over these loops.
+    /// Returns a bootstrap that accepts on a thread of its own, and spreads the sockets over these loops.
     public ServerBootstrap newBootstrap() {
-        return new ServerBootstrap().group(node, sockets);
+        return new ServerBootstrap().group(acceptor, sockets).handler(new AcceptPacer(node));
     }
 
     /// Adds the last handler of a new socket. It is created and called on the node's loop, where it

@@ -3,6 +3,7 @@ package org.bellwether.frontend.loop;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -148,14 +149,15 @@ public final class EventLoops implements AutoCloseable {
     ///
     /// @param count 0 leaves the sockets on the only loop
     public FrontEnd.Sockets openSockets(int count) {
-        return new FrontEnd.Sockets(serverChannels(), openSocketLoops(count));
+        var acceptor = openFurther("accept", 1);
+        return new FrontEnd.Sockets(serverChannels(), new SocketLoops(next(), acceptor,
+                count == 0 ? next() : openFurther("sockets", count)));
     }
 
-    private SocketLoops openSocketLoops(int count) {
-        if (count == 0) return new SocketLoops(next(), next());
-        var more = new EventLoops(kind, "sockets", count);
+    private EventLoopGroup openFurther(String name, int threads) {
+        var more = new EventLoops(kind, name, threads);
         socketLoops.add(more);
-        return new SocketLoops(next(), more.group);
+        return more.group;
     }
 
     /// Creates listening sockets for these loops.
