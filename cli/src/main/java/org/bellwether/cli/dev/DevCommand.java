@@ -22,10 +22,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "dev", subcommands = {DevAddCommand.class, DevRestartCommand.class}, description = {
-        "Runs a cluster on this machine, each node in its own process, and prints leader changes.",
-        "Ctrl-C stops it. The data is kept for the next start.",
-        "With --from, it is one node without users that has a moment of the scheduled backups."})
+@Command(name = "dev",
+        subcommands = {DevAddCommand.class, DevFailoverCommand.class, DevRestartCommand.class},
+        description = {
+                "Runs a cluster on this machine, each node in its own process, and prints leader changes.",
+                "Ctrl-C stops it. The data is kept for the next start.",
+                "With --from, it is one node without users that has a moment of the scheduled backups."})
 public final class DevCommand implements Runnable {
     public static final String DIR = "data/dev";
     private static final int NODES = 3;

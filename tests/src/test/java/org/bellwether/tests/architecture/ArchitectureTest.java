@@ -331,9 +331,12 @@ class ArchitectureTest {
                     .uses("server.folder", "frontend.client", "frontend.tls", "frontend.json",
                             "frontend.security")
                     .outside(JDK_SECURITY, "io.avaje.."),
-            cliPart("cli.dev").uses("archive.backups", "server.offline", "storage", "raft").uses(
-                    "cli.client", "cli.options", "server.folder", "server.config",
-                    "frontend.client", "frontend.tls", "disk").outside("com.sun.net.httpserver"),
+            cliPart("cli.dev")
+                    .uses("archive.backups", "archive.resp", "server.offline", "storage", "raft")
+                    .uses(
+                            "cli.client", "cli.options", "server.folder", "server.config",
+                            "frontend.client", "frontend.tls", "disk")
+                    .outside("com.sun.net.httpserver"),
             cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server.folder",
                     "frontend.tls"),
             commands("cli.serve").uses("server", "server.folder", "server.config", "frontend.tls",

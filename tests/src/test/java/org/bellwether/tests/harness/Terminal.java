@@ -25,7 +25,7 @@ public final class Terminal implements AutoCloseable {
     private static final Pattern PORT = Pattern.compile("\\b(74|75|64)([01])([1-9])\\b");
     private static final Pattern ETCD_PORT = Pattern.compile("\\b(2379|238[01])\\b");
     private static final Pattern NODE = Pattern
-            .compile("(?:[A-Z_]+=\\S+ )?(?:\\./)?bell (serve|dev)(?! add| restart)\\b");
+            .compile("(?:[A-Z_]+=\\S+ )?(?:\\./)?bell (serve|dev)(?! add| failover| restart)\\b");
     private static final String END = "-- exit code ";
 
     private final Path dir;
