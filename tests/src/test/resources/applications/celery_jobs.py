@@ -67,7 +67,8 @@ if role == 'fill':
     fill(*backlog)
 elif role == 'work':
     signals.worker_ready.connect(lambda **_: say('ready'), weak=False)
-    app.worker_main(['--quiet', 'worker', '--concurrency=2', f'--hostname=worker-{os.getpid()}'])
+    app.worker_main(['--quiet', 'worker', '--concurrency=2', f'--hostname=worker-{os.getpid()}',
+                     '--without-gossip', '--without-mingle', '--without-heartbeat'])
 else:
     say('ready')
     for request in map(str.strip, sys.stdin):

@@ -81,7 +81,7 @@ public final class ApplicationCluster implements AutoCloseable {
     }
 
     /// Returns what the programs have printed behind a word, such as `done`.
-    static Stream<String> reported(List<BellProcess> programs, String word) {
+    public static Stream<String> reported(List<BellProcess> programs, String word) {
         var beginning = word + " ";
         return programs.stream().flatMap(program -> program.lines().stream())
                 .filter(line -> line.startsWith(beginning))

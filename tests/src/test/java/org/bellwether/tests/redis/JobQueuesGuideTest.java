@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
+import java.util.stream.Stream;
 import org.bellwether.tests.harness.Await;
 import org.bellwether.tests.harness.BellProcess;
 import org.junit.jupiter.api.AfterAll;
@@ -59,6 +60,7 @@ class JobQueuesGuideTest {
     @EnumSource
     void sidekiqSurvivesTheLossOfEachNode(Way way) throws Exception {
         var program = QueueLibrary.SIDEKIQ.program(dir);
+        enableRedelivery("sidekiq");
         var settings = cluster.block(PAGE, "ruby", "localhost").replaceFirst("(?m)^(?=Sidekiq)",
                 Matcher.quoteReplacement(reach(way, "ruby")));
         expectJobsDone("sidekiq", program,
@@ -68,15 +70,28 @@ class JobQueuesGuideTest {
     @Test
     void celerySurvivesTheLossOfEachNode() throws Exception {
         var program = QueueLibrary.CELERY.program(dir);
+        enableRedelivery("celery");
         cluster.startHaProxy();
         expectJobsDone("celery", program,
-                cluster.save("celeryconfig.py", cluster.block(PAGE, "python", "")));
+                cluster.save("celeryconfig.py", cluster.block(PAGE, "python", "celeryconfig")));
     }
 
     @ParameterizedTest
     @EnumSource
     void bullMqSurvivesTheLossOfEachNode(Way way) throws Exception {
         expectJobsDone("bullmq", QueueLibrary.BULLMQ.program(dir), settingsOfBullMq(way));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void rqSurvivesTheLossOfEachNode(Way way) throws Exception {
+        enableRedelivery("rq");
+        var restarting = Stream
+                .concat(Stream.of("sh", "-c", "while kill -0 $PPID; do \"$@\"; done", "sh"),
+                        QueueLibrary.RQ.program(dir).stream())
+                .toList();
+        expectJobsDone("rq", restarting, cluster.save("settings.py",
+                cluster.block(PAGE, "python", "Worker(") + reach(way, "python")));
     }
 
     @Test
@@ -99,6 +114,12 @@ class JobQueuesGuideTest {
         var wayOut = "<?php\n" + cluster.block(PAGE, "php", "zrangebyscore");
         expectSuccess(cluster.start("laravel", program, "move", settingsOfLaravel(),
                 cluster.save("way-out.php", wayOut)));
+    }
+
+    /// Repeats the first step of a library's guide, because the later guides replace its setting.
+    private void enableRedelivery(String user) throws IOException {
+        cluster.type(1,
+                cluster.block(PAGE, "sh", "user add " + user).lines().findFirst().orElseThrow());
     }
 
     private static void expectSuccess(BellProcess program) {

@@ -72,12 +72,12 @@ class JobQueuesTest {
     }
 
     @Test
-    void celeryLosesOnlyJobsWhosePopGotNoReply() throws Exception {
+    void withoutRedelivery_celeryLosesOnlyJobsWhosePopGotNoReply() throws Exception {
         expectJobsDone(QueueLibrary.CELERY.program(dir), cluster::unansweredPops);
     }
 
     @Test
-    void sidekiqLosesOnlyJobsWhosePopGotNoReply() throws Exception {
+    void withoutRedelivery_sidekiqLosesOnlyJobsWhosePopGotNoReply() throws Exception {
         expectJobsDone(QueueLibrary.SIDEKIQ.program(dir), cluster::unansweredPops);
     }
 

@@ -10,14 +10,14 @@ import java.util.List;
 
 /// A published job queue, with its program in `applications`.
 public enum QueueLibrary {
-    BULLMQ, SIDEKIQ, CELERY, LARAVEL;
+    BULLMQ, SIDEKIQ, CELERY, RQ, LARAVEL;
 
     public static final List<String> BULLMQ_PACKAGES = List.of("bullmq@6.9.0", "ioredis@5.8.2");
 
     /// Returns the command that runs the program. Skips the test if the library is missing.
     ///
     /// @param dir a folder for packages that must be fetched
-    List<String> program(Path dir) throws InterruptedException {
+    public List<String> program(Path dir) throws InterruptedException {
         return switch (this) {
             case BULLMQ -> ApplicationCluster.node(dir, "bullmq.js", BULLMQ_PACKAGES);
             case SIDEKIQ -> {
@@ -29,6 +29,10 @@ public enum QueueLibrary {
                 assumeTrue(succeeds(PYTHON, "-c", "import celery, redis"),
                         "python3-celery or python3-redis is not installed");
                 yield command(PYTHON, "celery_jobs.py");
+            }
+            case RQ -> {
+                assumeTrue(succeeds(PYTHON, "-c", "import rq"), "python3-rq is not installed");
+                yield command(PYTHON, "rq_jobs.py");
             }
             case LARAVEL -> {
                 assumeTrue(succeeds("php", "-r", """

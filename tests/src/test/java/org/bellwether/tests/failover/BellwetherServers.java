@@ -1,0 +1,92 @@
+package org.bellwether.tests.failover;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.bellwether.server.config.StartException;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.TestCluster;
+import org.bellwether.tests.manual.ManualPage;
+import redis.clients.jedis.Jedis;
+
+/// A cluster with default timing, redelivery, and the manual's configuration of HAProxy without TLS.
+final class BellwetherServers implements ReplicatedServers {
+    private final TestCluster cluster;
+
+    BellwetherServers(Path dir) throws StartException {
+        cluster = TestCluster.withRedis(dir, "--drain", "2s");
+    }
+
+    void turnRedeliveryOn() {
+        try (var client = connect(awaitHealthy())) {
+            client.configSet("redeliver-prefixes", "queue: celery rq:queue:");
+        }
+    }
+
+    /// After this, a failure repeats none of the earlier jobs.
+    void awaitPopsConfirmed() {
+        try (var client = connect(awaitHealthy())) {
+            Await.until("all pops to be confirmed",
+                    () -> client.info("stats").contains("redelivery_kept_pops:0"));
+        }
+    }
+
+    private Jedis connect(int node) {
+        return new Jedis("127.0.0.1", cluster.resp(node).port(), Await.TIMEOUT_MILLIS);
+    }
+
+    @Override
+    public List<Integer> sentinelPorts() {
+        return NODES.stream().map(node -> cluster.resp(node).port()).toList();
+    }
+
+    @Override
+    public String haProxyConfig(int port) throws IOException {
+        var config = ManualPage.block(Path.of("../docs/one-address.md"), "haproxy", "")
+                .replace(":6379", ":" + port).replaceFirst("port 7401 check-ssl ca-file \\S+", "");
+        for (int node : NODES) {
+            config = config.replace("10.0.0." + node + ":6401",
+                    cluster.resp(node) + " port " + cluster.http(node).port());
+        }
+        return config;
+    }
+
+    @Override
+    public int awaitLeader(List<Integer> among) {
+        return cluster.awaitLeader(among);
+    }
+
+    @Override
+    public int awaitHealthy() {
+        NODES.forEach(cluster::awaitReady);
+        return awaitLeader(NODES);
+    }
+
+    @Override
+    public void signal(int node, String name) {
+        cluster.signal(node, name);
+    }
+
+    @Override
+    public void restart(int node) {
+        cluster.awaitExit(node);
+        cluster.start(node);
+    }
+
+    @Override
+    public void handOver(int leader) {
+        try (var client = connect(leader)) {
+            client.sentinelFailover("mymaster");
+        }
+    }
+
+    @Override
+    public void resume(int node) {
+        signal(node, "CONT");
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

@@ -1,0 +1,202 @@
+package org.bellwether.tests.failover;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import org.bellwether.cli.terminal.TextTable;
+import org.bellwether.tests.harness.Await;
+import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.harness.Terminal;
+import org.bellwether.tests.redis.QueueLibrary;
+import org.bellwether.transport.Ports;
+import org.jspecify.annotations.Nullable;
+
+/// All libraries on both routes, under a steady load, and the events that happen to their servers.
+final class FailoverRun implements AutoCloseable {
+    static final String HANDOVERS = "handovers";
+    static final String RESTARTS = "restarts";
+    private static final String PAUSES = "pauses";
+    private static final String KILLS = "kills";
+    private static final List<QueueLibrary> LIBRARIES = List.of(QueueLibrary.SIDEKIQ,
+            QueueLibrary.CELERY, QueueLibrary.RQ, QueueLibrary.BULLMQ);
+    private static final int TICKS_PER_SECOND = 20;
+    /// HAProxy needs two seconds to use a server again.
+    private static final int TICKS_BETWEEN_EVENTS = 2 * TICKS_PER_SECOND;
+    /// Celery looks for dropped jobs every 100 s.
+    private static final Duration LAST_JOBS_TIMEOUT = Duration.ofSeconds(130);
+
+    private final ReplicatedServers servers;
+    private final List<QueueApplication> applications = new ArrayList<>();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final AtomicInteger ticks = new AtomicInteger();
+    private @Nullable BellProcess haProxy;
+    /// Null while no jobs are added.
+    private volatile @Nullable String phase;
+
+    FailoverRun(ReplicatedServers servers) {
+        this.servers = servers;
+    }
+
+    void start(Path dir) throws IOException, InterruptedException {
+        assumeTrue(Terminal.has("haproxy"), "haproxy is not on the PATH");
+        servers.awaitHealthy();
+        int port = Ports.row(1);
+        haProxy = BellProcess.startAs(List.of("haproxy", "-db", "-f"), Files
+                .writeString(dir.resolve("haproxy.cfg"), servers.haProxyConfig(port)).toString());
+        for (var library : LIBRARIES) {
+            var program = library.program(dir);
+            for (var route : ClientRoute.values()) {
+                var name = (library + "-" + route).toLowerCase(Locale.ROOT);
+                var settings = route.settings(library, applications.size(),
+                        route == ClientRoute.HAPROXY ? List.of(port) : servers.sentinelPorts());
+                applications.add(new QueueApplication(name, library, program,
+                        Files.writeString(dir.resolve(name), settings)));
+            }
+        }
+        applications.forEach(QueueApplication::awaitReady);
+        var _ = timer.scheduleWithFixedDelay(this::onTimer, 0, 1_000 / TICKS_PER_SECOND,
+                TimeUnit.MILLISECONDS);
+    }
+
+    private void onTimer() {
+        int tick = ticks.incrementAndGet();
+        var current = phase;
+        for (var each : applications) {
+            each.supervise();
+            if (current != null && tick % (TICKS_PER_SECOND / jobsPerSecond(each.library())) == 0)
+                each.requestJob(current + "-" + tick);
+        }
+    }
+
+    /// Together they leave most of two cores to the servers. RQ starts a process for each job.
+    private static int jobsPerSecond(QueueLibrary library) {
+        return switch (library) {
+            case SIDEKIQ -> 20;
+            case CELERY, BULLMQ, LARAVEL -> 5;
+            case RQ -> 2;
+        };
+    }
+
+    List<QueueApplication> applications() {
+        return applications;
+    }
+
+    /// @param settle run after each phase, so that its jobs do not meet the events of the next
+    void runPlannedEvents(Runnable settle) {
+        repeat(HANDOVERS, 10, servers::handOver);
+        settle.run();
+        repeat(RESTARTS, 1, leader -> {
+            for (int node : ReplicatedServers.others(leader)) {
+                restart(node);
+                awaitWork();
+            }
+            restart(leader);
+        });
+        settle.run();
+    }
+
+    private void restart(int node) {
+        servers.signal(node, "TERM");
+        servers.restart(node);
+    }
+
+    void runFailures() {
+        repeat(PAUSES, 10, leader -> {
+            servers.signal(leader, "STOP");
+            servers.awaitLeader(ReplicatedServers.others(leader));
+            awaitTicks(TICKS_PER_SECOND);
+            servers.resume(leader);
+        });
+        repeat(KILLS, 20, leader -> {
+            servers.signal(leader, "KILL");
+            servers.awaitLeader(ReplicatedServers.others(leader));
+            servers.restart(leader);
+        });
+    }
+
+    /// @param event gets the leader
+    private void repeat(String name, int usualCount, IntConsumer event) {
+        phase = name;
+        for (int i = 0; i < Integer.getInteger("bellwether.failover." + name, usualCount); i++) {
+            awaitWork();
+            int leader = servers.awaitHealthy();
+            System.out.printf("%tT %s %d: n%d leads, job %s%n", LocalTime.now(ZoneOffset.UTC), name,
+                    i + 1, leader, ticks);
+            event.accept(leader);
+        }
+        awaitWork();
+        phase = null;
+    }
+
+    /// Each event must meet workers that are connected and busy.
+    private void awaitWork() {
+        servers.awaitHealthy();
+        var before = applications.stream().map(QueueApplication::runs).toList();
+        awaitTicks(TICKS_BETWEEN_EVENTS);
+        for (int i = 0; i < applications.size(); i++) {
+            var application = applications.get(i);
+            int runs = before.get(i);
+            Await.until(application.name() + " to work", () -> application.runs() > runs);
+        }
+    }
+
+    private void awaitTicks(int count) {
+        int enough = ticks.get() + count;
+        Await.until("the load to continue", () -> ticks.get() >= enough);
+    }
+
+    /// Waits until all acknowledged jobs are done, or the missing ones must count as lost.
+    void awaitLastJobs() {
+        long progressNanos = System.nanoTime();
+        while (System.nanoTime() - progressNanos < LAST_JOBS_TIMEOUT.toNanos()
+                && !applications.stream()
+                        .allMatch(each -> each.isProducerIdle() && each.missing("").isEmpty())) {
+            int runs = runs();
+            awaitTicks(TICKS_PER_SECOND);
+            if (runs() > runs) progressNanos = System.nanoTime();
+        }
+    }
+
+    private int runs() {
+        return applications.stream().mapToInt(QueueApplication::runs).sum();
+    }
+
+    private String table() {
+        var table = new TextTable().row("APPLICATION", "PHASE", "ADDED", "LOST", "TWICE",
+                "FAILED TO ADD", "WORKER EXITS");
+        for (var each : applications) {
+            for (var name : List.of(HANDOVERS, RESTARTS, PAUSES, KILLS, "")) {
+                table.row(each.name(), name.isEmpty() ? "all" : name, "" + each.added(name).size(),
+                        "" + each.missing(name).size(), "" + each.repeated(name).size(),
+                        "" + each.refused(name), name.isEmpty() ? "" + each.exits().size() : "");
+            }
+        }
+        return table.toString();
+    }
+
+    /// Prints the counts, and saves the output of the programs below `target/failover`.
+    @Override
+    public void close() throws IOException {
+        timer.shutdownNow();
+        applications.forEach(QueueApplication::close);
+        if (haProxy != null) haProxy.close();
+        System.out.print(table());
+        var logs = Files.createDirectories(
+                Path.of("target/failover", servers.getClass().getSimpleName()));
+        for (var each : applications)
+            Files.write(logs.resolve(each.name() + ".log"), each.output().toList());
+    }
+}

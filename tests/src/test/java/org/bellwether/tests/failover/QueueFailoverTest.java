@@ -1,0 +1,75 @@
+package org.bellwether.tests.failover;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The figures of `docs/job-queues.md`. `CONTRIBUTING.md` lists the options.
+@Tag("long")
+@Timeout(3_600)
+class QueueFailoverTest {
+    private static final Pattern RESTORED = Pattern.compile("Restoring (\\d+) unacknowledged");
+    private static final Pattern ERROR_REPLY = Pattern
+            .compile("\\b(ERR|UNKNOWN|UNBLOCKED|CLUSTERDOWN"
+                    + "|LOADING|TRYAGAIN|ResponseError|BusyLoadingError|CommandError|ReplyError)\\b");
+
+    @Test
+    void noAcknowledgedJobIsLost(@TempDir Path dir) throws Exception {
+        if (Boolean.getBoolean("bellwether.failover.redis")) {
+            measureRedis(dir);
+            return;
+        }
+        try (var servers = new BellwetherServers(dir); var run = new FailoverRun(servers)) {
+            servers.turnRedeliveryOn();
+            run.start(dir);
+            run.runPlannedEvents(() -> {
+                run.awaitLastJobs();
+                servers.awaitPopsConfirmed();
+            });
+            var restored = new HashMap<QueueApplication, Integer>();
+            run.applications().forEach(each -> restored.put(each, restoredJobs(each)));
+            run.runFailures();
+            run.awaitLastJobs();
+            assertAll(run.applications().stream()
+                    .map(each -> () -> check(each, restored.getOrDefault(each, 0))));
+        }
+    }
+
+    /// Celery itself puts its unfinished jobs back when a connection closes, and logs their number.
+    private static int restoredJobs(QueueApplication application) {
+        return application.output().map(RESTORED::matcher).filter(Matcher::find)
+                .mapToInt(found -> Integer.parseInt(found.group(1))).sum();
+    }
+
+    private static void check(QueueApplication application, int restoredInRestarts) {
+        var name = application.name();
+        assertEquals(List.of(), application.missing(""), "lost by " + name);
+        assertEquals(List.of(), application.repeated(FailoverRun.HANDOVERS), "repeated by " + name);
+        var repeated = application.repeated(FailoverRun.RESTARTS);
+        assertTrue(repeated.size() <= restoredInRestarts, name + " has repeated " + repeated);
+        assertEquals(List.of(),
+                application.complaints().stream().filter(ERROR_REPLY.asPredicate()).toList(),
+                "error replies to " + name);
+        assertEquals(List.of(), application.exits().stream()
+                .filter(error -> !error.contains("ConnectionError")).toList(), "exits of " + name);
+    }
+
+    private static void measureRedis(Path dir) throws Exception {
+        try (var servers = new SentinelServers(dir); var run = new FailoverRun(servers)) {
+            run.start(dir);
+            run.runPlannedEvents(() -> {});
+            run.runFailures();
+            run.awaitLastJobs();
+        }
+    }
+}

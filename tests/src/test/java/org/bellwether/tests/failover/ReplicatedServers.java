@@ -1,0 +1,37 @@
+package org.bellwether.tests.failover;
+
+import java.io.IOException;
+import java.util.List;
+
+/// Three servers on loopback, numbered from 1, of which one leads.
+interface ReplicatedServers extends AutoCloseable {
+    List<Integer> NODES = List.of(1, 2, 3);
+
+    List<Integer> sentinelPorts();
+
+    String haProxyConfig(int port) throws IOException;
+
+    /// Waits until these servers follow one of them, and returns it.
+    int awaitLeader(List<Integer> among);
+
+    /// Waits until the leader may fail, and returns it.
+    int awaitHealthy();
+
+    void signal(int node, String name);
+
+    /// Starts a server again when its process has ended.
+    void restart(int node);
+
+    /// Returns when another server leads.
+    void handOver(int leader);
+
+    /// Lets a suspended server continue.
+    void resume(int node);
+
+    @Override
+    void close();
+
+    static List<Integer> others(int node) {
+        return NODES.stream().filter(other -> other != node).toList();
+    }
+}
