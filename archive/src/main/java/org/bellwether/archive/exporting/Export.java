@@ -188,6 +188,7 @@ public final class Export implements AutoCloseable {
             moment.functions().forEach(file::writeFunctions);
             moment.forEach(file::writeKey);
             file.omit(RdbOmission.LEASES, moment.catalog().side().leases());
+            file.omit(RdbOmission.KEPT_POPS, moment.catalog().kept().pops());
         } else {
             var value = moment.valueIn(moment.catalog().rowKey(only.database, only.key));
             if (value != null) file.writeKey(only.database, only.key, value);

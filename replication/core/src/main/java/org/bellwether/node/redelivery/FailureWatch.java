@@ -33,6 +33,7 @@ public final class FailureWatch {
     private long nowNanos;
     private long readNanos;
     private long calmFromNanos;
+    private boolean wasReady;
 
     FailureWatch(Loop loop, NodeContext context) {
         this.loop = loop;
@@ -65,7 +66,12 @@ public final class FailureWatch {
 
     void observe(NodeView node, ClusterView cluster) {
         var staleness = node.staleness();
-        if (staleness != null && staleness.toNanos() >= SILENCE_NANOS) noteFailure();
+        // A proxy cuts the sessions of a node that lags too far to be ready. To catch up after a
+        // start is no failure, and a node that is cut off notices the silence of the others.
+        wasReady |= node.notReady() == null;
+        if (wasReady && node.notReady() != null && staleness != null
+                && staleness.toNanos() >= SILENCE_NANOS)
+            noteFailure();
         heardNanos.keySet().removeIf(id -> gone.contains(id) || !isMember(id));
         for (var peer : cluster.members()) {
             var silence = peer.sinceHeard();

@@ -10,7 +10,9 @@ public enum RdbOmission {
     MESSAGES("streams-without-messages", "in this file, %d streams do not remember the messages"
             + " of XADD IDMP; `bell backup` keeps them"), //
     LEASES("omitted-leases",
-            "the file lacks %d leases, so their keys do not expire; `bell backup` keeps them");
+            "the file lacks %d leases, so their keys do not expire; `bell backup` keeps them"), //
+    KEPT_POPS("omitted-kept-pops", "the file lacks the jobs of %d pops that are not confirmed yet;"
+            + " stop the workers first, or use `bell backup`");
 
     private final String attribute;
     private final String warning;
