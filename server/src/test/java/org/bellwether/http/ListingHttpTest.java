@@ -23,6 +23,7 @@ import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.storage.rocksdb.RocksConfig;
 import org.bellwether.storage.rocksdb.RocksStorage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,6 +134,7 @@ class ListingHttpTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void allPagesShowTheMomentOfTheFirstRequest(Kind kind) throws Exception {
         long seed = System.nanoTime();
         try (var tables = kind.open(folder.resolve("tables"));

@@ -43,6 +43,7 @@ class PlantedBugsTest {
     @CsvSource({"stale read, 100, is not linearizable", //
             "ack before commit, 10, is not linearizable|contradict each other|has lost entries|acknowledged before were", //
             "apply skipped on one node, 14, have equal tables|is not linearizable"})
+    @Tag("long")
     void bugIsFoundWithoutTheInvariants(String name, long first, String verdicts) {
         var bug = PlantedBug.all().stream().filter(it -> it.name().equals(name)).findFirst()
                 .orElseThrow();

@@ -20,6 +20,7 @@ import org.bellwether.resp.connection.RespBounds;
 import org.bellwether.resp.connection.RespConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -106,6 +107,7 @@ class RespTlsTest {
     }
 
     @Test
+    @Tag("long")
     void unreadRepliesAreCountedAndLimited_andArriveLater() throws Exception {
         int count = 40;
         try (var client = logIn(socket())) {
@@ -135,6 +137,7 @@ class RespTlsTest {
     }
 
     @Test
+    @Tag("long")
     void clientMaySendItsWholePipelineBeforeItReads() throws Exception {
         var text = "t".repeat(10_000);
         int count = 2_000;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.resp.connection.RespConfig;
 import org.junit.jupiter.api.AfterEach;
@@ -80,7 +81,7 @@ class SentinelEventsTest {
     void questionDuringAnElectionGetsTheNewLeader() throws Exception {
         node.store(store -> {
             store.leaderServes = false;
-            return store.loop.schedule(() -> {
+            return Objects.requireNonNull(store.loop).schedule(() -> {
                 store.leads = false;
                 store.leaderServes = true;
             }, 100, TimeUnit.MILLISECONDS);

@@ -26,6 +26,7 @@ import org.bellwether.raft.Entry;
 import org.bellwether.raft.Persist;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Synced;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compaction removes whole segments whose entries are not needed.
@@ -77,6 +78,7 @@ class LogCompactionTest {
     }
 
     @Test
+    @Tag("long")
     void compactionRemovesOnlySegmentsBeforeTheIndex() throws IOException {
         var firsts = firstIndexes(longLog());
         assertTrue(firsts.size() > 6, firsts::toString);
