@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 final class SecurityTasks implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SecurityTasks.class);
     private static final Duration REFRESH = Duration.ofSeconds(2);
-    private static final Duration CLOSE_MAX = Duration.ofSeconds(3);
+    /// The thread writes into the data directory, and its first certificate is slow on a busy host.
+    private static final Duration CLOSE_MAX = Duration.ofSeconds(15);
 
     private final ClusterSecurity security;
     private final NodeTls tls;
