@@ -33,7 +33,8 @@ public final class FailureWatch {
     private long nowNanos;
     private long readNanos;
     private long calmFromNanos;
-    private boolean wasReady;
+    /// When this node was last ready; 0 while it catches up after its start.
+    private long readyNanos;
 
     FailureWatch(Loop loop, NodeContext context) {
         this.loop = loop;
@@ -66,12 +67,11 @@ public final class FailureWatch {
 
     void observe(NodeView node, ClusterView cluster) {
         var staleness = node.staleness();
-        // A proxy cuts the sessions of a node that lags too far to be ready. To catch up after a
-        // start is no failure, and a node that is cut off notices the silence of the others.
-        wasReady |= node.notReady() == null;
-        if (wasReady && node.notReady() != null && staleness != null
-                && staleness.toNanos() >= SILENCE_NANOS)
-            noteFailure();
+        // A proxy cuts the sessions of a node that lags too far to be ready, after several checks.
+        // A node that is cut off notices the silence of the others.
+        if (node.notReady() == null) readyNanos = nowNanos;
+        boolean lags = staleness != null && staleness.toNanos() >= SILENCE_NANOS;
+        if (lags && readyNanos > 0 && nowNanos - readyNanos >= SILENCE_NANOS) noteFailure();
         heardNanos.keySet().removeIf(id -> gone.contains(id) || !isMember(id));
         for (var peer : cluster.members()) {
             var silence = peer.sinceHeard();
