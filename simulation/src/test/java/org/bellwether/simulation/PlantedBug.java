@@ -136,7 +136,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return 0;
                             }
                         })),
-                new PlantedBug("writes overtake those in doubt", 9,
+                new PlantedBug("writes overtake those in doubt", 114,
                         "took effect in another order|got a wrong reply|noticed a failover",
                         Wiring.REAL.withOrders(() -> new WriteOrder() {
                             @Override
@@ -144,14 +144,14 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return false;
                             }
                         })),
-                new PlantedBug("no receipt for a write without changes", 9, "noticed a failover",
+                new PlantedBug("no receipt for a write without changes", 180, "noticed a failover",
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
                             @Override
                             public boolean logsUnchangedOutcomes() {
                                 return false;
                             }
                         })),
-                new PlantedBug("fence ends at the commit index", 9, RAN_TWICE,
+                new PlantedBug("fence ends at the commit index", 180, RAN_TWICE,
                         Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
                             @Override
                             public Position endOfFence(Raft core) {
@@ -184,7 +184,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return 0;
                             }
                         })),
-                new PlantedBug("pop confirmed despite a failure", 20, "all jobs have started",
+                new PlantedBug("pop confirmed despite a failure", 383, "all jobs have started",
                         Wiring.REAL.withRedelivery(new RedeliveryRules() {
                             @Override
                             public boolean returnsAtClose(boolean hasFailure) {
