@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What the clients of a leader see when it hands over, stops or leaves.
+/// Tests the connections of a leader that hands over, stops or leaves.
 @Timeout(120)
 class HandoverTest {
     private static final int SOME = 20;

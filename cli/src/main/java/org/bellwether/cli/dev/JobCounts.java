@@ -5,7 +5,7 @@ import java.util.Locale;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 
-/// What the clients of a [TrialQueue] have seen. Thread-safe.
+/// Counts the jobs, errors and pauses of a [TrialQueue]. Thread-safe.
 final class JobCounts {
     private final BitSet added = new BitSet();
     private final BitSet done = new BitSet();

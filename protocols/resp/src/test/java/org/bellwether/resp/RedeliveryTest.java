@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the connections of one real node confirm and return.
+/// Tests the confirmation and return of pops on one real node.
 @Timeout(120)
 class RedeliveryTest {
     private RealNode node;

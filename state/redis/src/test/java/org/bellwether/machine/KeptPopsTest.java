@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What happens to popped elements between the pop and their confirmation or return.
+/// Tests the state of popped elements between the pop and their confirmation or return.
 class KeptPopsTest {
     private static final NodeId NODE = new NodeId(new UUID(1, 2));
     private static final Command ENABLE = new SettingsEdit(Map.of(Setting.REDELIVER_PREFIXES, "q"));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What callers get if the leader's replies are lost (ADR 31), at the real limits. The simulation
+/// Tests outcomes whose replies are lost (ADR 31), at the real limits. The simulation
 /// covers the orders of events.
 @Timeout(120)
 class TrueOutcomesTest {

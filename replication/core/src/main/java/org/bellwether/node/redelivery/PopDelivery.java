@@ -48,7 +48,7 @@ public final class PopDelivery {
         owner.sent(this);
     }
 
-    /// The client gets no elements. Whatever the pop has taken, or still takes, returns.
+    /// The client gets no elements. Popped elements return, even if the pop commits later.
     public void abandon() {
         owner.forget(this);
     }

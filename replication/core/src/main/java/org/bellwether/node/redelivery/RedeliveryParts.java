@@ -12,7 +12,7 @@ import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.context.Platform;
 
-/// What redelivery needs of its node.
+/// The dependencies of [Redelivery].
 ///
 /// @param views  for the state of the node and the cluster
 /// @param writes performs a write, also while the node leaves the cluster

@@ -23,7 +23,7 @@ public final class PendingWrite extends PendingCall {
     public boolean isLong;
     /// Whether the leader is reading its rows from a slow disk.
     public boolean isLoading;
-    /// What its receipt says, if the leader's reply would say more; otherwise null.
+    /// The outcome from its receipt, if the leader's reply would say more; otherwise null.
     @Nullable
     Outcome fallback;
     private final boolean isRepeat;

@@ -22,7 +22,7 @@ public final class KeptPops {
     private final StagedBlocks blocks;
     private final Tree tree;
 
-    /// What a pop takes from a list.
+    /// The elements that a pop takes from a list.
     ///
     /// @param deadline of the list
     /// @param elements beginning at that end
