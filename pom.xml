@@ -339,6 +339,13 @@
       </dependency>
       <dependency>
         <groupId>org.bellwether</groupId>
+        <artifactId>bellwether-etcd</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.bellwether</groupId>
         <artifactId>bellwether-core</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>

@@ -124,6 +124,11 @@
         </dependency>
         <dependency>
           <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-etcd</artifactId>
+          <type>test-jar</type>
+        </dependency>
+        <dependency>
+          <groupId>org.bellwether</groupId>
           <artifactId>bellwether-cli</artifactId>
           <type>test-jar</type>
         </dependency>

@@ -14,6 +14,7 @@
   <properties>
     <repository.root>../..</repository.root>
     <java.module.name>org.bellwether.etcd</java.module.name>
+    <tests.jar.phase>package</tests.jar.phase>
   </properties>
   <dependencies>
     <dependency>
@@ -44,6 +45,11 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -66,4 +72,32 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- Fixtures of other modules, which exist only where tests are compiled. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-storage</artifactId>
+          <type>test-jar</type>
+        </dependency>
+        <dependency>
+          <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-core</artifactId>
+          <type>test-jar</type>
+        </dependency>
+        <dependency>
+          <groupId>org.bellwether</groupId>
+          <artifactId>bellwether-machine</artifactId>
+          <type>test-jar</type>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -14,11 +14,11 @@ import org.bellwether.transport.Transport;
 public final class FaultyTransport implements Transport {
     private final Transport real;
     /// Drops all messages in both directions, like a firewall.
-    volatile boolean isolated;
+    public volatile boolean isolated;
     /// Returns the message to send in place of this one, or empty to drop it.
     public volatile Function<PeerMessage, Optional<PeerMessage>> sendFilter = Optional::of;
     /// Selects the received messages that are dropped.
-    volatile Predicate<PeerMessage> dropsReceived = _ -> false;
+    public volatile Predicate<PeerMessage> dropsReceived = _ -> false;
 
     FaultyTransport(Transport real) {
         this.real = real;

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent;
@@ -70,6 +71,7 @@ public final class LocalCluster implements AutoCloseable {
     private final MemoryNetwork network = new MemoryNetwork(Limits.DEFAULT);
     private final Path folder;
     private final CallTable calls;
+    private final Function<String, ThreadLoop> loops;
     private final ClusterConfig config;
     private final MaintenanceConfig maintenance;
     private final Membership membership;
@@ -104,7 +106,7 @@ public final class LocalCluster implements AutoCloseable {
 
         RunningNode(JoinRecord joinRecord) throws Exception {
             this.self = joinRecord.self();
-            this.loop = new ThreadLoop(self.name());
+            this.loop = loops.apply(self.name());
             this.diskThread = Executors
                     .newSingleThreadExecutor(Thread.ofPlatform().daemon(true).factory());
             this.background = Executors
@@ -264,6 +266,14 @@ public final class LocalCluster implements AutoCloseable {
 
     public LocalCluster(Path folder, CallTable calls, int nodes, ClusterConfig config,
             MaintenanceConfig maintenance, int machineVersion) throws Exception {
+        this(folder, calls, nodes, config, maintenance, machineVersion, ThreadLoop::new);
+    }
+
+    /// @param loops returns the loop for the node with a name
+    public LocalCluster(Path folder, CallTable calls, int nodes, ClusterConfig config,
+            MaintenanceConfig maintenance, int machineVersion, Function<String, ThreadLoop> loops)
+            throws Exception {
+        this.loops = loops;
         this.calls = calls;
         this.machineVersion = machineVersion;
         this.folder = folder;

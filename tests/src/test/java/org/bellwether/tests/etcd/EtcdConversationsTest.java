@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.bellwether.etcd.Gateway;
 import org.bellwether.etcd.proto.HeaderOnly;
 import org.bellwether.etcd.proto.KeyValueEvent;
 import org.bellwether.etcd.proto.WatchCreateRequest;

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import org.bellwether.cli.Typed;
 import org.bellwether.cli.terminal.Exit;
+import org.bellwether.etcd.Gateway;
 import org.bellwether.etcd.proto.LeaseListResponse;
 import org.bellwether.etcd.proto.NoFields;
 import org.bellwether.etcd.rpc.JsonMessages;

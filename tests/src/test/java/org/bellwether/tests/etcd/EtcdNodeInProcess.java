@@ -5,6 +5,7 @@ import java.util.List;
 import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
 import org.bellwether.etcd.EtcdPort;
+import org.bellwether.etcd.Gateway;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;

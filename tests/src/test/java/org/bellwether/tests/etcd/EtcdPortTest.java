@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.bellwether.etcd.Gateway;
 import org.bellwether.etcd.proto.HeaderOnly;
 import org.bellwether.etcd.proto.NoFields;
 import org.bellwether.etcd.proto.RangeRequest;

@@ -3,6 +3,7 @@ package org.bellwether.tests.etcd;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.Random;
+import org.bellwether.etcd.Gateway;
 import org.bellwether.etcd.proto.Compare;
 import org.bellwether.etcd.proto.DeleteRangeRequest;
 import org.bellwether.etcd.proto.LeaseGrantRequest;

@@ -2,19 +2,29 @@ package org.bellwether.node.loop;
 
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /// A loop on a plain thread, for a node without Netty. Tasks that were submitted during one
 /// task count as the same turn.
 public final class ThreadLoop implements Loop, AutoCloseable {
-    private final ScheduledThreadPoolExecutor thread;
+    private final ScheduledExecutorService thread;
+    private final Runnable onClose;
 
     public ThreadLoop(String name) {
-        thread = new ScheduledThreadPoolExecutor(1,
+        var own = new ScheduledThreadPoolExecutor(1,
                 Thread.ofPlatform().name(name).daemon(true).factory());
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        thread.setRejectedExecutionHandler((_, _) -> {}); // Tasks after close are dropped.
+        own.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        own.setRejectedExecutionHandler((_, _) -> {}); // Tasks after close are dropped.
+        thread = own;
+        onClose = own::shutdown;
+    }
+
+    /// Shares a thread, such as that of a front end. The caller stops it.
+    public ThreadLoop(ScheduledExecutorService thread) {
+        this.thread = thread;
+        this.onClose = () -> {};
     }
 
     @Override
@@ -44,6 +54,6 @@ public final class ThreadLoop implements Loop, AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdown();
+        onClose.run();
     }
 }

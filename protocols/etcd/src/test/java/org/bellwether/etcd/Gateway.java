@@ -1,4 +1,4 @@
-package org.bellwether.tests.etcd;
+package org.bellwether.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -23,64 +23,65 @@ import org.bellwether.etcd.proto.WatchRequest;
 import org.bellwether.etcd.proto.WatchResponse;
 import org.bellwether.etcd.rpc.JsonMessages;
 import org.bellwether.etcd.store.EtcdTerms;
-import org.bellwether.tests.harness.Await;
 
 /// A client of the JSON gateway, which shows the answers as they are.
-final class Gateway implements AutoCloseable {
-    static final RangeRequest ALL = RangeRequest.newBuilder().setKey(EtcdTerms.NO_END)
+public final class Gateway implements AutoCloseable {
+    public static final RangeRequest ALL = RangeRequest.newBuilder().setKey(EtcdTerms.NO_END)
             .setRangeEnd(EtcdTerms.NO_END).build();
+
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
             .build();
     private final Address address;
 
-    Gateway(Address address) {
+    public Gateway(Address address) {
         this.address = address;
     }
 
-    static ByteString bytes(String text) {
+    public static ByteString bytes(String text) {
         return ByteString.copyFromUtf8(text);
     }
 
-    HttpRequest.Builder request(String path, String body) {
+    public HttpRequest.Builder request(String path, String body) {
         return HttpRequest.newBuilder(URI.create("http://" + address + "/v3/" + path))
-                .timeout(Duration.ofMillis(Await.TIMEOUT_MILLIS))
+                .timeout(Duration.ofMillis(TIMEOUT_MILLIS))
                 .POST(HttpRequest.BodyPublishers.ofString(body));
     }
 
-    <T> HttpResponse<T> send(HttpRequest.Builder request, HttpResponse.BodyHandler<T> body) {
+    public <T> HttpResponse<T> send(HttpRequest.Builder request, HttpResponse.BodyHandler<T> body) {
         var sent = request.build();
         try {
             return http.sendAsync(sent, body)
-                    .orTimeout(Await.TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+                    .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
         } catch (CompletionException failed) {
             throw new CompletionException("no answer to " + sent, failed.getCause());
         }
     }
 
-    HttpResponse<String> post(String path, String body) {
+    public HttpResponse<String> post(String path, String body) {
         return send(request(path, body), HttpResponse.BodyHandlers.ofString());
     }
 
-    <M extends Message> M call(String path, Message request, M type) {
+    public <M extends Message> M call(String path, Message request, M type) {
         var response = post(path, JsonMessages.print(request));
         assertEquals(200, response.statusCode(), response::body);
         return JsonMessages.parse(response.body(), type);
     }
 
-    RangeResponse range(RangeRequest request) {
+    public RangeResponse range(RangeRequest request) {
         return call("kv/range", request, RangeResponse.getDefaultInstance());
     }
 
     /// Returns the revision.
-    long put(String key, String value) {
+    public long put(String key, String value) {
         return call("kv/put",
                 PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build(),
                 PutResponse.getDefaultInstance()).getHeader().getRevision();
     }
 
     /// Returns the responses of one stream, which the caller closes.
-    Stream<WatchResponse> watch(WatchRequest... requests) {
+    public Stream<WatchResponse> watch(WatchRequest... requests) {
         var body = Stream.of(requests).map(JsonMessages::print).collect(Collectors.joining("\n"));
         return send(request("watch", body), HttpResponse.BodyHandlers.ofLines()).body()
                 .map(line -> JsonMessages.parse(line, WatchLine.getDefaultInstance()).getResult());

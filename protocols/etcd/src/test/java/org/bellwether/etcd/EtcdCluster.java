@@ -1,0 +1,77 @@
+package org.bellwether.etcd;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.bellwether.api.Address;
+import org.bellwether.api.Command;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.SecurityRecord;
+import org.bellwether.frontend.FrontEnd;
+import org.bellwether.frontend.loop.EventLoops;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.frontend.tls.NodeTls;
+import org.bellwether.node.LocalCluster;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.node.config.MaintenanceConfig;
+import org.bellwether.node.loop.ThreadLoop;
+import org.bellwether.redis.RedisCommands;
+import org.bellwether.request.RulesVersion;
+
+/// A [LocalCluster] in which each node has its port for etcd. A test controls the messages between
+/// the nodes and their wall clock, and can use their stores directly.
+public final class EtcdCluster implements AutoCloseable {
+    public final LocalCluster nodes;
+    private final EventLoops loops = EventLoops.open("etcd-test", 1, EventLoops.Kind.NIO);
+    private final ClusterSecurity security;
+    private final List<FrontEnd> ports = new ArrayList<>();
+    private final Map<LocalCluster.RunningNode, Gateway> gateways = new HashMap<>();
+
+    public EtcdCluster(Path dir, int size) throws Exception {
+        this(dir, size, RulesVersion.NEWEST);
+    }
+
+    public EtcdCluster(Path dir, int size, int rulesVersion) throws Exception {
+        var loop = loops.next();
+        nodes = new LocalCluster(dir, RedisCommands.ALL, size, ClusterConfig.DEFAULT,
+                MaintenanceConfig.DEFAULT, rulesVersion, _ -> new ThreadLoop(loop));
+        security = new ClusterSecurity(loop, SecurityRecord.NONE, dir);
+        var anyPort = new Address("127.0.0.1", 0);
+        for (var node : nodes.nodes()) {
+            var port = EtcdPort.at(anyPort, null, List.of()).factory().apply(new FrontEnd.Host(
+                    node.node.store(), loop, security, new NodeTls(node.self.id(), List.of())));
+            ports.add(port);
+            gateways.put(node, new Gateway(port.bind(anyPort, loops.openSockets(0))));
+        }
+        nodes.awaitReady();
+        LocalCluster.await("the version of the rules", () -> nodes.nodes().stream()
+                .allMatch(node -> node.metadata().version() == rulesVersion));
+    }
+
+    public Gateway gatewayOf(LocalCluster.RunningNode node) {
+        return Objects.requireNonNull(gateways.get(node));
+    }
+
+    /// Returns a client of the leader.
+    public Gateway gateway() {
+        return gatewayOf(nodes.leader());
+    }
+
+    /// Writes as the client of another protocol does.
+    public Outcome.Applied write(Command command) {
+        return nodes.leader().store.write(command, LocalCluster.TIMEOUT).join().orThrow();
+    }
+
+    @Override
+    public void close() throws Exception {
+        gateways.values().forEach(Gateway::close);
+        CompletableFuture.runAsync(() -> ports.forEach(FrontEnd::close), loops.next()).join();
+        nodes.close();
+        loops.close();
+        security.close();
+    }
+}
