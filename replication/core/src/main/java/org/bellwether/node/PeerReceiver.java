@@ -57,6 +57,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                     if (whole != null) received(from, whole);
                 }
                 case PeerMessage.Stopping _ -> failures.stops(from);
+                case PeerMessage.RequestDropped _ -> failures.noteFailure();
                 case PeerMessage.Heaps known -> heaps.received(driver.core(), from, known);
                 case PeerMessage.LeaderBusy news -> delays.received(driver.core(), from, news);
             }

@@ -60,6 +60,7 @@ public final class PeerCodec {
     static final int NOTICE = 55;
     static final int KEYS_READ = 56;
     static final int STOPPING = 57;
+    static final int REQUEST_DROPPED = 58;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -163,6 +164,7 @@ public final class PeerCodec {
             case PeerMessage.Notice(var content) -> withPayload(begin(32).u8(NOTICE), content);
             case PeerMessage.KeysRead(var hashes) -> withPayload(begin(32).u8(KEYS_READ), hashes);
             case PeerMessage.Stopping _ -> finish(begin(32).u8(STOPPING), List.of());
+            case PeerMessage.RequestDropped _ -> finish(begin(32).u8(REQUEST_DROPPED), List.of());
             case PeerMessage.LeaderBusy(int millis) ->
                 finish(begin(32).u8(LEADER_BUSY).i32(millis), List.of());
             case PeerMessage.Report(int versionMax, var newest) -> {
@@ -293,6 +295,7 @@ public final class PeerCodec {
             case HEAPS -> readHeaps(in);
             case NOTICE -> new PeerMessage.Notice(readPayload(in, payloads));
             case STOPPING -> new PeerMessage.Stopping();
+            case REQUEST_DROPPED -> new PeerMessage.RequestDropped();
             case KEYS_READ -> new PeerMessage.KeysRead(readPayload(in, payloads));
             case LEADER_BUSY -> new PeerMessage.LeaderBusy(in.i32());
             default ->

@@ -172,6 +172,10 @@ public sealed interface PeerMessage {
     /// The sender is about to stop as planned. Sent only under version 6 of the rules.
     record Stopping() implements PeerMessage {}
 
+    /// The sender has dropped a request with which a worker may have recorded its job. Sent only under
+    /// version 6 of the rules.
+    record RequestDropped() implements PeerMessage {}
+
     /// Messages for the transfer of a snapshot.
     sealed interface OfSnapshot extends PeerMessage {}
 

@@ -154,4 +154,47 @@ class RedeliveryFaultsTest {
             }
         }
     }
+
+    @Test
+    void aJobReturns_ifAStoppingNodeDropsTheRequestWithWhichCeleryRecordsIt() throws Exception {
+        try (var cluster = TestCluster.steadyWithRedis(dir)) {
+            enable(cluster);
+            int leader = cluster.awaitLeader(cluster.nodes());
+            int stopping = cluster.others(leader).getFirst();
+            var address = cluster.resp(stopping);
+            var record = "ZADD unacked_index 1 job\r\n".getBytes(UTF_8);
+            try (var recorder = new Socket(address.host(), address.port());
+                    var worker = client(cluster.resp(leader))) {
+                worker.rpush("q", "job");
+                cluster.signal(stopping, "TERM");
+                // Requests are ahead of the replies, so one crosses the close.
+                do {
+                    recorder.getOutputStream().write(record);
+                    recorder.getOutputStream().write(record);
+                } while (recorder.getInputStream().read(new byte[1024]) > 0);
+                assertEquals("job", worker.lpop("q"));
+            }
+            Await.until("the job", () -> ask(cluster.resp(leader), it -> it.llen("q")) == 1);
+        }
+    }
+
+    @Test
+    void aNodeThatHasJustCaughtUpRepeatsNoJob() throws Exception {
+        try (var cluster = TestCluster.steadyWithRedis(dir)) {
+            enable(cluster);
+            int leader = cluster.awaitLeader(cluster.nodes());
+            int late = cluster.others(leader).getFirst();
+            cluster.stop(late);
+            try (var writer = client(cluster.resp(leader))) {
+                for (int i = 0; i < 100; i++)
+                    writer.eval("for i = 1, 3000 do redis.call('hset', 'h', i, ARGV[1]) end", 0,
+                            "" + i);
+                writer.del("h");
+                writer.rpush("q", "job");
+            }
+            cluster.restart(late);
+            assertEquals("job", ask(cluster.resp(late), client -> client.lpop("q")));
+            awaitKept(cluster.resp(late), 0);
+        }
+    }
 }

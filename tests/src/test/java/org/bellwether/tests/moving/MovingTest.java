@@ -37,6 +37,28 @@ class MovingTest {
         moveInAndOut(SourceServer.named(variable), dir);
     }
 
+    @Test
+    void importedJobsAreRedelivered_andThoseThatTheSourceHasPoppedAreNot(@TempDir Path dir)
+            throws Exception {
+        try (var source = SourceServer.start(SourceServer.USUAL, dir);
+                var cluster = new MovingCluster(dir);
+                var redis = source.connect()) {
+            cluster.run(0, "config", "redeliver-prefixes", "q");
+            redis.rpush("q", "done", "dropped", "waiting");
+            cluster.follow(source.url());
+            redis.blpop(0, "q");
+            cluster.run(0, "import", "finish");
+            try (var worker = cluster.connect()) {
+                assertEquals("dropped", worker.lpop("q"));
+                cluster.nodes.kill(1);
+            }
+            try (var node = cluster.connect()) {
+                Await.until("the job to return", () -> node.llen("q") > 1);
+                assertEquals(List.of("dropped", "waiting"), node.lrange("q", 0, -1));
+            }
+        }
+    }
+
     private static void moveInAndOut(String program, Path dir) throws Exception {
         int writes = 2_500;
         try (var source = SourceServer.start(program, dir);

@@ -82,9 +82,11 @@ public final class GracefulClose {
         return discardingInput;
     }
 
-    /// Whether input still arrives behind the last reply, so that a close would reset the connection.
+    /// Whether input may still arrive behind the last reply, so that a close would reset the connection.
     public boolean isClientSending(long lastInputNanos) {
-        return discardingInput && System.nanoTime() - lastInputNanos < QUIET.toNanos();
+        long now = System.nanoTime();
+        return discardingInput
+                && Math.min(now - startNanos, now - lastInputNanos) < QUIET.toNanos();
     }
 
     /// Whether the client had enough time to read the last reply, and still has not closed.

@@ -12,7 +12,7 @@ import org.bellwether.frontend.connections.ClientPort;
 /// therefore picks the moment: a blocking command, after which every worker connects again, or a
 /// gap between requests, in which a pool notices the close before it sends.
 public final class ClientDismissal {
-    /// Connections without such a moment close after this time.
+    /// Connections without such a moment close with their first reply after this time.
     private static final Duration BUSY_MAX = Duration.ofSeconds(1);
     /// Longer than an election.
     private static final Duration LEADERLESS_MAX = Duration.ofSeconds(4);
@@ -65,8 +65,17 @@ public final class ClientDismissal {
     /// Called every few milliseconds.
     public void closeQuietConnections() {
         if (!isNodeGoing) return;
-        boolean isLate = System.nanoTime() - goingSinceNanos > BUSY_MAX.toNanos();
-        dismiss(connection -> !connection.isEnding() && (isLate || connection.isQuiet()));
+        dismiss(connection -> !connection.isEnding()
+                && (connection.isQuiet() || isLate() && connection.hasRequests()));
+    }
+
+    /// Called when a connection has received requests while the node goes.
+    void onRequests(RespConnection connection) {
+        if (isLate() && !connection.session().isListening()) connection.dismiss();
+    }
+
+    private boolean isLate() {
+        return isNodeGoing && System.nanoTime() - goingSinceNanos > BUSY_MAX.toNanos();
     }
 
     /// Sentinel clients stay with a former leader, and ask for the new one only when their

@@ -30,6 +30,7 @@ final class ConnectionPops {
     /// Null until the first pop with redelivery.
     private @Nullable Recipient recipient;
     private boolean isClientGone;
+    private boolean hasDroppedRequest;
 
     ConnectionPops(RespPortState server, RespConnection connection) {
         this.server = server;
@@ -90,6 +91,13 @@ final class ConnectionPops {
         }
         written.add(delivery);
         return false;
+    }
+
+    /// See [Redelivery#onRequestDropped].
+    void onRequestDropped() {
+        var redelivery = server.node().redelivery();
+        if (redelivery != null && !hasDroppedRequest) redelivery.onRequestDropped();
+        hasDroppedRequest = true;
     }
 
     boolean hasWritten() {

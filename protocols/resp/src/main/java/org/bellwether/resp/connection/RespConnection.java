@@ -144,10 +144,12 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
                 : new ReceivedBytes((ByteBuf) message);
         server.counters().receivedBytes += bytes.bytes().readableBytes();
         timeouts.restartSilence();
+        if (ending) onRequestDropped();
         if (bytes.hasOnlyGets() && joinsBatch(bytes)) return;
         server.turnLimit().begin(timeouts.lastReadNanos());
         if (pending.isEmpty()) foundNoLeader = false;
         reader.read(bytes);
+        if (isRetiring) server.dismissal().onRequests(this);
         writes.received(reader.isReceivingLargeRequest() ? 0 : reader.heldBytes());
         activate();
         if (!ending && isFull()) socket().setReading(false);
@@ -353,8 +355,14 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         } while (startWaiting());
     }
 
+    /// Celery records each job through another connection than the one that pops.
+    private void onRequestDropped() {
+        if (celery.isCelery() && !pops.isWorker()) pops.onRequestDropped();
+    }
+
     /// Closes the connection without another reply.
     void endSilently() {
+        onRequestDropped();
         ending = true;
         pending.dropWaiting();
         gracefulClose.expectInput();
@@ -476,6 +484,10 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
         isRetiring = true;
         busyNanos = System.nanoTime();
         blocking.onRetired();
+    }
+
+    boolean hasRequests() {
+        return !pending.isEmpty();
     }
 
     /// Whether a [retiring][#retire] connection has had no request and no reply for a while.

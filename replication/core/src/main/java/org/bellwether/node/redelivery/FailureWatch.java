@@ -51,7 +51,7 @@ public final class FailureWatch {
         return nanos < calmFromNanos;
     }
 
-    private void noteFailure() {
+    public void noteFailure() {
         calmFromNanos = nowNanos + AFTERMATH_NANOS;
     }
 

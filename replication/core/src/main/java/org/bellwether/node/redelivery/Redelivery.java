@@ -82,6 +82,13 @@ public final class Redelivery {
         return new Recipient(this);
     }
 
+    /// Called when a connection closes on a request with which a worker may have recorded its job. The
+    /// worker then drops that job, on whichever node it has popped it. So this counts as a failure.
+    public void onRequestDropped() {
+        failures.noteFailure();
+        tellPeers(new PeerMessage.RequestDropped());
+    }
+
     public Figures figures() {
         return new Figures(kept.pops(), kept.bytes(), confirmed, sweep.returned());
     }
@@ -199,12 +206,16 @@ public final class Redelivery {
     /// Confirms sent pops without delay from now on, and tells the other nodes that the end of this
     /// process is no failure.
     public void stop() {
-        var core = parts.context().core();
         isStopping = true;
+        tellPeers(new PeerMessage.Stopping());
+    }
+
+    private void tellPeers(PeerMessage message) {
+        var core = parts.context().core();
         if (core == null || parts.machine().version() < RulesVersion.V6) return;
         for (var member : core.membership().members()) {
             if (!member.id().equals(parts.settings().self()))
-                parts.context().send(member.id(), new PeerMessage.Stopping());
+                parts.context().send(member.id(), message);
         }
     }
 
