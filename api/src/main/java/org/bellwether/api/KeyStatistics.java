@@ -52,4 +52,12 @@ public interface KeyStatistics {
 
     /// Removes an observer.
     void stopObserving(Observer observer);
+
+    /// Counts a use of a key for eviction, without reading it.
+    default void touch(int database, Bytes key) {}
+
+    /// Runs a task. The reads that it starts are no uses of their keys for eviction.
+    default void withoutTouch(Runnable reads) {
+        reads.run();
+    }
 }

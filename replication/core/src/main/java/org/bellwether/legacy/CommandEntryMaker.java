@@ -2,12 +2,10 @@ package org.bellwether.legacy;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.log.LogStore;
-import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.Payload;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.membership.LeaderTerm;
@@ -106,11 +104,5 @@ final class CommandEntryMaker implements EntryMaker {
         if (!context.logHasRoomFor(LogStore.recordBytes(payload.length))) return false;
         context.handle(new Event.Propose(List.of(payload)));
         return true;
-    }
-
-    /// These rules have no eviction.
-    @Override
-    public boolean appendEviction(Raft core, Consumer<OpenEntry> eviction) {
-        return false;
     }
 }

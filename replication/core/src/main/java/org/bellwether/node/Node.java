@@ -1,7 +1,6 @@
 package org.bellwether.node;
 
 import java.time.Duration;
-import java.util.Deque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -17,10 +16,8 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.SecurityRecord;
-import org.bellwether.api.Settings;
 import org.bellwether.log.LogStore.LogSpace;
 import org.bellwether.log.Recovered;
-import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
@@ -143,7 +140,7 @@ public final class Node {
                 platform.firstRequestId());
         this.writes = new Writes(settings, platform, local, transport, replaceable.writeOrder(),
                 context, events, cluster, replaceable.slicing(), new ReadsOfWrites(),
-                replaceable.safeguards(), sent, unknown, parts.legacy());
+                replaceable.safeguards(), sent, unknown, parts.legacy(), maintenance.eviction());
         this.longValues = new LongValueWrites(limits, loop, platform.random(), local, this::store,
                 writes);
         this.reads = new Reads(settings, loop, local, replaceable.lease(), replaceable.slicing(),
@@ -433,16 +430,6 @@ public final class Node {
         @Override
         public boolean proposeRemoval(Stamp stamp, List<Bytes> rowKeys) {
             return driver().proposeRemoval(stamp, rowKeys);
-        }
-
-        @Override
-        public boolean proposeEviction(Deque<StoredKey> chosen, Settings chosenBy, long bytes) {
-            return driver().proposeEviction(chosen, chosenBy, bytes);
-        }
-
-        @Override
-        public boolean refusesGrowth() {
-            return maintenance.eviction().refusesGrowth();
         }
 
         @Override

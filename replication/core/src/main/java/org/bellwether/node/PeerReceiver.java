@@ -47,7 +47,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                 }
                 case PeerMessage.Published published -> broadcast.received(published);
                 case PeerMessage.Notice notice -> broadcast.received(from, notice);
-                case PeerMessage.KeysRead report -> maintenance.eviction().received(report);
+                case PeerMessage.KeysRead report -> maintenance.eviction().uses().received(report);
                 case PeerMessage.OfWaits about -> waits.received(from, about);
                 case PeerMessage.OfSnapshot part -> maintenance.received(from, part);
                 case PeerMessage.PieceOffer offer -> assembler.received(from, offer);

@@ -8,9 +8,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.LostEntriesException;
 import org.bellwether.api.NodeId;
-import org.bellwether.api.Settings;
 import org.bellwether.log.LogStore;
-import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.log.LogWriter;
@@ -157,14 +155,6 @@ final class RaftDriver implements LogWriter.Owner {
         var leading = terms.leading();
         return leading != null && acceptsEntries()
                 && writes.entryMaker(core, leading).appendRemoval(core, stamp, rowKeys);
-    }
-
-    /// See [NodeContext#proposeEviction].
-    boolean proposeEviction(Deque<StoredKey> chosen, Settings chosenBy, long bytes) {
-        var leading = terms.leading();
-        return leading != null && acceptsEntries() && leading.acceptsWrites(core)
-                && writes.entryMaker(core, leading).appendEviction(core,
-                        entry -> entry.evict(chosen, chosenBy, bytes));
     }
 
     private boolean acceptsEntries() {

@@ -78,7 +78,7 @@ public final class Layers implements RowReader {
         clearing = 0;
     }
 
-    Catalog catalog() {
+    public Catalog catalog() {
         return entries.isEmpty() ? machine.catalog() : entries.getLast().catalog();
     }
 

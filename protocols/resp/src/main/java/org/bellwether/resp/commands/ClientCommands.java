@@ -53,7 +53,7 @@ final class ClientCommands {
                                                 + " is full."),
                         own("no-touch", 3)
                                 .immediate(ClientCommands::noTouch)
-                                .since("7.2.0", "Has no effect; accesses are not stored."),
+                                .since("7.2.0", "Sets whether reads count as uses for eviction."),
                         onAllNodes(all("pause", -3))
                                 .since("2.9.50",
                                         "Holds back the commands of all clients, or their writes."),
@@ -121,9 +121,9 @@ final class ClientCommands {
         out.ok();
     }
 
-    /// Has no effect, because the last access to a key is not stored.
     private static void noTouch(Session session, Arguments arguments, ReplyWriter out) {
         if (!arguments.is(2, "on") && !arguments.is(2, "off")) throw CommandError.syntax();
+        session.setTouches(arguments.is(2, "off"));
         out.ok();
     }
 

@@ -285,7 +285,8 @@ public final class RespRequest implements ReadCaller {
         if (isLeaderless(consistency)) {
             callback.accept(NO_LEADER);
         } else {
-            session().server().store().read(read, consistency, timeout(), callback);
+            session().startRead(
+                    () -> session().server().store().read(read, consistency, timeout(), callback));
         }
     }
 
@@ -344,11 +345,12 @@ public final class RespRequest implements ReadCaller {
         if (isLeaderless(consistency)) {
             accept(NO_LEADER);
         } else if (database == 0) {
-            session().server().store().readAll(keys, consistency, timeout(), this);
+            session().startRead(
+                    () -> session().server().store().readAll(keys, consistency, timeout(), this));
         } else {
-            session().server().store().readAll(
+            session().startRead(() -> session().server().store().readAll(
                     new Read.InDatabase(database, new Read.GetMany(keys)), consistency, timeout(),
-                    this);
+                    this));
         }
     }
 

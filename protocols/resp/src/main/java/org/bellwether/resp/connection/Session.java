@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
@@ -42,6 +43,7 @@ public final class Session implements CommandContext {
     private String name = "";
     private int database;
     private boolean spared;
+    private boolean touches = true;
     private String library = "";
     private String libraryVersion = "";
     private String lastCommand = "NULL";
@@ -327,6 +329,26 @@ public final class Session implements CommandContext {
         this.spared = spared;
     }
 
+    /// Sets whether this client's reads count as uses for eviction.
+    public void setTouches(boolean touches) {
+        this.touches = touches;
+    }
+
+    /// Runs a task that passes a read of this client to the store.
+    void startRead(Runnable read) {
+        var statistics = touches ? null : server.store().statistics();
+        if (statistics == null)
+            read.run();
+        else
+            statistics.withoutTouch(read);
+    }
+
+    @Override
+    public void touch(List<Bytes> keys) {
+        var statistics = server.store().statistics();
+        if (statistics != null) keys.forEach(key -> statistics.touch(database, key));
+    }
+
     /// Memory that the session holds between commands, in bytes.
     long heldBytes() {
         return multi.heldBytes() + subscriptions.heldBytes() + tracking.heldBytes();
@@ -336,6 +358,7 @@ public final class Session implements CommandContext {
     public void reset() {
         database = 0;
         spared = false;
+        touches = true;
         setLogin(firstLogin());
         connection.out().setResp3(false);
         readOnly = false;
@@ -451,7 +474,7 @@ public final class Session implements CommandContext {
     /// to nothing, caches nothing, and gets all its replies.
     boolean isPlain() {
         return isAuthenticated() && !multi.isOpen() && subscriptions.isEmpty()
-                && tracking.options() == null && replies && !skipsNext;
+                && tracking.options() == null && replies && !skipsNext && touches;
     }
 
     /// Whether the reply to the current command is dropped.

@@ -392,6 +392,15 @@ final class ProgramRun implements ScriptContext {
     }
 
     @Override
+    public void touch(List<Bytes> keys) {
+        withLoop(() -> {
+            var statistics = host.store().statistics();
+            if (statistics != null) keys.forEach(key -> statistics.touch(database(), key));
+            return null;
+        });
+    }
+
+    @Override
     public int publish(Bytes channel, Bytes message) {
         if (isReadOnly) throw new CommandError(NO_WRITES);
         charge(MESSAGE_STEPS);

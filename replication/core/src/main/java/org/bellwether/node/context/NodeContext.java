@@ -1,14 +1,11 @@
 package org.bellwether.node.context;
 
-import java.util.Deque;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
-import org.bellwether.api.Settings;
-import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
@@ -34,13 +31,6 @@ public interface NodeContext {
     /// Like [#propose], for an entry that sets the clocks and removes rows if they have expired. It
     /// may use the reserved space.
     boolean proposeRemoval(Stamp stamp, List<Bytes> rowKeys);
-
-    /// Like [#proposeRemoval], for an entry that evicts keys; see
-    /// [org.bellwether.machine.OpenEntry#evict].
-    boolean proposeEviction(Deque<StoredKey> chosen, Settings chosenBy, long bytes);
-
-    /// Whether writes that add data are refused because of the setting `maxmemory`.
-    boolean refusesGrowth();
 
     /// Returns the cluster's clocks now, as this node estimates them.
     Stamp now();

@@ -1,181 +1,217 @@
 package org.bellwether.node.state;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.function.Supplier;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.KeyStatistics;
-import org.bellwether.api.NodeId;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Settings;
-import org.bellwether.machine.keyspace.KeyView;
+import org.bellwether.machine.FinishedEntry;
+import org.bellwether.machine.Layers;
+import org.bellwether.machine.keyspace.StoredKey;
+import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
-import org.bellwether.transport.PeerMessage;
+import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the stored bytes below the setting `maxmemory` (ADR 23). The leader chooses keys and appends
-/// their removal. Replicas tell it which keys their clients read.
-public final class Eviction implements KeyStatistics.Observer {
-    /// Eviction keeps this fraction of the limit free, …
+/// Keeps the stored bytes within the setting `maxmemory` (ADR 23). The leader makes room at each
+/// tick and before each batch of writes, by the state at the end of its log.
+///
+/// *Dead rows*, those of deleted, flushed and expired keys, go first. Only when none is left is a key
+/// evicted or a write refused, so these decisions depend on live data alone.
+public final class Eviction {
+    /// Ticks keep this fraction of the limit free.
     private static final int FREE_SHARE = 100;
-    /// … and the search for keys begins when less than this fraction is.
-    private static final int SEARCH_SHARE = 20;
-    /// Rows of deleted keys count as free for this long after the first has appeared, …
-    private static final long GARBAGE_PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
-    /// … and for this long after the tables last became smaller.
-    private static final long SHRINK_PATIENCE_NANOS = Duration.ofMillis(100).toNanos();
-    /// A replica reports at most this many reads for each tick.
-    private static final int REPORTED_MAX = 4_096;
+    /// The search for keys begins this fraction below the limit, and writes wait this far above it.
+    private static final int MARGIN_SHARE = 8;
+    /// Entries that make room and are not applied yet.
+    private static final int UNAPPLIED_MAX = 8;
+    /// If nothing was freed for this long, growing writes are refused, so that the others go on.
+    private static final Duration STALL_MAX = Duration.ofSeconds(3);
 
     private final LocalState state;
-    private final long heapBytes;
     private final NodeContext context;
     private final RowCensus census;
-    private final Supplier<KeyView> views;
-    private final BackgroundThread background;
-    private final Loop loop;
+    private final FlushedKeys flushedKeys;
+    private final UseTracker uses;
+    private final VictimSearch.Parts searchParts;
+    private final long stalledTicksMax;
     private EvictionRule rule = EvictionRule.of(Settings.DEFAULT);
-    /// Both are null unless this node leads and evicts.
-    private @Nullable RecentUses uses;
     private @Nullable VictimSearch search;
-    /// The hashes of the keys that were read here since the last tick; null unless the leader needs them.
-    private @Nullable ByteBuffer reads;
+    /// Writes wait at the margin above this size, which is usually the limit. After that was lowered,
+    /// it follows the data down, so that writes need not wait until all the excess is gone.
+    private long baselineBytes = Long.MAX_VALUE;
     private long lastEntryIndex;
-    private long bytesAtLastTick;
-    /// When the tables last had no rows of deleted keys.
-    private long cleanNanos;
-    private long shrunkNanos;
+    private int unappliedEntries;
+    private long stalledTicks;
 
-    Eviction(LocalState state, long heapBytes, NodeContext context, RowCensus census,
-            Supplier<KeyView> views, BackgroundThread background, Loop loop) {
+    /// What the limit allows the next writes.
+    public enum Admission {
+        ALL,
+        /// They wait until there is room.
+        NONE_YET,
+        /// Those that add data are refused.
+        NO_GROWTH
+    }
+
+    /// The end of the leader's log.
+    public interface LogEnd {
+        /// Whether the layers are complete, and an entry can follow.
+        boolean isOpen();
+
+        Layers layers();
+
+        long index();
+
+        /// Returns the time for the next entry.
+        Stamp stamp();
+
+        /// Returns the size of all rows, given that of the tables.
+        long rowBytes(long appliedBytes);
+
+        /// See [org.bellwether.machine.OpenEntry#removeDue].
+        void remove(Stamp stamp, List<Bytes> rowKeys);
+
+        /// See [org.bellwether.machine.OpenEntry#evict].
+        void evict(Deque<StoredKey> chosen, long bytes);
+    }
+
+    Eviction(LocalState state, NodeSettings settings, NodeContext context, RowCensus census,
+            FlushedKeys flushedKeys, BackgroundThread background, Loop loop) {
         this.state = state;
-        this.heapBytes = heapBytes;
         this.context = context;
         this.census = census;
-        this.views = views;
-        this.background = background;
-        this.loop = loop;
+        this.flushedKeys = flushedKeys;
+        this.uses = new UseTracker(state, context, settings.heapBytes());
+        this.searchParts = new VictimSearch.Parts(uses, background, loop, context::scheduleTurn);
+        this.stalledTicksMax = settings.cluster().ticks(STALL_MAX);
     }
 
-    /// Whether the limit is exceeded, and eviction cannot change that.
-    public boolean refusesGrowth() {
-        follow(state.machine().catalog().settings());
-        if (rule.bytesMax() == 0) return false;
-        long bytes = storedBytes();
-        if (bytes <= rule.bytesMax() || isShrinking()) return false;
-        return !rule.evicts() || search != null && search.protectedBytes(bytes) > rule.bytesMax();
+    public UseTracker uses() {
+        return uses;
     }
 
-    /// Returns 0 until the rows are counted. The history has a limit of its own, and grows by each
-    /// eviction.
-    private long storedBytes() {
-        var totals = census.totals();
-        return totals == null
-                ? 0
-                : Math.max(0, totals.bytes() - state.machine().catalog().history().bytes());
-    }
-
-    /// Whether rows of deleted keys are about to be removed. They would count otherwise, and too many
-    /// keys would go.
-    private boolean isShrinking() {
-        long now = loop.nanoTime();
-        return hasGarbage() && (now - cleanNanos < GARBAGE_PATIENCE_NANOS
-                || now - shrunkNanos < SHRINK_PATIENCE_NANOS);
-    }
-
-    private boolean hasGarbage() {
-        var catalog = state.machine().catalog();
-        return catalog.hasGarbage() || catalog.flushedKeys(state.storage().metadata().keys()) > 0;
+    /// Called on every node.
+    public void onTick(Raft core) {
+        if (!context.tablesAreTrusted() || state.machine().version() < RulesVersion.V5) return;
+        if (!core.leads()) {
+            reset();
+            follow(state.machine().catalog().settings());
+            // A replica counts too, so that it knows the size when it leads.
+            if (rule.bytesMax() > 0) census.totals();
+        }
+        if (search != null) search.closeOldView();
+        uses.onTick(core, rule.needsUses());
     }
 
     private void follow(Settings settings) {
         if (settings.equals(rule.settings())) return;
-        boolean continues = settings.actsLike(rule.settings());
+        var before = rule;
         rule = EvictionRule.of(settings);
-        if (continues) return;
-        close();
-        if (rule.needsUses()) {
-            state.machine().usedKeys().add(this);
-        } else {
-            state.machine().usedKeys().remove(this);
-            uses = null;
-            reads = null;
+        if (!rule.choosesLike(before)) endSearch();
+        if (rule.bytesMax() != before.bytesMax() || rule.evicts() != before.evicts())
+            baselineBytes = Long.MAX_VALUE;
+    }
+
+    /// Appends up to two entries that make room.
+    ///
+    /// @param log must be open
+    public Admission makeRoom(LogEnd log, boolean isTick) {
+        follow(log.layers().catalog().settings());
+        long limit = rule.bytesMax();
+        if (limit == 0 || census.totals() == null
+                || rule.evicts() && rule.settings().isImporting()) {
+            reset();
+            return Admission.ALL;
         }
-    }
-
-    public void onTick(Raft core) {
-        if (!context.tablesAreTrusted() || state.machine().version() < RulesVersion.V5) return;
-        follow(state.machine().catalog().settings());
-        if (rule.bytesMax() == 0) return;
-        // A replica counts too, so that it knows the size when it leads.
-        long bytes = storedBytes();
-        if (bytes < bytesAtLastTick) shrunkNanos = loop.nanoTime();
-        if (!hasGarbage()) cleanNanos = loop.nanoTime();
-        bytesAtLastTick = bytes;
-        if (!rule.evicts() || rule.settings().isImporting()) return;
-        if (core.leads()) {
-            evict(core, bytes);
-        } else {
-            close();
-            uses = null;
-            report(core.leader());
+        long bytes = storedBytes(log);
+        if (rule.evicts() && bytes > limit - limit / MARGIN_SHARE) {
+            if (search == null) search = new VictimSearch(rule, log.layers(), searchParts);
+            search.proceed();
         }
-    }
-
-    private void evict(Raft core, long bytes) {
-        reads = null;
-        if (uses == null) uses = new RecentUses(heapBytes);
-        if (search == null) {
-            search = new VictimSearch(rule,
-                    new VictimSearch.Parts(views, state.storage(), uses, background, loop));
-            lastEntryIndex = 0;
+        long target = rule.evicts() ? limit - limit / FREE_SHARE : limit;
+        boolean isExhausted = false;
+        if (state.storage().appliedIndex() >= lastEntryIndex) unappliedEntries = 0;
+        if (bytes > (isTick ? target : limit) && unappliedEntries < UNAPPLIED_MAX) {
+            long before = log.index();
+            isExhausted = removeDeadRows(log) && !evict(log, target);
+            if (log.index() > before) {
+                unappliedEntries += (int) (log.index() - before);
+                lastEntryIndex = log.index();
+            }
+            if (!log.isOpen()) return Admission.NONE_YET;
+            bytes = storedBytes(log);
         }
-        var current = search;
-        if (rule.needsUses()) uses.fit(state.storage().metadata().keys());
-        current.closeOldView();
-        if (state.storage().appliedIndex() < lastEntryIndex) return;
-        long free = rule.bytesMax() - bytes;
-        // Rows of deleted keys must not be taken for keys that stay.
-        if (free < rule.bytesMax() / SEARCH_SHARE) current.proceed(hasGarbage() ? 0 : bytes);
-        long wanted = rule.bytesMax() / FREE_SHARE - free;
-        if (wanted <= 0 || isShrinking()) return;
-        current.dropUsed(wanted);
-        if (!current.found().isEmpty()
-                && context.proposeEviction(current.found(), rule.settings(), wanted))
-            lastEntryIndex = core.last().index();
+        return isExhausted && bytes > limit ? Admission.NO_GROWTH : admission(bytes, isTick);
     }
 
-    private void report(@Nullable NodeId leader) {
-        if (!rule.needsUses()) return;
-        if (reads == null) reads = ByteBuffer.allocate(Integer.BYTES * REPORTED_MAX);
-        if (leader != null && reads.position() > 0)
-            context.send(leader,
-                    new PeerMessage.KeysRead(Arrays.copyOf(reads.array(), reads.position())));
-        reads.clear();
+    private Admission admission(long bytes, boolean isTick) {
+        long limit = rule.bytesMax();
+        baselineBytes = Math.min(baselineBytes, Math.max(bytes, limit));
+        boolean fits = bytes - baselineBytes <= limit / MARGIN_SHARE;
+        stalledTicks = fits || unappliedEntries > 0 ? 0 : stalledTicks + (isTick ? 1 : 0);
+        if (fits) return Admission.ALL;
+        return stalledTicks < stalledTicksMax ? Admission.NONE_YET : Admission.NO_GROWTH;
     }
 
-    @Override
-    public void used(int database, Bytes key) {
-        if (uses != null) {
-            uses.add(RecentUses.hash(database, key), state.storage().revision().number());
-        } else if (reads != null && reads.hasRemaining()) {
-            reads.putInt(RecentUses.hash(database, key));
+    /// The history has a limit of its own, and grows by each eviction.
+    private long storedBytes(LogEnd log) {
+        var totals = census.totals();
+        return totals == null
+                ? 0
+                : log.rowBytes(totals.bytes()) - log.layers().catalog().history().bytes();
+    }
+
+    /// Removes as many as suit one entry, and returns whether none is left.
+    private boolean removeDeadRows(LogEnd log) {
+        var layers = log.layers();
+        var now = log.stamp();
+        var clocks = layers.catalog().expiryClocks(now);
+        var rowKeys = new ArrayList<>(layers.expiredKeys(clocks, Limits.DUE_KEYS_MAX));
+        if (hasFlushedRows(layers)) {
+            // That search reads the tables, so it is in vain while they are behind.
+            if (state.storage().appliedIndex() == log.index()) flushedKeys.skipPause();
+            rowKeys.addAll(flushedKeys.take(Limits.DUE_KEYS_MAX - rowKeys.size()));
         }
+        if (!rowKeys.isEmpty() || layers.catalog().hasGarbage()) log.remove(now, rowKeys);
+        return log.isOpen() && !layers.catalog().hasGarbage() && !hasFlushedRows(layers)
+                && (rowKeys.isEmpty() || layers.expiredKeys(clocks, 1).isEmpty());
     }
 
-    public void received(PeerMessage.KeysRead report) {
-        var hashes = ByteBuffer.wrap(report.hashes()).asIntBuffer();
-        while (uses != null && hashes.hasRemaining())
-            uses.add(hashes.get(), state.storage().revision().number());
+    private static boolean hasFlushedRows(Layers layers) {
+        return layers.catalog().flushedKeys(layers.metadata().keys()) > 0;
     }
 
-    /// Forgets the search: this node does not lead, is closing, or has other tables or settings.
-    void close() {
+    /// @return false if there is no key that may be evicted
+    private boolean evict(LogEnd log, long targetBytes) {
+        if (search == null || search.isExhausted()) return false;
+        long excess = storedBytes(log) - targetBytes;
+        if (excess > 0) search.offer(excess, chosen -> log.evict(chosen, excess));
+        return true;
+    }
+
+    /// The leader has added an entry to its layers.
+    ///
+    /// @param layer null if the entry has none
+    public void appended(@Nullable FinishedEntry layer) {
+        if (layer != null && layer.rows().deletesAll()) endSearch();
+        if (search != null) search.appended(layer);
+    }
+
+    private void endSearch() {
         if (search != null) search.close();
         search = null;
+    }
+
+    /// Forgets all that depends on the leader's layers.
+    public void reset() {
+        endSearch();
+        baselineBytes = Long.MAX_VALUE;
+        lastEntryIndex = 0;
     }
 }

@@ -63,6 +63,17 @@ record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boo
         return bytesMax > 0 && order != null;
     }
 
+    int samples() {
+        return (int) settings.number(Setting.MAXMEMORY_SAMPLES);
+    }
+
+    /// Whether both evict the same keys in the same order.
+    boolean choosesLike(EvictionRule other) {
+        return order == other.order && needsExpiry == other.needsExpiry
+                && samples() == other.samples() && prefixes.equals(other.prefixes)
+                && queues.equals(other.queues);
+    }
+
     /// Whether the order depends on reads.
     boolean needsUses() {
         return evicts() && (order == Order.LRU || order == Order.LFU);
@@ -73,6 +84,12 @@ record EvictionRule(Settings settings, long bytesMax, @Nullable Order order, boo
     boolean allows(StoredKey key) {
         if (queues.cover(key.size().key()) && key.size().type().equals(ValueType.LIST.redisName()))
             return false;
-        return !key.isLeased() && (!needsExpiry || key.deadline() != Versioned.NEVER);
+        if (key.isLeased() || needsExpiry && key.deadline() == Versioned.NEVER) return false;
+        for (var prefix : prefixes) {
+            if (prefix.database() == key.size().database()
+                    && key.size().key().startsWith(prefix.key()))
+                return true;
+        }
+        return false;
     }
 }

@@ -59,6 +59,11 @@ final class FlushedKeys {
         return taken;
     }
 
+    /// Lets the next pass begin at once, because writes need the space.
+    void skipPause() {
+        if (view == null) openedNanos = loop.nanoTime() - PAUSE_NANOS;
+    }
+
     private void readSlice() {
         if (view == null) {
             if (loop.nanoTime() - openedNanos < PAUSE_NANOS) return;

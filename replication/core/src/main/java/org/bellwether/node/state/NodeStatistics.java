@@ -1,6 +1,5 @@
 package org.bellwether.node.state;
 
-import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +13,7 @@ import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyStatistics;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.keyspace.KeyWalk;
 import org.bellwether.node.context.NodeContext;
@@ -75,6 +75,16 @@ final class NodeStatistics implements KeyStatistics {
     @Override
     public void stopObserving(Observer observer) {
         machine.usedKeys().remove(observer);
+    }
+
+    @Override
+    public void touch(int database, Bytes key) {
+        machine.usedKeys().touch(database, key);
+    }
+
+    @Override
+    public void withoutTouch(Runnable reads) {
+        machine.usedKeys().withoutTouch(reads);
     }
 
     @Override

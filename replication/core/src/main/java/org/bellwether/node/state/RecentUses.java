@@ -7,7 +7,10 @@ import org.bellwether.api.Bytes;
 /// by their hashes, and forgets those that were used least. Time is the store's revision: keys make
 /// room only for writes, and each write takes one.
 final class RecentUses {
-    private static final int WAYS = 4;
+    /// One cache line. With fewer, popular keys fill some sets, and then displace each other.
+    private static final int WAYS = 8;
+    /// Further uses do not protect a slot any better.
+    private static final int WORTH_USES_MAX = 4;
     private static final int SLOTS_MIN = 1 << 12;
     /// The table takes at most this fraction of the heap.
     private static final int HEAP_SHARE = 32;
@@ -77,7 +80,8 @@ final class RecentUses {
     private long worth(long slot, long revision) {
         return slot == 0
                 ? Long.MIN_VALUE
-                : Math.min(countIn(slot, revision), WAYS) * (halfLife / 16) - age(slot, revision);
+                : Math.min(countIn(slot, revision), WORTH_USES_MAX) * (halfLife / 16)
+                        - age(slot, revision);
     }
 
     private int firstSlot(long mixed) {

@@ -84,7 +84,7 @@ public final class StateMaintenance {
         this.flushedKeys = new FlushedKeys(this::keyView, state.storage()::isCongested, background,
                 loop);
         this.census = new RowCensus(state, background, loop);
-        this.eviction = new Eviction(state, settings.heapBytes(), context, census, this::keyView,
+        this.eviction = new Eviction(state, settings, context, census, flushedKeys,
                 background, loop);
         this.statistics = new NodeStatistics(machine, context, census, this::keyView, background,
                 loop);
@@ -95,7 +95,7 @@ public final class StateMaintenance {
                 () -> {
                     listings.close();
                     census.close();
-                    eviction.close();
+                    eviction.reset();
                     suspected.run();
                 });
         this.checkpointer = new Checkpointer(storage, logWriter, background, context, source,
@@ -125,7 +125,7 @@ public final class StateMaintenance {
             installed.accept(head);
             scans.dropView();
             census.close();
-            eviction.close();
+            eviction.reset();
             flushedKeys.close();
             listings.close();
             comparisons.applied();
@@ -279,7 +279,7 @@ public final class StateMaintenance {
         comparisons.close();
         scans.close(outcome);
         census.close();
-        eviction.close();
+        eviction.reset();
         statistics.close();
         flushedKeys.close();
         longReads.close(outcome);

@@ -1,185 +1,215 @@
 package org.bellwether.node.state;
 
-import java.util.Deque;
-import java.util.ArrayDeque;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
-import org.bellwether.api.Setting;
+import org.bellwether.machine.FinishedEntry;
+import org.bellwether.machine.Layers;
+import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.keyspace.KeyWalk;
 import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.node.loop.Loop;
-import org.bellwether.storage.RowReader;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the keys that a leader evicts next, by walking through those that may be evicted (ADR 23).
+/// Finds the keys that a leader evicts next (ADR 23).
 ///
-/// Neighbouring keys are often alike, so the worst of each slice would be a poor choice. Instead,
-/// each pass keeps a random sample of the keys that stay. The next pass ranks that sample, and takes
-/// the keys that rank below a share of it. The first pass only takes the sample.
+/// A key goes only if it ranks in the lowest share of a [KeySample] at that moment. The sample
+/// follows each write, so it knows new keys at once. A walk in the background finds the keys of such
+/// a rank, and each of its passes draws the next sample. A sample that has all keys needs no walk.
 final class VictimSearch {
-    private static final int SAMPLE_KEYS = 512;
     /// An open view keeps all rows that have changed since.
     private static final long VIEW_NANOS = Duration.ofSeconds(10).toNanos();
-    /// After a pass that has found no key, or has failed.
-    private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+    /// The walk pauses while the candidates take this much memory.
+    private static final int CANDIDATES_BYTES_MAX = 1024 * 1024;
+    private static final int CANDIDATE_BYTES = 160;
     /// A count of uses outranks any revision.
     private static final int COUNT_SHIFT = 48;
 
     private final EvictionRule rule;
+    private final Layers layers;
     private final Parts parts;
-    private final Deque<StoredKey> found = new ArrayDeque<>();
-    private List<StoredKey> sample = List.of();
+    private final Queue<Candidate> candidates = new PriorityQueue<>(
+            Comparator.comparingLong(Candidate::rank));
+    private long candidatesBytes;
+    /// Null until the first pass has ended.
+    private @Nullable KeySample sample;
     /// Null between two passes.
     private @Nullable Pass pass;
     private @Nullable KeyView view;
+    private Catalog catalog;
     private long openedNanos;
     private long resumeNanos;
-    private long passes;
-    /// The highest rank that the last pass chooses.
-    private long foundRankMax;
-    /// Of the last whole pass: the stored bytes at its start, and the size of the keys that may go.
-    private long storedBytes;
-    private long evictableBytes;
+    /// Gives the keys new random ranks.
+    private long shuffles;
     private boolean isReading;
-    private boolean isClosed;
 
-    record Parts(Supplier<KeyView> views, RowReader tables, RecentUses uses,
-            BackgroundThread background, Loop loop) {}
+    /// @param onFound run when there may be new candidates
+    record Parts(UseTracker uses, BackgroundThread background, Loop loop, Runnable onFound) {}
 
-    private static final class Pass {
-        final KeyWalk walk;
-        final long storedBytes;
-        final List<StoredKey> sample = new ArrayList<>();
-        long keptKeys;
-        long bytes;
+    private record Pass(KeyWalk walk, KeySample sample) {}
 
-        Pass(KeyWalk walk, long storedBytes) {
-            this.walk = walk;
-            this.storedBytes = storedBytes;
-        }
-    }
+    /// @param rank when it was found
+    private record Candidate(StoredKey key, long rank) {}
 
-    VictimSearch(EvictionRule rule, Parts parts) {
+    VictimSearch(EvictionRule rule, Layers layers, Parts parts) {
         this.rule = rule;
+        this.layers = layers;
         this.parts = parts;
+        this.catalog = layers.catalog();
         this.resumeNanos = parts.loop.nanoTime();
     }
 
-    /// Returns the size of the keys that must stay, as far as it is known. Keys that were written
-    /// after the last whole pass may be of either kind, and do not count. The size of a collection is
-    /// an estimate, so those that may go count twice.
-    long protectedBytes(long storedNow) {
-        return Math.min(storedBytes, storedNow) - 2 * evictableBytes;
+    /// Whether it is certain that no key may be evicted.
+    boolean isExhausted() {
+        return sample != null && sample.hasAll() && sample.keys().isEmpty();
     }
 
-    /// Returns the chosen keys. The caller removes those that it evicts.
-    Deque<StoredKey> found() {
-        return found;
-    }
-
-    /// Drops the chosen keys at the front that were used after they were found.
-    void dropUsed(long bytes) {
-        var kept = new ArrayList<StoredKey>();
-        for (long sum = 0; sum < bytes && !found.isEmpty()
-                && kept.size() < Limits.EVICTED_KEYS_MAX;) {
-            var key = found.removeFirst();
-            if (rank(key) > foundRankMax) continue;
-            kept.add(key);
+    /// Offers the lowest keys that are known, for about so many bytes.
+    ///
+    /// @param evictor removes the keys that it has dealt with
+    void offer(long bytes, Consumer<Deque<StoredKey>> evictor) {
+        var known = sample;
+        if (known != null && known.hasAll()) {
+            shuffles++;
+            candidates.clear();
+            candidatesBytes = 0;
+            known.keys().forEach(this::addCandidate);
+        }
+        if (known == null || candidates.isEmpty()) return;
+        long rankMax = rankMax();
+        var chosen = new ArrayDeque<StoredKey>();
+        for (long sum = 0; sum < bytes && chosen.size() < Limits.EVICTED_KEYS_MAX
+                && !candidates.isEmpty();) {
+            var key = candidates.remove().key();
+            candidatesBytes -= heapBytesOf(key);
+            if (rank(key) > rankMax) continue;
+            chosen.add(key);
             sum += key.size().bytes();
         }
-        kept.reversed().forEach(found::addFirst);
-    }
-
-    /// Looks for more keys, unless enough are found.
-    void proceed(long storedNow) {
-        long now = parts.loop.nanoTime();
-        if (isReading || isClosed || now - resumeNanos < 0) return;
-        closeOldView();
-        if (pass == null ? !found.isEmpty() : found.size() >= 2 * Limits.EVICTED_KEYS_MAX) return;
-        if (pass == null) pass = newPass(storedNow);
-        if (view == null) {
-            view = parts.views.get();
-            openedNanos = now;
-        }
-        var current = pass;
-        var source = view;
-        isReading = true;
-        parts.background.run(() -> current.walk.next(source), keys -> onSlice(current, keys), _ -> {
-            isReading = false;
-            endPass();
-            resumeNanos = parts.loop.nanoTime() + PAUSE_NANOS;
-        });
-    }
-
-    private Pass newPass(long storedNow) {
-        passes++;
-        var ranks = sample.stream().mapToLong(this::rank).sorted().toArray();
-        int samples = (int) rule.settings().number(Setting.MAXMEMORY_SAMPLES);
-        // These keys have the same mean rank as the lowest of that many samples, which Redis takes.
-        foundRankMax = ranks.length == 0
-                ? Long.MIN_VALUE
-                : ranks[2 * (ranks.length - 1) / (samples + 1)];
-        return new Pass(new KeyWalk(rule.prefixes()), storedNow);
-    }
-
-    private void onSlice(Pass current, List<StoredKey> keys) {
-        isReading = false;
-        if (isClosed) return;
-        var chosen = new ArrayList<StoredKey>();
-        for (var key : keys) {
-            if (!rule.allows(key)) continue;
-            current.bytes += key.size().bytes();
-            boolean isChosen = rank(key) <= foundRankMax;
-            if (isChosen) chosen.add(key);
-            // New keys have few uses, so the chosen ones stand for those that will replace them.
-            if (!isChosen || rule.order() == EvictionRule.Order.LFU) keep(current, key);
-        }
-        chosen.sort(Comparator.comparingLong(this::rank));
-        found.addAll(chosen);
-        if (current.walk.isAtEnd()) {
-            sample = current.sample;
-            storedBytes = current.storedBytes;
-            evictableBytes = current.bytes;
-            endPass();
-            if (current.bytes == 0) resumeNanos = parts.loop.nanoTime() + PAUSE_NANOS;
-        } else {
-            proceed(current.storedBytes);
+        var offered = List.copyOf(chosen);
+        if (!chosen.isEmpty()) evictor.accept(chosen);
+        chosen.forEach(this::addCandidate);
+        // The walk's view may have shown a key that was deleted or changed by then.
+        for (var key : offered.subList(0, offered.size() - chosen.size())) {
+            var rowKey = rowKeyOf(catalog, key);
+            if (known.covers(rowKey))
+                known.set(rowKey, allowed(StoredKey.ofRow(catalog, layers, rowKey)));
         }
     }
 
-    /// Gives each key the same chance to be in the sample (Vitter's algorithm R).
-    private void keep(Pass current, StoredKey key) {
-        long place = Math.unsignedMultiplyHigh(
-                RecentUses.mix(passes << Integer.SIZE ^ current.keptKeys), ++current.keptKeys);
-        if (current.sample.size() < SAMPLE_KEYS)
-            current.sample.add(key);
-        else if (place < SAMPLE_KEYS) current.sample.set((int) place, key);
+    /// Returns the highest rank that may go. The lowest of `n` random keys, which Redis takes, has
+    /// on average one in `n + 1` keys below it.
+    private long rankMax() {
+        if (sample == null || sample.keys().isEmpty()) return Long.MIN_VALUE;
+        var ranks = sample.keys().stream().mapToLong(this::rank).sorted().toArray();
+        return ranks[ranks.length / (rule.samples() + 1)];
     }
 
     /// Keys of a low rank go first.
     private long rank(StoredKey key) {
         int hash = RecentUses.hash(key.size().database(), key.size().key());
-        long now = parts.tables.revision().number();
         long modified = key.modified().number();
         return switch (Objects.requireNonNull(rule.order())) {
-            case LRU -> Math.max(modified, parts.uses.lastUse(hash, now));
-            case LFU -> (parts.uses.count(hash, now) << COUNT_SHIFT)
-                    + Math.max(modified, parts.uses.lastUse(hash, now));
+            case LRU -> Math.max(modified, parts.uses.lastUse(hash));
+            // Each key was used at least once, when it was written.
+            case LFU -> (Math.max(1, parts.uses.count(hash)) << COUNT_SHIFT)
+                    + Math.max(modified, parts.uses.lastUse(hash));
             case LRM -> modified;
-            case TTL -> parts.tables.metadata().stamp().expiryOf(key.deadline());
-            case RANDOM -> RecentUses.mix(passes << Integer.SIZE ^ hash) >>> 1;
+            case TTL -> layers.metadata().stamp().expiryOf(key.deadline());
+            case RANDOM -> RecentUses.mix(shuffles << Integer.SIZE ^ hash) >>> 1;
         };
     }
 
-    private void endPass() {
-        pass = null;
-        closeView();
+    private void addCandidate(StoredKey key) {
+        candidates.add(new Candidate(key, rank(key)));
+        candidatesBytes += heapBytesOf(key);
+    }
+
+    private static int heapBytesOf(StoredKey key) {
+        return CANDIDATE_BYTES + key.size().key().length();
+    }
+
+    private static Bytes rowKeyOf(Catalog catalog, StoredKey key) {
+        return catalog.rowKey(key.size().database(), key.size().key());
+    }
+
+    private @Nullable StoredKey allowed(@Nullable StoredKey key) {
+        return key != null && rule.allows(key) ? key : null;
+    }
+
+    /// See [Eviction#appended].
+    void appended(@Nullable FinishedEntry layer) {
+        boolean hasGap = layer == null || !layer.catalog().hasSpacesOf(catalog);
+        catalog = layers.catalog();
+        if (sample != null) update(sample, layer, hasGap);
+        if (pass != null) update(pass.sample, layer, hasGap);
+    }
+
+    private void update(KeySample keys, @Nullable FinishedEntry layer, boolean hasGap) {
+        if (hasGap) keys.markGap();
+        if (layer == null) return;
+        for (var change : layer.rows().changes()) {
+            if (keys.covers(change.key()))
+                keys.set(change.key(), allowed(StoredKey.ofRow(catalog, layers, change.key())));
+        }
+    }
+
+    // The walk.
+
+    /// Looks for more candidates, unless there are enough. The layers must be complete.
+    void proceed() {
+        catalog = layers.catalog();
+        long now = parts.loop.nanoTime();
+        if (isReading || now - resumeNanos < 0 || candidatesBytes >= CANDIDATES_BYTES_MAX) return;
+        if (pass == null) {
+            if (!candidates.isEmpty() || sample != null && sample.hasAll()) return;
+            shuffles++;
+            pass = new Pass(new KeyWalk(rule.prefixes()), new KeySample());
+        }
+        if (view == null) {
+            view = new KeyView(layers.prepareView().get(), catalog);
+            openedNanos = now;
+        }
+        readSlice(pass, view);
+    }
+
+    private void readSlice(Pass current, KeyView source) {
+        isReading = true;
+        parts.background.run(() -> current.walk.next(source), keys -> onSlice(source, keys), _ -> {
+            isReading = false;
+            close();
+            resumeNanos = parts.loop.nanoTime() + RETRY_NANOS;
+        });
+    }
+
+    private void onSlice(KeyView source, List<StoredKey> keys) {
+        isReading = false;
+        var current = pass;
+        if (current == null) return;
+        long rankMax = rankMax();
+        for (var key : keys) {
+            if (!rule.allows(key)) continue;
+            current.sample.addIfAbsent(rowKeyOf(source.catalog(), key), key);
+            if (rank(key) <= rankMax) addCandidate(key);
+        }
+        closeOldView();
+        if (current.walk.isAtEnd()) {
+            sample = current.sample;
+            close();
+        } else if (view != null && candidatesBytes < CANDIDATES_BYTES_MAX) {
+            readSlice(current, view);
+        }
+        parts.onFound.run();
     }
 
     void closeOldView() {
@@ -191,8 +221,9 @@ final class VictimSearch {
         view = null;
     }
 
+    /// Ends the current pass.
     void close() {
-        isClosed = true;
+        pass = null;
         closeView();
     }
 }

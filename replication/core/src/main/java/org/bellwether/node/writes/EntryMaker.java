@@ -1,9 +1,7 @@
 package org.bellwether.node.writes;
 
 import java.util.List;
-import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
-import org.bellwether.machine.OpenEntry;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +22,4 @@ public interface EntryMaker {
     /// Appends an entry that sets the clocks, and removes these rows if they have expired. Returns
     /// false if it cannot at this moment.
     boolean appendRemoval(Raft core, Stamp stamp, List<Bytes> rowKeys);
-
-    /// Appends an entry that evicts keys. Returns false if it cannot, or has evicted none.
-    boolean appendEviction(Raft core, Consumer<OpenEntry> eviction);
 }

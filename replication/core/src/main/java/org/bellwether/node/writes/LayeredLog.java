@@ -6,8 +6,11 @@ import java.util.List;
 import org.bellwether.machine.FinishedEntry;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.keyspace.RowChanges;
+import org.bellwether.machine.keyspace.RowTotals;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.state.Eviction;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.Storage;
@@ -23,16 +26,38 @@ final class LayeredLog {
     private final Storage storage;
     private final NodeContext context;
     private final Layers layers;
-    /// The index of each layer's entry.
-    private final Deque<Long> indexes = new ArrayDeque<>();
+    private final Eviction eviction;
+    /// One for each layer.
+    private final Deque<LayeredEntry> entries = new ArrayDeque<>();
     private long lastWithoutLayer;
 
-    LayeredLog(LocalState state, NodeContext context, Raft core, WriteSafeguards safeguards) {
+    private static final class LayeredEntry {
+        final long index;
+        final RowChanges rows;
+        /// Counted only if it is needed.
+        private @Nullable Long growthBytes;
+
+        LayeredEntry(long index, RowChanges rows) {
+            this.index = index;
+            this.rows = rows;
+        }
+
+        long bytesAfter(long before) {
+            if (growthBytes == null)
+                growthBytes = rows.changes().stream().mapToLong(RowTotals::growthOf).sum();
+            return growthBytes + (rows.deletesAll() ? 0 : before);
+        }
+    }
+
+    LayeredLog(LocalState state, NodeContext context, Raft core, WriteSafeguards safeguards,
+            Eviction eviction) {
         this.machine = state.machine();
         this.storage = state.storage();
         this.context = context;
         this.layers = safeguards.firstLayers(machine, storage);
         this.lastWithoutLayer = core.last().index();
+        this.eviction = eviction;
+        eviction.reset();
     }
 
     /// Whether the [#layers] are the state at the end of the log.
@@ -44,6 +69,14 @@ final class LayeredLog {
         return layers;
     }
 
+    /// Returns the size of all rows at the end of the log, given that of the tables.
+    long rowBytes(long appliedBytes) {
+        long bytes = appliedBytes;
+        for (var entry : entries)
+            if (entry.index > storage.appliedIndex()) bytes = entry.bytesAfter(bytes);
+        return bytes;
+    }
+
     /// A sole voter may apply the entry before this returns.
     ///
     /// @param layer null if the entry has none
@@ -53,8 +86,9 @@ final class LayeredLog {
             lastWithoutLayer = index;
         } else {
             layers.add(layer);
-            indexes.addLast(index);
+            entries.addLast(new LayeredEntry(index, layer.rows()));
         }
+        eviction.appended(layer);
         context.handle(new Event.Propose(List.of(payload)));
     }
 
@@ -70,7 +104,7 @@ final class LayeredLog {
     }
 
     private boolean hasLayer(long index) {
-        return !indexes.isEmpty() && indexes.getFirst() == index;
+        return !entries.isEmpty() && entries.getFirst().index == index;
     }
 
     /// An entry was applied, by its layer or from its payload.
@@ -78,14 +112,15 @@ final class LayeredLog {
     /// @return false if the tables differ from the layer
     boolean applied(long index) {
         if (!hasLayer(index)) return true;
-        indexes.removeFirst();
+        entries.removeFirst();
         return layers.removeOldest();
     }
 
     /// Drops all layers, because the tables below them have changed in another way.
     void dropLayers(long lastIndex) {
         layers.clear();
-        indexes.clear();
+        entries.clear();
+        eviction.reset();
         lastWithoutLayer = lastIndex;
     }
 }

@@ -24,10 +24,21 @@ final class SpaceCheck {
 
     private final NodeContext context;
     private final RowStorage storage;
+    private boolean refusesGrowth;
 
     SpaceCheck(NodeContext context, RowStorage storage) {
         this.context = context;
         this.storage = storage;
+    }
+
+    /// Sets whether the next entry begins above `maxmemory`, with nothing to evict.
+    void setRefusesGrowth(boolean refuses) {
+        refusesGrowth = refuses;
+    }
+
+    /// Whether `maxmemory` forbids the entry's last write.
+    boolean exceedsMaxmemory(OpenEntry entry) {
+        return refusesGrowth && entry.hasGrown();
     }
 
     /// Whether any write is accepted. Otherwise the rest of the space is reserved for deletes.
@@ -66,7 +77,7 @@ final class SpaceCheck {
                 return ReservedSpace.NO_LOG;
         }
         if (!entry.hasChanged()) return null;
-        if (entry.hasGrown() && context.refusesGrowth()) return OVER_MAXMEMORY;
+        if (exceedsMaxmemory(entry)) return OVER_MAXMEMORY;
         long bytes = (entry.hasOnlyRemoved() ? 0 : entry.rowBytes())
                 + (entry.needsPieces() ? entry.bytes() : 0);
         return bytes > 0 && bytes > storage.roomBytes() ? NO_MEMORY : null;

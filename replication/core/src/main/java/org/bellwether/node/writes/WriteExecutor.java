@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
@@ -14,10 +13,12 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
+import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.WriteLimits;
+import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.node.config.NodeSettings;
@@ -29,6 +30,7 @@ import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.requests.AppendedEntry;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.state.Eviction;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.storage.RowReader;
@@ -71,13 +73,14 @@ final class WriteExecutor implements EntryMaker {
     private boolean expectsLong;
     /// Whether the loop must serve its connections before this goes on.
     private boolean isResting;
+    private boolean waitsForEviction;
     private long busyNanos;
     private long busySinceNanos;
 
     /// What outlives a term.
     record Parts(NodeSettings settings, Slicing slicing, Loop loop, LocalState state,
             NodeContext context, Inbox inbox, AppendedWrites appended, UnchangedWrites unchanged,
-            ForwardReplies replies, WriteSafeguards safeguards) {}
+            ForwardReplies replies, WriteSafeguards safeguards, Eviction eviction) {}
 
     WriteExecutor(Parts parts, Raft core, LeaderTerm leading) {
         this.parts = parts;
@@ -86,7 +89,7 @@ final class WriteExecutor implements EntryMaker {
         this.context = parts.context;
         this.loop = parts.loop;
         this.leading = leading;
-        this.log = new LayeredLog(parts.state, context, core, parts.safeguards);
+        this.log = new LayeredLog(parts.state, context, core, parts.safeguards, parts.eviction);
         this.space = new SpaceCheck(context, storage);
         this.leases = new LeaseClock(machine, loop, parts.safeguards);
         this.receipts = new ReceiptWriter(parts.settings.limits());
@@ -123,7 +126,7 @@ final class WriteExecutor implements EntryMaker {
         if (context.awaitsReplies() || !isReady() || isResting
                 || pendingBytes() >= parts.settings.limits().uncommittedBytesMax())
             return false;
-        if (appendDeferred(core)) return false;
+        if (appendDeferred(core) || !makeRoom(core, false)) return false;
         var taken = take(onlyForwarded);
         if (taken.isEmpty()) return false;
         long began = loop.nanoTime();
@@ -212,7 +215,9 @@ final class WriteExecutor implements EntryMaker {
             write.isLong = true;
             return false;
         }
-        if (mustWaitForMemory(entry, executed)) {
+        // The earlier writes of the entry may have freed space, or raised the limit.
+        if (mustWaitForMemory(entry, executed)
+                || !executed.isEmpty() && space.exceedsMaxmemory(entry)) {
             entry.takeBack();
             return false;
         }
@@ -309,16 +314,6 @@ final class WriteExecutor implements EntryMaker {
     }
 
     @Override
-    public boolean appendEviction(Raft core, Consumer<OpenEntry> eviction) {
-        if (!isReady()) return false;
-        var entry = openOnLoop(leading.stamp(), TurnBudget.unlimited());
-        eviction.accept(entry);
-        if (!entry.hasChanged() || !space.fitsIntoLog(entry.bytes())) return false;
-        appendNeeded(core, entry, ExecutedWrites.NONE);
-        return true;
-    }
-
-    @Override
     public boolean appendMarker(Raft core, byte[] marker) {
         if (isBusy()) return deferred.addMarker(marker);
         log.appendMarker(core, marker);
@@ -344,6 +339,72 @@ final class WriteExecutor implements EntryMaker {
         if (isReady())
             appendNeeded(core, openOnLoop(leading.stamp(), TurnBudget.unlimited()),
                     ExecutedWrites.NONE);
+    }
+
+    // The setting `maxmemory`.
+
+    void onTick(Raft core) {
+        if (waitsForEviction) context.scheduleTurn();
+        makeRoom(core, true);
+    }
+
+    /// @return whether writes may follow
+    private boolean makeRoom(Raft core, boolean isTick) {
+        var end = new EndOfLog(core);
+        if (!end.isOpen()) return false;
+        var admission = parts.eviction.makeRoom(end, isTick);
+        space.setRefusesGrowth(admission == Eviction.Admission.NO_GROWTH);
+        boolean waits = admission == Eviction.Admission.NONE_YET;
+        if (waits != waitsForEviction) countBusyTime();
+        waitsForEviction = waits;
+        return !waits;
+    }
+
+    private final class EndOfLog implements Eviction.LogEnd {
+        private final Raft core;
+
+        EndOfLog(Raft core) {
+            this.core = core;
+        }
+
+        @Override
+        public boolean isOpen() {
+            return context.core() != null && isReady() && core.acceptsProposals()
+                    && leading.acceptsWrites(core) && !storage.isCongested();
+        }
+
+        @Override
+        public Layers layers() {
+            return log.layers();
+        }
+
+        @Override
+        public long index() {
+            return core.last().index();
+        }
+
+        @Override
+        public Stamp stamp() {
+            return leading.stamp();
+        }
+
+        @Override
+        public long rowBytes(long appliedBytes) {
+            return log.rowBytes(appliedBytes);
+        }
+
+        @Override
+        public void remove(Stamp stamp, List<Bytes> rowKeys) {
+            appendRemoval(core, stamp, rowKeys);
+        }
+
+        @Override
+        public void evict(Deque<StoredKey> chosen, long bytes) {
+            var entry = openOnLoop(stamp(), TurnBudget.unlimited());
+            entry.evict(chosen, layers().catalog().settings(), bytes);
+            if (entry.hasChanged() && space.fitsIntoLog(entry.bytes()))
+                appendNeeded(core, entry, ExecutedWrites.NONE);
+        }
     }
 
     // Long and large writes.
@@ -480,7 +541,7 @@ final class WriteExecutor implements EntryMaker {
     private void countBusyTime() {
         long now = loop.nanoTime();
         // A last piece, or a write with a large reply, must be applied before the next write.
-        boolean holdsBack = !isReady()
+        boolean holdsBack = !isReady() || waitsForEviction
                 || pendingBytes() >= parts.settings.limits().uncommittedBytesMax();
         if (holdsBack && !storage.isCongested()) busyNanos += now - busySinceNanos;
         busySinceNanos = now;

@@ -35,6 +35,7 @@ import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.node.requests.UnknownOutcomes;
 import org.bellwether.node.requests.Write;
+import org.bellwether.node.state.Eviction;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
@@ -93,7 +94,7 @@ public final class Writes {
     public Writes(NodeSettings settings, Platform platform, LocalState state, Transport transport,
             WriteOrder order, NodeContext context, EventLog events, ClusterMonitor cluster,
             Slicing slicing, LeaderReads reads, WriteSafeguards safeguards,
-            SentRequests sent, UnknownOutcomes unknown, LegacyWrites legacy) {
+            SentRequests sent, UnknownOutcomes unknown, LegacyWrites legacy, Eviction eviction) {
         this.limits = settings.limits();
         this.self = settings.self();
         this.loop = platform.loop();
@@ -114,7 +115,7 @@ public final class Writes {
         this.legacy = legacy;
         this.legacyParts = new LegacyWrites.LeaderParts(state, limits, context, inbox, appended);
         this.executorParts = new WriteExecutor.Parts(settings, slicing, loop, state, context, inbox,
-                appended, unchanged, replies, safeguards);
+                appended, unchanged, replies, safeguards, eviction);
         machine.onLease(id -> {
             if (executor != null) executor.leases().changed(id);
         });
@@ -527,6 +528,7 @@ public final class Writes {
         executing.leases().onTick((end, answered) -> add(end, Ack.QUORUM,
                 deadlines.nanosAfter(Duration.ofMillis(limits.timeoutMillisMax())),
                 _ -> answered.run()));
+        executing.onTick(core);
     }
 
     /// Answers the writes whose time is over.

@@ -1,14 +1,11 @@
 package org.bellwether.node.context;
 
-import java.util.Deque;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
-import org.bellwether.api.Settings;
-import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.raft.Ballot;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
@@ -113,16 +110,6 @@ public class PartContext implements NodeContext {
     @Override
     public final void fail(Throwable why) {
         throw new AssertionError(why);
-    }
-
-    @Override
-    public boolean proposeEviction(Deque<StoredKey> chosen, Settings chosenBy, long bytes) {
-        return false;
-    }
-
-    @Override
-    public boolean refusesGrowth() {
-        return false;
     }
 
     @Override

@@ -123,7 +123,8 @@ class EvictionTest {
         put(0, hot, Expiry.NEVER);
         for (int round = 0; round < 20; round++) {
             for (int i = 0; i < 3; i++)
-                assertEquals(hot.size(), present(hot));
+                cluster.replica().store.read(new Read.GetMany(hot), Consistency.LINEARIZABLE,
+                        LocalCluster.TIMEOUT).join().orThrow();
             put(0, keys(round + ":", 20), Expiry.NEVER);
             awaitRoom();
         }

@@ -181,6 +181,11 @@ public final class Catalog {
         return spaces[database];
     }
 
+    /// Whether each database uses the same space in both.
+    public boolean hasSpacesOf(Catalog other) {
+        return Arrays.equals(spaces, other.spaces);
+    }
+
     public Bytes rowKey(int database, Bytes key) {
         return hasSpaces() ? RowKeys.ofKey(spaces[database], key) : key;
     }

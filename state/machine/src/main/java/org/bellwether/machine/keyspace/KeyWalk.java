@@ -47,7 +47,8 @@ public final class KeyWalk {
                     (key, row) -> {
                         if (!now.isPast(row.expires())) {
                             found.add(StoredKey.of(prefix.database(), key, row,
-                                    prefix.database() == 0 && TraitsRow.isLeased(view, key)));
+                                    prefix.database() == 0 && TraitsRow.isLeased(view.catalog(),
+                                            view.rows()::get, key)));
                         }
                         left[1] -= key.length() + row.value().length();
                         return --left[0] > 0 && left[1] > 0;

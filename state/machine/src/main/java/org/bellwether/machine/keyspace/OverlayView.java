@@ -41,6 +41,11 @@ public record OverlayView(@Nullable View below, NavigableMap<Bytes, @Nullable Ve
     }
 
     @Override
+    public @Nullable Versioned get(Bytes key) {
+        return below == null || changed.containsKey(key) ? changed.get(key) : below.get(key);
+    }
+
+    @Override
     public void close() {
         if (below != null) below.close();
     }

@@ -28,10 +28,15 @@ public final class RowTotals {
         add(new RowStorage.Change(rowKey, null, row));
     }
 
+    /// Returns the bytes that a change adds; negative if it frees some.
+    public static long growthOf(RowStorage.Change change) {
+        return bytesOf(change.key(), change.value()) - bytesOf(change.key(), change.before())
+                - change.omittedBytes();
+    }
+
     public void add(RowStorage.Change change) {
         var key = change.key();
-        bytes += bytesOf(key, change.value()) - bytesOf(key, change.before())
-                - change.omittedBytes();
+        bytes += growthOf(change);
         int expiring = expires(change.value()) - expires(change.before());
         if (expiring != 0) addExpiring(RowKeys.spaceOf(key), expiring);
     }

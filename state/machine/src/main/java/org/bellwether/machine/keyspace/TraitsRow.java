@@ -1,5 +1,6 @@
 package org.bellwether.machine.keyspace;
 
+import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Versioned;
@@ -20,9 +21,9 @@ record TraitsRow(Traits traits, long serial, int number) {
     }
 
     /// Returns whether a key of database 0 has a lease. It may block.
-    static boolean isLeased(KeyView view, Bytes key) {
-        if (view.catalog().side.leases() == 0) return false;
-        var row = decode(view.rows().get(RowKeys.ofTraits(view.catalog().rowKey(0, key))));
+    static boolean isLeased(Catalog catalog, Function<Bytes, @Nullable Versioned> rows, Bytes key) {
+        if (catalog.side.leases() == 0) return false;
+        var row = decode(rows.apply(RowKeys.ofTraits(catalog.rowKey(0, key))));
         return row != null && row.serial != 0;
     }
 

@@ -1,5 +1,7 @@
 package org.bellwether.redis.command;
 
+import java.util.List;
+import org.bellwether.api.Bytes;
 import org.bellwether.redis.toolkit.CommandError;
 
 /// The state of the client that a command is planned for, on a connection or inside a script.
@@ -21,6 +23,9 @@ public interface PlanContext {
 
     /// Whether the client's port allows `FLUSHALL` and `FLUSHDB`.
     boolean allowsFlush();
+
+    /// Counts a use of these keys of the selected database, for eviction.
+    default void touch(List<Bytes> keys) {}
 
     /// Because a single mistaken command would delete every key of the cluster, on all nodes.
     ///

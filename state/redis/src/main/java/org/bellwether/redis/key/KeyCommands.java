@@ -72,8 +72,8 @@ public final class KeyCommands {
                         .since("1.0.0", "Renames a key if the destination does not exist."),
                 KEY.command("touch", -2, READONLY, FAST).keysEvery(1, RO)
                         .tips("request_policy:multi_shard", "response_policy:agg_sum")
-                        .cost(PER_KEY).plannedBy(KeyCommands::exists)
-                        .since("3.2.1", "Counts the given keys that exist."),
+                        .cost(PER_KEY).plannedBy(KeyCommands::touch)
+                        .since("3.2.1", "Marks keys as used, and counts those that exist."),
                 KEY.command("type", 2, READONLY, FAST).key(RO)
                         .plannedBy(KeyCommands::type).since("1.0.0", "Returns the type of a key."),
                 KEY.command("unlink", -2, WRITE, FAST).keysEvery(1, RM, DELETE)
@@ -101,6 +101,11 @@ public final class KeyCommands {
     /// A key that is given twice counts twice.
     private static CommandPlan exists(PlanContext context, Arguments arguments) {
         return new CommandPlan(new Read.Count(arguments.allBytes()), ReplyFormats.NUMBER);
+    }
+
+    private static CommandPlan touch(PlanContext context, Arguments arguments) {
+        context.touch(arguments.allBytes());
+        return exists(context, arguments);
     }
 
     private static CommandPlan type(PlanContext context, Arguments arguments) {
