@@ -56,6 +56,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                     var whole = assembler.received(from, piece);
                     if (whole != null) received(from, whole);
                 }
+                case PeerMessage.LeaseTimes times -> writes.received(times);
                 case PeerMessage.Stopping _ -> failures.stops(from);
                 case PeerMessage.RequestDropped _ -> failures.noteFailure();
                 case PeerMessage.Heaps known -> heaps.received(driver.core(), from, known);

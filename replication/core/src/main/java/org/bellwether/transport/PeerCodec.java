@@ -52,6 +52,7 @@ public final class PeerCodec {
     static final int WAIT_REPLIES = 45;
     static final int FENCE_REQUEST = 46;
     static final int FENCE_REPLY = 47;
+    static final int LEASE_TIMES = 48;
     static final int PIECE_OFFER = 50;
     static final int PIECE_REQUEST = 51;
     static final int PIECE = 52;
@@ -67,6 +68,7 @@ public final class PeerCodec {
     private static final int SUPPORTS_HEALTH = 1 << 16;
     private static final int NODE_HEALTH_BYTES = 16 + 8 + 1;
     private static final int HEAP_BYTES = 16 + 8;
+    private static final int LEASE_TIME_BYTES = 8 + 8 + 8;
 
     private static final int ACK_LEADER = 1;
     private static final int ACK_QUORUM = 2;
@@ -163,6 +165,7 @@ public final class PeerCodec {
             }
             case PeerMessage.Notice(var content) -> withPayload(begin(32).u8(NOTICE), content);
             case PeerMessage.KeysRead(var hashes) -> withPayload(begin(32).u8(KEYS_READ), hashes);
+            case PeerMessage.LeaseTimes leases -> encodeLeaseTimes(leases);
             case PeerMessage.Stopping _ -> finish(begin(32).u8(STOPPING), List.of());
             case PeerMessage.RequestDropped _ -> finish(begin(32).u8(REQUEST_DROPPED), List.of());
             case PeerMessage.LeaderBusy(int millis) ->
@@ -184,6 +187,14 @@ public final class PeerCodec {
         writePayloads(out, forward.commands());
         if (forward.wantsReceipts()) out.i64(forward.oldestUnanswered());
         return finish(out, forward.commands());
+    }
+
+    private static Frame encodeLeaseTimes(PeerMessage.LeaseTimes leases) {
+        var out = begin(32 + LEASE_TIME_BYTES * leases.times().size());
+        out.u8(LEASE_TIMES).i64(leases.term()).i32(leases.times().size());
+        for (var time : leases.times())
+            out.i64(time.id()).i64(time.serial()).i64(time.leftMillis());
+        return finish(out, List.of());
     }
 
     private static Frame encodeOfPieces(PeerMessage.OfPieces message) {
@@ -294,6 +305,9 @@ public final class PeerCodec {
             case PIECE -> new PeerMessage.Piece(in.i64(), in.i32(), readPayload(in, payloads));
             case HEAPS -> readHeaps(in);
             case NOTICE -> new PeerMessage.Notice(readPayload(in, payloads));
+            case LEASE_TIMES ->
+                new PeerMessage.LeaseTimes(in.natural(), in.list(LEASE_TIME_BYTES, "leases",
+                        () -> new PeerMessage.LeaseTime(in.i64(), in.natural(), in.natural())));
             case STOPPING -> new PeerMessage.Stopping();
             case REQUEST_DROPPED -> new PeerMessage.RequestDropped();
             case KEYS_READ -> new PeerMessage.KeysRead(readPayload(in, payloads));

@@ -176,6 +176,13 @@ public sealed interface PeerMessage {
     /// version 6 of the rules.
     record RequestDropped() implements PeerMessage {}
 
+    /// The leader of this term has handed over, and executes no more renewals. Sent only under version 6
+    /// of the rules.
+    record LeaseTimes(long term, List<LeaseTime> times) implements PeerMessage {}
+
+    /// @param serial tells the lease from others with the same ID
+    record LeaseTime(long id, long serial, long leftMillis) {}
+
     /// Messages for the transfer of a snapshot.
     sealed interface OfSnapshot extends PeerMessage {}
 

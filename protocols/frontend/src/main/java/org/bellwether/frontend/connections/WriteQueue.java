@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
@@ -53,6 +54,8 @@ public final class WriteQueue {
     private final Lane small;
     private final Lane large;
     private final Lane returning;
+    /// The time of a lease stops only when its renewal has reached the store.
+    private final Lane renewals;
     /// Writes that the store splits into pieces.
     private final Lane inPieces;
     private final ClientMemory memory;
@@ -74,6 +77,7 @@ public final class WriteQueue {
         this.small = new Lane(bytesMax);
         this.large = new Lane(bytesMax);
         this.returning = new Lane(bytesMax);
+        this.renewals = new Lane(bytesMax / LANE_SHARE_DIVISOR);
         this.inPieces = new Lane(0);
     }
 
@@ -88,6 +92,7 @@ public final class WriteQueue {
         long valuesBytes = valuesBytesMax(command);
         var lane = bytes > SMALL_BYTES_MAX ? large : valuesBytes > 0 ? returning : small;
         if (lane == large && store.limits().hasLongValue(command)) lane = inPieces;
+        if (command instanceof LeaseEdit.Renew) lane = renewals;
         var limited = timeout.compareTo(timeoutMax) < 0 ? timeout : timeoutMax;
         var write = new QueuedWrite(lane, client, bytes, valuesBytes, reply);
         if (isPatient) write.patienceNanos = timeoutMax.toNanos() - limited.toNanos();
@@ -281,7 +286,7 @@ public final class WriteQueue {
         checkScheduled = true;
         var _ = loop.schedule(() -> {
             checkScheduled = false;
-            var lanes = List.of(small, large, returning, inPieces);
+            var lanes = List.of(small, large, returning, renewals, inPieces);
             lanes.forEach(Lane::expire);
             // The connections that were resumed before may be slow.
             resume(RESUMED_MAX);

@@ -27,6 +27,7 @@ public final class PendingWrite extends PendingCall {
     @Nullable
     Outcome fallback;
     private final boolean isRepeat;
+    private @Nullable Runnable onEnd;
 
     public PendingWrite(RequestId id, Write command, Ack ack, int hops, long deadlineNanos,
             Consumer<? super Outcome> reply) {
@@ -50,7 +51,21 @@ public final class PendingWrite extends PendingCall {
 
     /// Moves the caller to a new object, which late replies to this attempt do not reach.
     public PendingWrite nextAttempt(boolean wasInDoubt) {
+        answered();
         return new PendingWrite(this, wasInDoubt);
+    }
+
+    /// Sets the task that runs when this attempt is answered, or replaced by the next one.
+    public void onEnd(Runnable task) {
+        onEnd = task;
+        if (isAnswered()) answered();
+    }
+
+    @Override
+    public void answered() {
+        var task = onEnd;
+        onEnd = null;
+        if (task != null) task.run();
     }
 
     /// Whether the write is for the leader of one term. Only its sender may pass it to another.

@@ -1,144 +1,58 @@
 package org.bellwether.node.writes;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
-import java.util.function.BiConsumer;
-import org.bellwether.api.LeaseEdit;
-import org.bellwether.api.Outcome;
-import org.bellwether.api.Result;
-import org.bellwether.machine.Machine;
-import org.bellwether.machine.keyspace.LeaseRow;
-import org.bellwether.node.loop.Loop;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
-/// Counts the time of all leases, for one term of a leader (ADR 27).
+/// The time by which a leader ends leases (ADR 27).
 ///
-/// The time of a lease starts when this leader first sees it in its tables, and again when a renewal
-/// arrives. Both are later than the moment at which the client sent any request that was
-/// acknowledged, so no lease ends early. A renewal is answered only if the lease is still there and this
-/// node still leads.
+/// It is monotonic time, so a stall of the process counts. A jump of the monotonic clock looks like a
+/// stall, although no time has passed for the holders. So a long step counts only as far as the wall
+/// clock confirms it.
+///
+/// Renewals wait in the sockets during a stall. It is therefore followed by a *grace period* of the
+/// same length, up to a limit. That period is in *running time*, which another stall cannot use up.
 final class LeaseClock {
-    private static final int LOADED_PER_TICK = 256;
-    private static final int ENDING_MAX = 1_024;
-    /// Of a longer turn of the loop, only so much counts: renewals wait in its sockets meanwhile.
-    private static final long STEP_NANOS_MAX = Duration.ofMillis(500).toNanos();
-    /// Of a longer time in which the loop computed nothing, only so much counts. A pause of this process looks
-    /// the same as a jump of its clock, in which no time has passed for the holders.
-    private static final long IDLE_NANOS_MAX = Duration.ofMillis(20).toNanos();
+    private static final long UNCONFIRMED_NANOS_MAX = Duration.ofMillis(20).toNanos();
+    private static final long RUNNING_STEP_NANOS_MAX = Duration.ofMillis(100).toNanos();
+    private static final long GRACE_NANOS_MAX = Duration.ofSeconds(2).toNanos();
 
-    private final Machine machine;
-    private final Loop loop;
-    private final WriteSafeguards safeguards;
-    private final Map<Long, Timer> timers = new HashMap<>();
-    /// Lacks the timers whose [LeaseEdit.End] is on its way.
-    private final NavigableSet<Timer> byDeadline = new TreeSet<>(
-            Comparator.comparingLong(Timer::deadlineMicros).thenComparingLong(Timer::id));
-    /// The slots below this one were not read yet. A removal moves only the last lease, and only down.
-    private int unloaded;
-    private int ending;
-    private boolean isImporting;
-    private long elapsedNanos;
+    private final LongSupplier monotonicNanos;
+    private final LongSupplier wallMillis;
     private long readNanos;
-    private long readProcessorNanos;
+    private long readWallMillis;
+    private long elapsedNanos;
+    private long runningNanos;
+    private long graceEndNanos;
 
-    private record Timer(long id, long serial, long ttlMillis, String owner, long deadlineMicros) {}
-
-    LeaseClock(Machine machine, Loop loop, WriteSafeguards safeguards) {
-        this.machine = machine;
-        this.loop = loop;
-        this.safeguards = safeguards;
-        this.readNanos = loop.nanoTime();
-        this.readProcessorNanos = loop.processorNanos();
-        restart();
+    LeaseClock(LongSupplier monotonicNanos, LongSupplier wallMillis) {
+        this.monotonicNanos = monotonicNanos;
+        this.wallMillis = wallMillis;
+        this.readNanos = monotonicNanos.getAsLong();
+        this.readWallMillis = wallMillis.getAsLong();
     }
 
-    /// Called if the tables were replaced.
-    void restart() {
-        timers.clear();
-        byDeadline.clear();
-        unloaded = Integer.MAX_VALUE;
-    }
-
-    private long nowMicros() {
-        long now = loop.nanoTime();
-        long processorNanos = loop.processorNanos();
-        long credible = processorNanos - readProcessorNanos + IDLE_NANOS_MAX;
-        elapsedNanos += Math.min(now - readNanos, Math.min(credible, STEP_NANOS_MAX));
-        readNanos = now;
-        readProcessorNanos = processorNanos;
+    /// Reads the clock. The longest lease would overflow in nanoseconds.
+    long nowMicros() {
+        long nanos = monotonicNanos.getAsLong();
+        long wall = wallMillis.getAsLong();
+        long step = Math.min(nanos - readNanos, Math.max(UNCONFIRMED_NANOS_MAX,
+                TimeUnit.MILLISECONDS.toNanos(wall - readWallMillis)));
+        readNanos = nanos;
+        readWallMillis = wall;
+        elapsedNanos += step;
+        runningNanos += Math.min(step, RUNNING_STEP_NANOS_MAX);
+        graceEndNanos = Math.max(graceEndNanos, runningNanos + Math.min(step, GRACE_NANOS_MAX));
         return elapsedNanos / 1_000;
     }
 
-    /// A lease was added to the tables, or removed.
-    void changed(long id) {
-        track(id, true);
+    /// Returns the running time at the last reading.
+    long runningMicros() {
+        return runningNanos / 1_000;
     }
 
-    private void track(long id, boolean isNew) {
-        var lease = machine.lease(id);
-        var known = timers.get(id);
-        if (lease != null && known != null && known.serial == lease.serial()) return;
-        if (known != null) byDeadline.remove(timers.remove(id));
-        if (lease == null) return;
-        start(new Timer(id, lease.serial(), lease.ttlMillis(), lease.owner(), 0),
-                isNew ? lease.ttlMillis() : safeguards.inheritedMillis(lease.ttlMillis()));
-    }
-
-    private void start(Timer timer, long millis) {
-        var started = new Timer(timer.id, timer.serial, timer.ttlMillis, timer.owner,
-                nowMicros() + 1_000 * millis);
-        byDeadline.remove(timer);
-        byDeadline.add(started);
-        timers.put(timer.id, started);
-    }
-
-    void arrived(LeaseEdit.Renew renewal) {
-        var timer = timers.get(renewal.id());
-        if (timer != null && LeaseRow.mayRenew(renewal.user(), timer.owner))
-            start(timer, timer.ttlMillis);
-    }
-
-    /// Whether the time of a lease is over. A renewal may have overtaken its end, or another leader
-    /// may have sent it.
-    boolean allows(LeaseEdit.End end) {
-        var timer = timers.get(end.id());
-        return timer != null && timer.serial == end.serial() && timer.deadlineMicros < nowMicros();
-    }
-
-    /// Adds the time that is left to the outcome of a [LeaseEdit.Describe].
-    Outcome withTimeLeft(Outcome outcome) {
-        if (!(outcome instanceof Outcome.Applied(Result.Leased lease, var at))) return outcome;
-        var timer = timers.get(lease.id());
-        if (timer == null) return outcome;
-        return new Outcome.Applied(new Result.Leased(lease.id(), lease.ttlMillis(),
-                Math.max(0, timer.deadlineMicros - nowMicros()) / 1_000, lease.keys()), at);
-    }
-
-    /// @param submit adds a write, and runs the task after its outcome
-    void onTick(BiConsumer<LeaseEdit.End, Runnable> submit) {
-        long now = nowMicros();
-        unloaded = Math.min(unloaded, machine.catalog().side().leases());
-        for (int i = 0; i < LOADED_PER_TICK && unloaded > 0; i++)
-            track(machine.leaseIdAt(--unloaded), false);
-        boolean wasImporting = isImporting;
-        isImporting = machine.catalog().settings().isImporting();
-        // The holders of imported leases could not renew them so far.
-        if (wasImporting && !isImporting) restart();
-        if (isImporting) return;
-        var due = new ArrayList<Timer>(0);
-        while (ending + due.size() < ENDING_MAX && !byDeadline.isEmpty()
-                && byDeadline.getFirst().deadlineMicros < now)
-            due.add(byDeadline.removeFirst());
-        ending += due.size();
-        for (var timer : due) {
-            submit.accept(new LeaseEdit.End(timer.id, timer.serial), () -> {
-                ending--;
-                if (timer.equals(timers.get(timer.id))) byDeadline.add(timer);
-            });
-        }
+    /// Returns the running time at which the grace for all stalls so far is over. It never falls.
+    long graceEndMicros() {
+        return graceEndNanos / 1_000;
     }
 }

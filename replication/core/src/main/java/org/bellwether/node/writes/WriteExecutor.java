@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
@@ -64,7 +65,7 @@ final class WriteExecutor implements EntryMaker {
     private final LeaderTerm leading;
     private final LayeredLog log;
     private final SpaceCheck space;
-    private final LeaseClock leases;
+    private final LeaseTimers leases;
     private final ReceiptWriter receipts;
     private final DeferredEntries deferred = new DeferredEntries();
     private @Nullable OffLoopWrite running;
@@ -80,7 +81,8 @@ final class WriteExecutor implements EntryMaker {
     /// What outlives a term.
     record Parts(NodeSettings settings, Slicing slicing, Loop loop, LocalState state,
             NodeContext context, Inbox inbox, AppendedWrites appended, UnchangedWrites unchanged,
-            ForwardReplies replies, WriteSafeguards safeguards, Eviction eviction) {}
+            ForwardReplies replies, WriteSafeguards safeguards, Eviction eviction,
+            LongSupplier wallMillis) {}
 
     WriteExecutor(Parts parts, Raft core, LeaderTerm leading) {
         this.parts = parts;
@@ -91,12 +93,13 @@ final class WriteExecutor implements EntryMaker {
         this.leading = leading;
         this.log = new LayeredLog(parts.state, context, core, parts.safeguards, parts.eviction);
         this.space = new SpaceCheck(context, storage);
-        this.leases = new LeaseClock(machine, loop, parts.safeguards);
+        this.leases = new LeaseTimers(machine, new LeaseClock(loop::nanoTime, parts.wallMillis),
+                parts.safeguards);
         this.receipts = new ReceiptWriter(parts.settings.limits());
         this.busySinceNanos = loop.nanoTime();
     }
 
-    LeaseClock leases() {
+    LeaseTimers leases() {
         return leases;
     }
 
@@ -237,6 +240,8 @@ final class WriteExecutor implements EntryMaker {
     /// @return false if there is no space for its changes, which must be dropped
     private boolean endExecution(OpenEntry entry, PendingWrite write, Outcome outcome,
             ExecutedWrites executed, boolean hasRoom) {
+        if (write.command.ifSmall() instanceof LeaseEdit.Renew renewal)
+            leases.executed(write, renewal);
         long receiptBytes = receipts.bytesOf(write, outcome, hasRoom);
         var noSpace = space.refusal(entry, write.ack, hasRoom,
                 executed.receiptBytes() + receiptBytes);

@@ -32,6 +32,11 @@ public class WriteSafeguards {
         return ttlMillis;
     }
 
+    /// Whether a new leader shortens that time to what a [LeaseHandover] reports.
+    public boolean inheritsLeaseTimes() {
+        return true;
+    }
+
     /// Whether an entry has receipts for the earlier writes that have changed nothing too.
     public boolean logsUnchangedOutcomes() {
         return true;

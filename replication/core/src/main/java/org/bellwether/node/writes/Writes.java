@@ -80,6 +80,7 @@ public final class Writes {
     private final SentRequests sent;
     private final FencedRequests fenced = new FencedRequests();
     private final ForwardReplies replies;
+    private final LeaseHandover leaseHandover;
     private final LegacyWrites legacy;
     private final LegacyWrites.LeaderParts legacyParts;
     private final WriteExecutor.Parts executorParts;
@@ -115,7 +116,8 @@ public final class Writes {
         this.legacy = legacy;
         this.legacyParts = new LegacyWrites.LeaderParts(state, limits, context, inbox, appended);
         this.executorParts = new WriteExecutor.Parts(settings, slicing, loop, state, context, inbox,
-                appended, unchanged, replies, safeguards, eviction);
+                appended, unchanged, replies, safeguards, eviction, platform.wallMillis());
+        this.leaseHandover = new LeaseHandover(self, context);
         machine.onLease(id -> {
             if (executor != null) executor.leases().changed(id);
         });
@@ -189,7 +191,7 @@ public final class Writes {
         inbox.add(write);
         var command = write.command.ifSmall();
         if (executor != null && command instanceof LeaseEdit.Renew renewal)
-            executor.leases().arrived(renewal);
+            executor.leases().arrived(write, renewal);
         if (executor == null || !storage.isSlow() || command == null || write.isAnswered()) return;
         var parts = RequestDescription.of(command).parts();
         // The caller is a front end, which must not get the failure of a read.
@@ -288,6 +290,10 @@ public final class Writes {
     public void received(NodeId from, PeerMessage.FenceReply reply) {
         sent.received(from, reply);
         scheduleTurnIfWaiting();
+    }
+
+    public void received(PeerMessage.LeaseTimes times) {
+        if (executorParts.safeguards().inheritsLeaseTimes()) leaseHandover.received(times);
     }
 
     /// Later writes may have waited for the outcome of forwarded ones.
@@ -430,6 +436,7 @@ public final class Writes {
     /// Called after each event that the core has handled.
     public void progressed(Raft core) {
         appended.progressed(core);
+        leaseHandover.progressed(core);
     }
 
     /// An entry of any kind was applied.
@@ -485,6 +492,8 @@ public final class Writes {
 
     /// @param ended the term in which this node led until now; null if it did not lead
     public void leaderChanged(Raft core, @Nullable LeaderTerm ended) {
+        if (executor != null && machine.version() >= RulesVersion.V6 && context.tablesAreTrusted())
+            leaseHandover.steppedDown(core, executor.leases());
         dropEntryMaker();
         fenced.clear();
         if (ended != null) ended.end().forEach(inbox::add);
@@ -523,6 +532,10 @@ public final class Writes {
     ///
     /// @param leading null if this node does not lead
     public void onTick(Raft core, @Nullable LeaderTerm leading) {
+        leaseHandover.onTick(core,
+                executor != null && leading != null && leading.acceptsWrites(core)
+                        ? executor.leases()
+                        : null);
         if (leading == null || !context.tablesAreTrusted()) return;
         if (!(entryMaker(core, leading) instanceof WriteExecutor executing)) return;
         executing.leases().onTick((end, answered) -> add(end, Ack.QUORUM,
