@@ -36,7 +36,6 @@ public final class Simulation {
     private static final int PROGRAM_SEEDS = 6;
     /// Clients use collections in one of this many runs, instead of accounts and pipelines.
     private static final int COLLECTION_SEEDS = 8;
-    /// One of this many such runs goes on until the pieces of abandoned uploads have expired.
     /// One in this many seeds has a cache, unless it has collections.
     private static final int CACHE_SEEDS = 7;
     /// One in this many seeds has transactions, watches and leases, unless it has collections or a cache.
@@ -45,6 +44,10 @@ public final class Simulation {
     private static final int JOB_SEEDS = 11;
     /// One in this many seeds has clients that accept no error, unless it has collections or a cache.
     private static final int FAILOVER_SEEDS = 3;
+    /// One in this many seeds has a cache, transactions, watches, leases and a job queue together, unless
+    /// it has collections.
+    private static final int MIXED_SEEDS = 19;
+    /// One of this many runs with collections goes on until the pieces of abandoned uploads have expired.
     private static final int UPLOAD_SEEDS = 5;
     private static final long UPLOAD_LIFETIME = 30 * World.SECOND;
 
@@ -139,21 +142,25 @@ public final class Simulation {
                 ? new CollectionClients(world, chance.split(), nodes, invariants.tables(),
                         wallClocks)
                 : null;
-        this.cacheClients = collectionClients == null && Math.floorMod(seed, CACHE_SEEDS) == 3
-                ? new CacheClients(world, chance.split(), nodes)
-                : null;
+        boolean isMixed = collectionClients == null && plan.scenario() == Scenario.Kind.NONE
+                && plan.versions().equals(ProgramVersions.NEWEST)
+                && Math.floorMod(seed, MIXED_SEEDS) == 17;
+        this.cacheClients = isMixed
+                || collectionClients == null && Math.floorMod(seed, CACHE_SEEDS) == 3
+                        ? new CacheClients(world, chance.split(), nodes)
+                        : null;
         this.failoverClients = collectionClients == null && cacheClients == null
                 && Math.floorMod(seed, FAILOVER_SEEDS) == 0
                         ? new FailoverClients(world, chance.split(), nodes)
                         : null;
-        boolean hasTxns = collectionClients == null && cacheClients == null
+        boolean hasTxns = isMixed || collectionClients == null && cacheClients == null
                 && plan.versions().equals(ProgramVersions.NEWEST)
                 && Math.floorMod(seed, TXN_SEEDS) == 2;
         this.txnClients = hasTxns ? new TxnClients(world, chance.split(), nodes) : null;
         this.leaseClients = hasTxns ? new LeaseClients(world, chance.split(), nodes) : null;
-        boolean hasJobs = collectionClients == null && cacheClients == null && !hasTxns
+        boolean hasJobs = isMixed || collectionClients == null && cacheClients == null && !hasTxns
                 && plan.scenario() == Scenario.Kind.NONE && Math.floorMod(seed, JOB_SEEDS) == 9;
-        this.isHealthy = hasJobs && seed % 3 == 0;
+        this.isHealthy = hasJobs && !isMixed && seed % 3 == 0;
         this.jobClients = hasJobs ? new JobClients(world, chance.split(), nodes, isHealthy) : null;
     }
 
@@ -196,6 +203,8 @@ public final class Simulation {
         if (world.violation() == null) requireProgress();
         if (collectionClients != null) checkCollections(collectionClients);
         if (world.violation() == null) checkHistories();
+        if (world.violation() == null && leaseClients != null)
+            new AbandonedLease(world, new Chance(seed), nodes).check();
         long applied = world.counts().get(FaultCounts.Kind.WRITES_APPLIED);
         return new Report(seed, plan.toString(), world.violation(), applied < APPLIED_MIN,
                 trace.digest(), world.events(), world.now(), world.counts(), trace.lines());

@@ -184,6 +184,14 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return 0;
                             }
                         })),
+                new PlantedBug("handover restarts the time of leases", 2,
+                        "outlived its grace period",
+                        Wiring.REAL.withSafeguards(() -> new WriteSafeguards() {
+                            @Override
+                            public boolean inheritsLeaseTimes() {
+                                return false;
+                            }
+                        })),
                 new PlantedBug("pop confirmed despite a failure", 383, "all jobs have started",
                         Wiring.REAL.withRedelivery(new RedeliveryRules() {
                             @Override

@@ -63,7 +63,8 @@ class SimulationTest {
             FaultCounts.Kind.LATE_REPORTS, FaultCounts.Kind.SCENARIOS, FaultCounts.Kind.EVICTED,
             FaultCounts.Kind.JOBS_DROPPED, FaultCounts.Kind.PLANNED_RESTARTS,
             FaultCounts.Kind.PIPELINED, FaultCounts.Kind.TXNS_REPEATED, FaultCounts.Kind.OLD_RANGES,
-            FaultCounts.Kind.WATCHED_CHANGES, FaultCounts.Kind.LEASES_ENDED);
+            FaultCounts.Kind.WATCHED_CHANGES, FaultCounts.Kind.LEASES_ENDED,
+            FaultCounts.Kind.LEASES_ON_TIME);
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.HOURS)
