@@ -130,9 +130,7 @@ public final class BackupFile {
     /// @throws DamagedException if it is damaged
     /// @throws IOException if it cannot be read
     public static Summary check(Path file) throws IOException {
-        try (var in = new BufferedInputStream(Files.newInputStream(file), COPY_BYTES)) {
-            return read(new Tee(in, null), (_, _) -> true);
-        }
+        return readRows(file, (_, _) -> {});
     }
 
     /// Returns the number of rows from the head of a backup. A large collection has many.
@@ -160,7 +158,9 @@ public final class BackupFile {
     public static Summary readRows(Path file, BiConsumer<Bytes, Versioned> rows)
             throws IOException {
         try (var in = new BufferedInputStream(Files.newInputStream(file), COPY_BYTES)) {
-            return read(new Tee(in, null), (key, value) -> {
+            var source = new Tee(in, null);
+            if (SnapshotTrailer.fits(Files.size(file))) source.trailer = new SnapshotTrailer();
+            return read(source, (key, value) -> {
                 rows.accept(key, value);
                 return true;
             });
@@ -182,7 +182,7 @@ public final class BackupFile {
                 if (key.equals(RowKeys.CATALOG)) catalogRow.put(key, row);
                 return visitor.visit(key, row);
             });
-            if (in.read(1).length > 0)
+            if (!in.readEnd())
                 throw new DamagedException("there is data after its end", null);
             var origin = SnapshotHead.decode(head.origin());
             var list = Membership.decode(origin.membership().payload());
@@ -198,6 +198,8 @@ public final class BackupFile {
     private static final class Tee implements TableFormat.Source {
         private final InputStream in;
         private final @Nullable FileChannel out;
+        @Nullable
+        SnapshotTrailer trailer;
         long bytes;
 
         Tee(InputStream in, @Nullable FileChannel out) {
@@ -210,7 +212,15 @@ public final class BackupFile {
             var read = in.readNBytes(count);
             bytes += read.length;
             if (out != null) write(out, read);
+            if (trailer != null) trailer.update(read);
             return read;
+        }
+
+        /// Returns whether nothing but a trailer follows.
+        boolean readEnd() throws IOException {
+            var rest = in.readNBytes(SnapshotTrailer.BYTES_MAX + 1);
+            bytes += rest.length;
+            return rest.length == 0 || trailer != null && trailer.matches(rest);
         }
     }
 }

@@ -76,6 +76,10 @@ class SecureEtcdTest {
             expect("permission denied", "watch other " + APP);
             expect("permission denied", "user list " + APP);
             expect("permission denied", "compaction 1 " + APP);
+            endpoints = "https://" + cluster.etcd(1);
+            expect("permission denied", "snapshot save " + dir + "/snapshot.db " + APP);
+            expect("Snapshot saved", "snapshot save " + dir + "/snapshot.db " + ADMIN);
+            endpoints += ",https://" + cluster.etcd(2);
             var certificate = " --cert " + dir + "/%s.pem --key " + dir + "/%<s.key";
             expect("OK", "put app/a 2" + certificate.formatted("app"));
             expect("permission denied", "put other 2" + certificate.formatted("app"));

@@ -23,7 +23,7 @@ import org.bellwether.frontend.connections.RequestStatistics;
 /// etcd's service Maintenance, and its pages for versions and health.
 public final class MaintenanceService {
     /// Kubernetes asks for the progress of watches only from 3.5.13 on. Patroni takes only digits and dots.
-    private static final String VERSION = "3.6.0";
+    static final String VERSION = "3.6.0";
     private static final String NAME = "etcdserverpb.Maintenance/";
 
     private final EtcdNode node;
@@ -45,7 +45,8 @@ public final class MaintenanceService {
                 "maintenance/defragment");
         routes.add(NAME + "Hash", hash, "maintenance/hash");
         routes.add(NAME + "HashKV", hash, "maintenance/hashkv");
-        routes.add(NAME + "Snapshot", RpcMethod.unimplemented("`bell backup` makes backups"),
+        routes.add(NAME + "Snapshot",
+                RpcMethod.streaming(none, (rpc, _) -> SnapshotStream.begin(node, rpc)),
                 "maintenance/snapshot");
         routes.addPage("/version", () -> new RpcRoutes.Page(true,
                 "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%1$s\"}".formatted(VERSION)));
