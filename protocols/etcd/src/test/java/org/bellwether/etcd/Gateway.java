@@ -9,6 +9,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -61,6 +62,11 @@ public final class Gateway implements AutoCloseable {
 
     public HttpResponse<String> post(String path, String body) {
         return send(request(path, body), HttpResponse.BodyHandlers.ofString());
+    }
+
+    public CompletableFuture<HttpResponse<String>> begin(String path, Message request) {
+        return http.sendAsync(request(path, JsonMessages.print(request)).build(),
+                HttpResponse.BodyHandlers.ofString());
     }
 
     public <M extends Message> M call(String path, Message request, M type) {

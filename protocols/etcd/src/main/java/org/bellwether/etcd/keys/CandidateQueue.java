@@ -1,8 +1,9 @@
 package org.bellwether.etcd.keys;
 
 import com.google.protobuf.ByteString;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
@@ -31,9 +32,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The keys `NAME/LEASE` of the clients that want one lock, or stand in one election, as one call sees
 /// them. The oldest key wins. etcd's libraries make the same keys by themselves, so both ways can be mixed.
-record CandidateQueue(EtcdNode node, Rpc rpc, ByteString name) {
-    private static final Duration WAIT = Duration.ofSeconds(5);
-    private static final Duration RETRY = Duration.ofMillis(100);
+///
+/// @param waiting the calls of this node, by the name for which they wait
+record CandidateQueue(EtcdNode node, Rpc rpc, ByteString name,
+        Map<ByteString, LockWaiters> waiting) {
     /// The time to live of the lease for a client that brings none.
     private static final long OWN_LEASE_MILLIS = 60_000;
 
@@ -47,6 +49,8 @@ record CandidateQueue(EtcdNode node, Rpc rpc, ByteString name) {
 
     /// Adds the key of a lease, and waits until it is the oldest. The key goes if the call ends before.
     void join(long lease, Bytes value, Consumer<KeyValue> won) {
+        var refusal = rpc.store().refusalOf(new RangeRead(range()));
+        if (refusal != null) throw EtcdTerms.errorOf(new Outcome.Refused(refusal));
         if (lease == Traits.NO_LEASE) {
             node.write(rpc,
                     new LeaseEdit.Grant(lease, OWN_LEASE_MILLIS, rpc.store().login().user()),
@@ -56,79 +60,82 @@ record CandidateQueue(EtcdNode node, Rpc rpc, ByteString name) {
         var key = EtcdTerms
                 .bytesOf(prefix().concat(ByteString.copyFromUtf8(Long.toString(lease, 16))));
         var get = new Txn.Get(new RangeRead(KeyRange.of(key)));
-        var txn = new Txn(List.of(Txn.Compare.valueIs(key, value)), List.of(get),
-                List.of(new Txn.Put(key, value, Traits.ofLease(lease)), get));
+        // A repeated call writes too, so that the late clean-up of an earlier one spares the key.
+        var txn = new Txn(List.of(), List.of(new Txn.Put(key, value, Traits.ofLease(lease)), get),
+                List.of());
         node.withHistory(rpc, txn, range(),
                 () -> rpc.store().write(txn, EtcdNode.TIMEOUT, rpc.cancellable(outcome -> {
                     // Also if the call has ended meanwhile, because a new key must go then.
                     if (outcome instanceof Outcome.Applied(Result.Branch branch, var at))
                         onJoined(((Result.Range) branch.results().getLast()).items().getFirst(), at,
-                                branch.results().size() > 1, won);
+                                won);
                     else
                         rpc.fail(EtcdTerms.errorOf(outcome));
                 })));
     }
 
-    /// A key from an earlier call may hold the lock. So it goes with this call only once it is known to wait.
-    private void onJoined(Item own, Revision at, boolean wasWritten, Consumer<KeyValue> won) {
-        var mustGo = new AtomicBoolean(wasWritten && own.value().created().equals(at));
-        var isSame = new Txn.Compare(KeyRange.of(own.key()), Txn.Target.CREATED, Txn.Relation.EQUAL,
-                own.value().created().number(), Bytes.EMPTY);
-        var removal = new Txn(List.of(isSame), List.of(new Txn.Delete(isSame.range(), false)),
-                List.of());
-        rpc.onEnd(() -> {
-            if (mustGo.get()) rpc.store().write(removal, EtcdNode.TIMEOUT, _ -> {
-            });
-        });
+    private void onJoined(Item own, Revision at, Consumer<KeyValue> won) {
         node.tell(at);
-        rpc.guard(() -> awaitTurn(EtcdTerms.keyValueOf(own, true), () -> mustGo.set(true), key -> {
-            mustGo.set(false);
-            won.accept(key);
+        var waiters = waiting.computeIfAbsent(name,
+                _ -> new LockWaiters(node, range(), () -> waiting.remove(name)));
+        var hasWon = new AtomicBoolean();
+        rpc.onEnd(() -> {
+            if (!hasWon.get()) withdraw(own, waiters);
+        });
+        waiters.add(rpc, own.value().created(), () -> requireStillThere(own, () -> {
+            hasWon.set(true);
+            won.accept(EtcdTerms.keyValueOf(own, true));
         }));
     }
 
-    /// Each client waits only for the key before its own, so a release wakes one of them.
-    private void awaitTurn(KeyValue own, Runnable onWaiting, Consumer<KeyValue> won) {
-        find(byCreation(RangeRequest.SortOrder.DESCEND).setKeysOnly(true)
-                .setMaxCreateRevision(own.getCreateRevision() - 1), before -> {
-                    if (before.getKvsCount() == 0) {
-                        requireStillThere(own, won);
-                        return;
-                    }
-                    onWaiting.run();
-                    awaitChange(KeyRange.of(EtcdTerms.bytesOf(before.getKvs(0).getKey())),
-                            EtcdTerms.revisionOf(before.getHeader().getRevision()),
-                            _ -> awaitTurn(own, onWaiting, won));
-                });
+    /// Deletes the key of a call that has ended, unless another call may have won with it: a later one
+    /// that has written it, or an earlier one if no older key is left.
+    private void withdraw(Item own, LockWaiters waiters) {
+        var conditions = new ArrayList<Txn.Compare>();
+        conditions.add(hasRevision(own.key(), Txn.Target.MODIFIED, own.value().modified()));
+        if (!own.value().created().equals(own.value().modified())) {
+            var older = waiters.keyBefore(own.value().created());
+            if (older == null) return;
+            conditions.add(hasRevision(older.key(), Txn.Target.CREATED, older.created()));
+        }
+        var removal = new Txn(conditions, List.of(new Txn.Delete(KeyRange.of(own.key()), false)),
+                List.of());
+        rpc.store().write(removal, EtcdNode.TIMEOUT, _ -> {
+        });
     }
 
-    private void requireStillThere(KeyValue own, Consumer<KeyValue> then) {
-        node.read(rpc, new Read.Fetch(EtcdTerms.bytesOf(own.getKey()), false), node.local(),
-                read -> {
-                    var created = EtcdTerms.revisionOf(own.getCreateRevision());
-                    if (((Result.Range) read.result()).items().stream()
-                            .noneMatch(item -> item.value().created().equals(created)))
+    private static Txn.Compare hasRevision(Bytes key, Txn.Target target, Revision revision) {
+        return new Txn.Compare(KeyRange.of(key), target, Txn.Relation.EQUAL, revision.number(),
+                Bytes.EMPTY);
+    }
+
+    /// The read is linearizable, because a lagging node still has the key of a lease that has ended.
+    private void requireStillThere(Item own, Runnable then) {
+        var fetch = new Read.Fetch(own.key(), false);
+        rpc.store().read(fetch, Consistency.LINEARIZABLE, EtcdNode.TIMEOUT,
+                rpc.<Outcome>guarded(outcome -> {
+                    if (outcome.isSafeToRetry()) {
+                        rpc.later(LockWaiters.RETRY, () -> requireStillThere(own, then));
+                        return;
+                    }
+                    if (((Result.Range) EtcdTerms.applied(outcome).result()).items().stream()
+                            .noneMatch(
+                                    item -> item.value().created().equals(own.value().created())))
                         throw RpcError.Code.UNKNOWN.error("mutex: session is expired");
-                    then.accept(own);
-                });
+                    then.run();
+                }));
     }
 
     /// Passes on a response with the oldest key, or with none.
     ///
     /// @param at null for the newest revision
     void findOldest(Consistency consistency, @Nullable Revision at, Consumer<RangeResponse> done) {
-        var request = byCreation(RangeRequest.SortOrder.ASCEND)
+        var request = RangeRequest.newBuilder().setKey(prefix())
+                .setRangeEnd(EtcdTerms.endOf(range()))
+                .setSortTarget(RangeRequest.SortTarget.CREATE)
+                .setSortOrder(RangeRequest.SortOrder.ASCEND).setLimit(1)
                 .setRevision(at == null ? 0 : EtcdTerms.numberOf(at));
         new RangeAnswer(node, rpc, RangeSelection.of(request.build()), consistency).collect(done);
-    }
-
-    private void find(RangeRequest.Builder request, Consumer<RangeResponse> done) {
-        new RangeAnswer(node, rpc, RangeSelection.of(request.build()), node.local()).collect(done);
-    }
-
-    private RangeRequest.Builder byCreation(RangeRequest.SortOrder order) {
-        return RangeRequest.newBuilder().setKey(prefix()).setRangeEnd(EtcdTerms.endOf(range()))
-                .setSortTarget(RangeRequest.SortTarget.CREATE).setSortOrder(order).setLimit(1);
     }
 
     /// @param changed told the revision of the first change; null if the history has lost it
@@ -137,18 +144,19 @@ record CandidateQueue(EtcdNode node, Rpc rpc, ByteString name) {
     }
 
     private void awaitChange(ChangesRead read, Consumer<@Nullable Revision> changed) {
-        rpc.store().read(read, Consistency.LOCAL, WAIT, rpc.<Outcome>guarded(outcome -> {
-            if (outcome.isSafeToRetry()) {
-                rpc.later(RETRY, () -> awaitChange(read, changed));
-            } else if (outcome instanceof Outcome.Refused(Refusal.Compacted _)) {
-                changed.accept(null);
-            } else {
-                var changes = (Result.Changes) EtcdTerms.applied(outcome).result();
-                if (changes.events().isEmpty())
-                    awaitChange(new ChangesRead(read.range(), changes.through()), changed);
-                else
-                    changed.accept(changes.events().getFirst().revision());
-            }
-        }));
+        rpc.store().read(read, Consistency.LOCAL, LockWaiters.WAIT,
+                rpc.<Outcome>guarded(outcome -> {
+                    if (outcome.isSafeToRetry()) {
+                        rpc.later(LockWaiters.RETRY, () -> awaitChange(read, changed));
+                    } else if (outcome instanceof Outcome.Refused(Refusal.Compacted _)) {
+                        changed.accept(null);
+                    } else {
+                        var changes = (Result.Changes) EtcdTerms.applied(outcome).result();
+                        if (changes.events().isEmpty())
+                            awaitChange(new ChangesRead(read.range(), changes.through()), changed);
+                        else
+                            changed.accept(changes.events().getFirst().revision());
+                    }
+                }));
     }
 }

@@ -1,6 +1,9 @@
 package org.bellwether.etcd.keys;
 
+import com.google.protobuf.ByteString;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
@@ -34,6 +37,7 @@ public final class LockService {
     private static final String ELECTION = "v3electionpb.Election/";
 
     private final EtcdNode node;
+    private final Map<ByteString, LockWaiters> waiting = new HashMap<>();
 
     public LockService(EtcdNode node) {
         this.node = node;
@@ -60,7 +64,7 @@ public final class LockService {
     }
 
     private CandidateQueue queueOf(Rpc rpc, CandidateRequest request) {
-        return new CandidateQueue(node, rpc, request.getName());
+        return new CandidateQueue(node, rpc, request.getName(), waiting);
     }
 
     private void lock(Rpc rpc, CandidateRequest request) {
@@ -119,7 +123,7 @@ public final class LockService {
                 .build();
     }
 
-    /// Looks at the queue at the revision of each change, so no proclamation is missed.
+    /// Looks at the queue at each change of the leader's key, so no proclamation is missed.
     ///
     /// @param at   null for the newest revision
     /// @param sent the revision of the last key that the client has
@@ -129,7 +133,10 @@ public final class LockService {
             long present = oldest.getKvsCount() == 0 ? 0 : oldest.getKvs(0).getModRevision();
             if (present != 0 && present != sent) rpc.send(responseOf(oldest));
             var seen = at == null ? EtcdTerms.revisionOf(oldest.getHeader().getRevision()) : at;
-            rpc.whenWritable(() -> queue.awaitChange(queue.range(), seen,
+            var decisive = present == 0
+                    ? queue.range()
+                    : KeyRange.of(EtcdTerms.bytesOf(oldest.getKvs(0).getKey()));
+            rpc.whenWritable(() -> queue.awaitChange(decisive, seen,
                     next -> observe(queue, next, present)));
         });
     }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -201,6 +202,11 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
 
     public final <T> Consumer<T> guarded(Consumer<T> task) {
         return value -> guard(() -> task.accept(value));
+    }
+
+    /// Returns the node's loop, for work that outlives this call.
+    public final ScheduledExecutorService loop() {
+        return client.channel().eventLoop();
     }
 
     /// Runs a task after a pause, unless the call has ended by then.
