@@ -111,6 +111,14 @@ groups:
           summary: "the backups of {{ $labels.job }} have lost objects or a part of the log"
           runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherbackupchainbroken
 
+      - alert: BellwetherHistoryFull
+        expr: max by (job) (bellwether_history_largest_bytes / bellwether_history_budget_bytes) > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "a history of {{ $labels.job }} uses {{ $value | humanizePercentage }} of its budget"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherhistoryfull
+
       - alert: BellwetherSlowSyncs
         expr: >
           histogram_quantile(0.99, sum by (job, instance, le) (rate(bellwether_log_sync_duration_seconds_bucket[5m]))) > 0.25

@@ -4,7 +4,7 @@ package org.bellwether.api;
 public enum HistoryState {
     /// It does.
     KEPT,
-    /// It would after a [KeepHistory].
+    /// It would after a [KeepHistory], or that would give them a history of their own.
     NOT_BEGUN,
     /// Its settings or its rules forbid that.
     FORBIDDEN

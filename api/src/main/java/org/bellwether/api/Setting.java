@@ -20,7 +20,7 @@ public enum Setting {
     HISTORY_PREFIXES("", Setting::prefixes),
     /// For how many seconds a change is kept.
     HISTORY_SECONDS("300", text -> number(text, 1, Integer.MAX_VALUE)),
-    /// The limit for the bytes of all kept changes.
+    /// The limit for the bytes of one prefix's kept changes. All together may take four times as many.
     HISTORY_SIZE("67108864", text -> number(size(text), 1 << 20, Long.MAX_VALUE)),
     /// Milliseconds from which a command is an event for `LATENCY LATEST`; 0 for none.
     LATENCY_MONITOR_THRESHOLD("0", text -> number(text, 0, Integer.MAX_VALUE)),

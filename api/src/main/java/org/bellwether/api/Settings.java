@@ -16,6 +16,9 @@ public record Settings(SortedMap<String, String> values) {
     /// The name of the note of an unfinished import. While it exists, no key expires or is evicted, and
     /// only a [NoteEdit] changes keys.
     public static final String IMPORT = "import";
+    /// The name of the note with the revision, as etcd counts, that a client has last compacted. While it
+    /// exists, later changes stay in their history beyond [Setting#HISTORY_SECONDS].
+    public static final String COMPACTION = "etcd-compacted";
 
     private static final String NOTE = "@";
     private static final String IMPORT_NOTE = NOTE + IMPORT;

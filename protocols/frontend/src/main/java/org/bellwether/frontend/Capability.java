@@ -26,7 +26,9 @@ public enum Capability {
     /// Keys can share a time to live.
     LEASES,
     /// Nodes report on request when they have applied a write.
-    APPLIED_REPORTS;
+    APPLIED_REPORTS,
+    /// Each prefix has a history of its own.
+    SEPARATE_HISTORIES;
 
     public boolean isIn(KeyValueStore cluster) {
         return switch (this) {
@@ -34,7 +36,8 @@ public enum Capability {
             case LARGE_REQUESTS, ALL_COMMANDS, SCRIPTS_AS_WRITES, STORED_SCRIPTS, LOGGED_MESSAGES,
                     CLUSTER_SETTINGS, DETAILED_PERMISSIONS, LEASES ->
                 cluster.executesOnLeader();
-            case APPLIED_REPORTS -> cluster.cluster().rules().version() >= RulesVersion.V6;
+            case APPLIED_REPORTS, SEPARATE_HISTORIES ->
+                cluster.cluster().rules().version() >= RulesVersion.V6;
         };
     }
 

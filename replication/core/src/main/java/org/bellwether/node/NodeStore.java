@@ -203,13 +203,12 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
 
     @Override
     public HistoryState historyOf(KeyRange range) {
-        return fromCatalog(catalog -> {
-            if (catalog.history().completeAfter(range) != null) return HistoryState.KEPT;
-            return executesOnLeader()
-                    && catalog.history().prefixFor(range, catalog.settings()) != null
-                            ? HistoryState.NOT_BEGUN
-                            : HistoryState.FORBIDDEN;
-        }, HistoryState.FORBIDDEN);
+        return fromCatalog(_ -> machine.historyPlanner(context.now()).stateOf(range),
+                HistoryState.FORBIDDEN);
+    }
+
+    public HistoryFigures historyFigures() {
+        return fromCatalog(_ -> HistoryFigures.of(machine, context.now()), HistoryFigures.UNKNOWN);
     }
 
     private <T> T fromCatalog(Function<Catalog, T> read, T otherwise) {

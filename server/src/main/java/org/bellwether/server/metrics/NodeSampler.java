@@ -24,6 +24,7 @@ import org.bellwether.frontend.connections.DurationHistogram;
 import org.bellwether.frontend.connections.RefusedWrites;
 import org.bellwether.frontend.connections.RequestStatistics.Ending;
 import org.bellwether.frontend.connections.RequestStatistics.Operation;
+import org.bellwether.node.HistoryFigures;
 import org.bellwether.node.Node;
 import org.bellwether.node.redelivery.Redelivery;
 import org.bellwether.node.requests.UnknownOutcomes;
@@ -88,6 +89,20 @@ final class NodeSampler {
                 "Pops whose elements this node has returned to their lists.", figures.returned());
     }
 
+    private static void sampleHistories(Samples samples, HistoryFigures figures) {
+        samples.gauge("bellwether_histories", "Number of histories of changes.",
+                figures.histories());
+        samples.gauge("bellwether_history_bytes", "Size of all histories.", figures.bytes());
+        samples.gauge("bellwether_history_budget_bytes",
+                "Size above which a history loses its oldest changes early.",
+                figures.budgetBytes());
+        samples.gauge("bellwether_history_largest_bytes", "Size of the largest history.",
+                figures.largestBytes());
+        samples.gauge("bellwether_history_largest_age_seconds",
+                "Age of the oldest change in the largest history.",
+                figures.largestAge().toSeconds());
+    }
+
     private static void sampleBackups(Samples samples, KeyValueStore store) {
         var note = BackupNote.of(store.settings());
         samples.gauge("bellwether_backup_interval_seconds",
@@ -127,6 +142,7 @@ final class NodeSampler {
         sampleQueues(samples);
         sampleRedelivery(samples, node.redelivery().figures());
         sampleBackups(samples, node.store());
+        sampleHistories(samples, node.store().historyFigures());
         if (redisClients != null) RedisSampler.sample(samples, redisClients, node.store());
         ports.forEach((protocol, port) -> samplePort(samples, protocol, port));
         refusedWrites.forEach((protocol, refused) -> samples.counter(

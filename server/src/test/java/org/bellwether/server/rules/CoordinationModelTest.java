@@ -19,13 +19,13 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.bellwether.api.Amendment;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Item;
+import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
@@ -36,90 +36,56 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Setting;
-import org.bellwether.api.SettingsEdit;
 import org.bellwether.api.Traits;
 import org.bellwether.api.Txn;
-import org.bellwether.fields.FieldReader;
-import org.bellwether.fields.FieldWriter;
-import org.bellwether.fields.OutcomeFields;
-import org.bellwether.machine.CommandCodec;
-import org.bellwether.machine.DirectHost;
-import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.MutationPayload;
-import org.bellwether.machine.OpenEntry;
-import org.bellwether.machine.Payload;
-import org.bellwether.machine.WriteLimits;
 import org.bellwether.machine.keyspace.RowKeys;
-import org.bellwether.machine.range.RangePage;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
-import org.bellwether.storage.Stamp;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random transactions, leases and writes of other kinds run on a leader, whose mutations a replica
 /// replays. Ranges at every revision and the history must agree with a sorted map.
+@ParameterizedClass
+@ValueSource(ints = {RulesVersion.V5, RulesVersion.V6})
 class CoordinationModelTest {
-    private static final WriteLimits LIMITS = new WriteLimits(
-            Limits.DEFAULT.forWritesOf(Limits.WRITE_BYTES_MIN), 512 * 1024);
     private static final byte[] LETTERS = {0, '/', 'a', 'b', -1};
 
-    private final MemoryStorage tables = new MemoryStorage();
-    private final MemoryStorage replicaTables = new MemoryStorage();
-    private final Machine leader = ProgramParts.newMachine(tables);
-    private final Machine replica = ProgramParts.newMachine(replicaTables);
+    private final ReplicatedPair pair = new ReplicatedPair();
+    private final MemoryStorage tables = pair.tables;
+    private final Machine leader = pair.leader;
+    private final Machine replica = pair.replica;
     private final NavigableMap<Long, NavigableMap<Bytes, Stored>> states = new TreeMap<>(
             Map.of(0L, new TreeMap<>()));
     private final List<Long> leases = new ArrayList<>();
     private Random random = new Random(0);
-    private long millis = 1;
 
     private record Stored(Bytes value, long lease) {}
 
-    @BeforeEach
-    void upgrade() {
-        var upgrade = Payload.upgrade(RulesVersion.V5, new Stamp(1, 1));
-        leader.apply(1, upgrade);
-        replica.apply(1, upgrade);
-        set(Setting.HISTORY, "on");
-    }
+    /// The version of the rules at the start.
+    @Parameter
+    int version;
 
-    private void set(Setting setting, String value) {
-        write(new SettingsEdit(Map.of(setting, value))).orThrow();
+    @BeforeEach
+    void begin() {
+        pair.upgradeTo(version);
+        pair.set(Setting.HISTORY, "on");
     }
 
     private Outcome write(Command command) {
-        var outcome = new ArrayList<Outcome>();
-        append(entry -> outcome.add(entry.perform(
-                CommandCodec.decode(CommandCodec.encode(command), leader.calls()),
-                (_, _) -> Bytes.EMPTY)));
-        var encoded = new FieldWriter(64);
-        OutcomeFields.write(encoded, outcome.getFirst());
-        return OutcomeFields.read(new FieldReader(encoded.toBytes()));
-    }
-
-    private void append(Consumer<OpenEntry> work) {
-        var layers = new Layers(leader, tables);
-        var entry = leader.open(layers, new Stamp(++millis, millis), LIMITS, new DirectHost(layers))
-                .get();
-        work.accept(entry);
-        var executed = entry.finish();
-        long index = tables.appliedIndex() + 1;
-        assertTrue(leader.commitLayer(index, Objects.requireNonNull(executed.layer())));
-        replica.apply(index, MutationPayload.whole(executed.stamp(), executed.mutations()));
-        assertEquals(tables.metadata(), replicaTables.metadata());
+        return pair.write(command);
     }
 
     private Outcome read(RangeRead read) {
-        try (var view = replicaTables.view()) {
-            return RangePage.of(view, read);
-        }
+        return pair.read(read);
     }
 
     private Bytes anyKey() {
@@ -175,23 +141,18 @@ class CoordinationModelTest {
         var once = new Once(Bytes.utf8("id"), new Command.Put(Bytes.utf8("k"), Bytes.EMPTY));
         var first = write(once);
 
-        removeDueAfter(Duration.ofHours(8));
+        pair.pass(Duration.ofHours(8));
         assertEquals(first, write(once));
 
-        removeDueAfter(Limits.ONCE_KEPT);
+        pair.pass(Limits.ONCE_KEPT);
         assertNotEquals(first, write(once));
-    }
-
-    private void removeDueAfter(Duration time) {
-        millis += time.toMillis();
-        append(entry -> entry.removeDue(tables.expiredKeys(millis, Limits.DUE_KEYS_MAX)));
     }
 
     @Test
     @Tag("long")
     void aDeleteOfTooManyKeysIsRefused_andWorksInParts() {
-        set(Setting.HISTORY, "off");
-        int keys = LIMITS.requests().batchCommandsMax() + 1;
+        pair.set(Setting.HISTORY, "off");
+        int keys = ReplicatedPair.LIMITS.requests().batchCommandsMax() + 1;
         for (int i = 0; i < keys; i += 1_000) {
             write(Txn.of(IntStream.range(i, Math.min(keys, i + 1_000))
                     .mapToObj(n -> new Txn.Put(Bytes.utf8("k" + n), Bytes.EMPTY))
@@ -232,6 +193,8 @@ class CoordinationModelTest {
         }
         for (int i = 0; i < 500; i++) {
             var state = new TreeMap<>(states.lastEntry().getValue());
+            if (i == 250) pair.upgradeTo(RulesVersion.V6);
+            if (i % 3 == 0) write(new KeepHistory(anyRange())).orThrow();
             change(state);
             states.put(tables.revision().number(), state);
             checkRange();
@@ -244,7 +207,7 @@ class CoordinationModelTest {
 
     private void change(NavigableMap<Bytes, Stored> state) {
         var key = anyKey();
-        var value = Bytes.utf8("v" + millis);
+        var value = Bytes.utf8("v" + tables.appliedIndex());
         switch (random.nextInt(12)) {
             case 0 -> leases.add(((Result.Leased) write(new LeaseEdit.Grant(Duration.ofSeconds(1)))
                     .orThrow().result()).id());
@@ -330,39 +293,34 @@ class CoordinationModelTest {
 
     private void checkHistory() {
         var state = new TreeMap<Bytes, Stored>();
-        var extent = replica.catalog().history();
-        for (long number = extent.firstPage(); number < extent.nextPage(); number++) {
-            var page = replica.historyPage(number);
-            if (page.last().revision().compareTo(extent.goneThrough()) <= 0) continue;
-            for (var event : page.events()) {
-                var before = event.before();
-                var after = event.after();
-                assertEquals(state.get(event.key()), before == null ? null : storedIn(before));
-                state.compute(event.key(), (_, _) -> after == null ? null : storedIn(after));
-            }
-            assertEquals(states.get(page.last().revision().number()), state);
+        var changes = pair.changes(KeyRange.ALL, new Revision(states.firstKey()));
+        for (int i = 0; i < changes.size(); i++) {
+            var event = changes.get(i);
+            var before = event.before();
+            var after = event.after();
+            assertEquals(state.get(event.key()), before == null ? null : storedIn(before));
+            state.compute(event.key(), (_, _) -> after == null ? null : storedIn(after));
+            if (i + 1 == changes.size() || !changes.get(i + 1).revision().equals(event.revision()))
+                assertEquals(states.get(event.revision().number()), state);
         }
         assertEquals(states.lastEntry().getValue(), state);
     }
 
     @Test
     void theHistoryIsBoundedInBytesAndTime_andSaysWhatIsGone() {
-        set(Setting.HISTORY_SIZE, "1mb");
+        pair.set(Setting.HISTORY_SIZE, "1mb");
         var key = Bytes.utf8("k");
         for (int i = 0; i < 100; i++)
             write(new Command.Put(key, Bytes.wrap(new byte[20_000])));
-        var extent = replica.catalog().history();
+        var extent = replica.catalog().histories().extents().firstEntry().getValue();
         assertTrue(extent.bytes() <= 1 << 20 && extent.bytes() > 900_000, extent::toString);
         var read = new RangeRead(KeyRange.of(key));
         assertEquals(new Outcome.Refused(new Refusal.Compacted(extent.goneThrough())),
                 read(read.at(new Revision(extent.goneThrough().number() - 1))));
         assertEquals(extent.goneThrough(), ((Result.Range) read(read.at(extent.goneThrough()))
                 .orThrow().result()).items().getFirst().value().modified());
-        millis += 300_000;
-        while (leader.catalog().history().isTrimDue(new Stamp(millis, millis),
-                leader.catalog().settings()))
-            append(entry -> entry.removeDue(List.of()));
-        var left = replica.catalog().history();
+        pair.pass(Duration.ofMinutes(5));
+        var left = replica.catalog().histories().extents().firstEntry().getValue();
         assertEquals(1, left.nextPage() - left.firstPage(), "only the newest write stays");
     }
 
@@ -383,10 +341,10 @@ class CoordinationModelTest {
 
     @Test
     void aDeleteTooLargeForTheHistoryEndsIt() {
-        set(Setting.HISTORY, "off");
+        pair.set(Setting.HISTORY, "off");
         for (int i = 0; i < 20; i++)
             write(new Command.Put(Bytes.utf8("k" + i), Bytes.wrap(new byte[1_000_000])));
-        set(Setting.HISTORY, "on");
+        pair.set(Setting.HISTORY, "on");
         var before = tables.revision();
         write(Txn.of(new Txn.Delete(KeyRange.ALL, false))).orThrow();
         assertEquals(new Outcome.Refused(new Refusal.Compacted(before.next())),
@@ -407,7 +365,7 @@ class CoordinationModelTest {
         write(new Command.Put(key, key));
         write(new LeaseEdit.Revoke(id, "")).orThrow();
         assertNotNull(replica.get(key));
-        append(entry -> entry.removeDue(List.of(key)));
+        pair.append(entry -> entry.removeDue(List.of(key)));
         assertEquals(0, replica.catalog().side().traits());
     }
 }

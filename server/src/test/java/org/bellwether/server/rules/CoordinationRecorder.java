@@ -92,9 +92,9 @@ final class CoordinationRecorder {
 
     /// Reads all changes that a watch can still get.
     void readHistory() {
-        var extent = state().catalog().history();
+        var extent = ProgramParts.historyOf(state());
         for (long number = extent.firstPage(); number < extent.nextPage(); number++) {
-            var page = state().historyPage(number);
+            var page = ProgramParts.historyPage(state(), number);
             addAnswer("history", new byte[0], new Outcome.Applied(
                     new Result.Changes(page.events(), page.last()), extent.goneThrough()));
         }

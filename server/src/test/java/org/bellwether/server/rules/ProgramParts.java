@@ -10,6 +10,9 @@ import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.machine.keyspace.Histories;
+import org.bellwether.machine.keyspace.HistoryExtent;
+import org.bellwether.machine.keyspace.HistoryPage;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.redis.command.CommandDefinition;
 import org.bellwether.redis.command.HandledCommand;
@@ -28,6 +31,14 @@ final class ProgramParts {
 
     static Machine newMachine(RowStorage storage) {
         return new Machine(storage, RedisCommands.ALL, LegacyRules.ALL);
+    }
+
+    static HistoryExtent historyOf(Machine machine) {
+        return machine.catalog().histories().extent(Histories.SINGLE);
+    }
+
+    static HistoryPage historyPage(Machine machine, long number) {
+        return machine.historyPage(Histories.SINGLE, number);
     }
 
     static byte[] encode(Command command) {

@@ -36,7 +36,7 @@ class RecordedLogTest {
     private static final int LAST_RELEASED_VERSION = RulesVersion.V5;
     /// Those of version 6, which is recorded at its release.
     private static final List<Class<?>> UNRELEASED_MUTATIONS = List.of(Mutation.KeepPop.class,
-            Mutation.ReleasePops.class);
+            Mutation.ReleasePops.class, Mutation.RemoveExpired.class);
     private static final List<Recording> RECORDINGS = new ArrayList<>();
 
     @BeforeAll

@@ -8,6 +8,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Command.Expire.When;
 import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
+import org.bellwether.api.HistoryState;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.Limits;
@@ -26,7 +27,7 @@ import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
-import org.bellwether.machine.keyspace.HistoryExtent;
+import org.bellwether.machine.keyspace.HistoryPlanner;
 import org.bellwether.machine.keyspace.LongStrings;
 import org.bellwether.machine.keyspace.ScriptPages;
 import org.bellwether.machine.keyspace.StoredKey;
@@ -219,12 +220,12 @@ public final class CommandExecutor {
 
     Outcome keepHistory(KeepHistory keep) {
         var range = keep.range();
-        var catalog = keyspace.catalog();
-        var prefix = catalog.history().prefixFor(range, catalog.settings());
-        if (prefix == null)
-            return new Outcome.Refused(HistoryExtent.forbiddenBy(catalog.settings()));
-        if (catalog.history().completeAfter(range) == null)
-            keys.apply(new Mutation.BeginHistory(prefix));
+        var planner = new HistoryPlanner(keyspace.catalog(), version, keyspace.now());
+        if (planner.stateOf(range) == HistoryState.FORBIDDEN)
+            return new Outcome.Refused(planner.refusal());
+        var beginning = planner.beginningFor(range);
+        if (beginning != null)
+            keys.apply(new Mutation.BeginHistory(beginning.keys(), beginning.isCommon()));
         var now = keyspace.revision();
         if (keep.takesRevision() && !now.equals(Revision.NONE)
                 && now.equals(keyspace.oldestRevisionOf(range)))

@@ -26,6 +26,7 @@ import org.bellwether.machine.keyspace.AppliedKeyspace;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.HistoryPage;
+import org.bellwether.machine.keyspace.HistoryPlanner;
 import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.machine.keyspace.ViewKeyspace;
@@ -220,8 +221,12 @@ public final class Machine implements ChangeFeed {
     }
 
     /// See [HistoryPage#read].
-    public HistoryPage historyPage(long number) {
-        return HistoryPage.read(applied, number);
+    public HistoryPage historyPage(int history, long number) {
+        return HistoryPage.read(applied, history, number);
+    }
+
+    public HistoryPlanner historyPlanner(Stamp now) {
+        return new HistoryPlanner(catalog(), version(), now);
     }
 
     /// Starts the leader's next entry. The returned task can run on any thread.

@@ -147,7 +147,7 @@ public final class OpenEntry {
         begin();
         isTick = true;
         rowKeys.forEach(this::prolongOverdueOutcome);
-        execution.removeDue(rowKeys);
+        execution.removeDue(keyspace.fittingInHistory(rowKeys));
     }
 
     /// Its client may still be repeating the write.

@@ -3,7 +3,9 @@ package org.bellwether.machine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Item;
@@ -24,6 +26,7 @@ import org.bellwether.machine.mutation.Mutation;
 import org.bellwether.machine.range.RangePage;
 import org.bellwether.machine.scope.RefusalException;
 import org.bellwether.machine.tree.Work;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.View;
 
 /// Executes one [Txn] on the leader. A refusal leaves changes behind, which the caller takes back.
@@ -39,6 +42,9 @@ final class TxnExecution {
     private final Work work;
     private final int keysMax;
     private long replyBytesLeft = Limits.TXN_ANSWER_BYTES_MAX;
+    /// Recorded keys that it has taken for absent. Its revision removes them, so that a read at that
+    /// revision agrees.
+    private final Set<Bytes> expired = new LinkedHashSet<>();
     private boolean hasChanged;
     private boolean hasPut;
 
@@ -63,6 +69,9 @@ final class TxnExecution {
     Outcome perform(Txn txn) {
         try {
             var result = perform(choose(txn));
+            for (var key : expired)
+                hasChanged |= execution.keys()
+                        .apply(new Mutation.RemoveExpired(new Location(0, key)));
             if (hasChanged) execution.keys().advance();
             return new Outcome.Applied(result, keyspace.revision());
         } catch (RefusalException refused) {
@@ -126,13 +135,29 @@ final class TxnExecution {
     private boolean visit(KeyRange range, View.Visitor visitor) {
         work.add(PART_STEPS);
         if (range.isOneKey()) {
-            var row = keyspace.stored(0, range.from());
-            return row == null || visitor.visit(range.from(), row);
+            var row = keyspace.row(keyspace.catalog().rowKey(0, range.from()));
+            return row == null || hasExpired(range.from(), row) || visitor.visit(range.from(), row);
         }
         return range.isEmpty() || view().scanRange(range, false, (key, row) -> {
             countRow(row.value().length());
-            return keyspace.isPast(row.expires()) || visitor.visit(key, row);
+            return hasExpired(key, row) || visitor.visit(key, row);
         });
+    }
+
+    private boolean hasExpired(Bytes key, Versioned row) {
+        if (!keyspace.isPast(row.expires())) return false;
+        noteExpired(key);
+        return true;
+    }
+
+    private void noteExpired(Bytes key) {
+        if (keyspace.rulesVersion() < RulesVersion.V6
+                || !keyspace.catalog().histories().records(key))
+            return;
+        if (expired.add(key) && expired.size() > keysMax) {
+            throw new RefusalException(new Refusal.OverLimit("transaction", expired.size(), keysMax,
+                    "expired keys or more"));
+        }
     }
 
     private KeyView view() {
@@ -161,7 +186,7 @@ final class TxnExecution {
 
     private Result get(RangeRead read) {
         var outcome = RangePage.whole(keyspace, this::view, read, Math.max(0, replyBytesLeft),
-                this::countRow);
+                this::countRow, this::noteExpired);
         if (outcome instanceof Outcome.Refused(var why)) throw new RefusalException(why);
         var result = outcome.orThrow().result();
         countReply(result.valueBytes());

@@ -302,7 +302,7 @@ class ArchitectureTest {
             module("etcd.proto").outside(JDK, PROTOBUF),
             etcdPart("etcd.rpc").uses("frontend", "frontend.tls")
                     .outside(JDK_SECURITY, "javax.naming..", SLF4J, NETTY),
-            etcdPart("etcd.store").uses("etcd.rpc"),
+            etcdPart("etcd.store").uses("etcd.rpc", "frontend"),
             etcdPart("etcd.keys").uses("frontend", "etcd.store", "etcd.rpc"),
             etcdPart("etcd.admin").uses("etcd.keys", "etcd.store", "etcd.rpc", "frontend"),
             etcdPart("etcd.importing").uses("etcd.admin", "etcd.store", "etcd.rpc",

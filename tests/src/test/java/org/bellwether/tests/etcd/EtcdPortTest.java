@@ -255,11 +255,13 @@ class EtcdPortTest {
             Await.until("the first write to be gone", () -> {
                 later.set(other.gateway.put("quiet/b", ""));
                 return other.gateway
-                        .post("kv/range", "{\"key\":\"YQ==\",\"revision\":" + first + "}").body()
+                        .post("kv/range", "{\"key\":\"cXVpZXQvYQ==\",\"revision\":" + first + "}")
+                        .body()
                         .contains("compacted");
             });
             Await.until("all but the last write to be gone", () -> other.gateway
-                    .post("kv/range", "{\"key\":\"YQ==\",\"revision\":" + (later.get() - 2) + "}")
+                    .post("kv/range",
+                            "{\"key\":\"cXVpZXQvYQ==\",\"revision\":" + (later.get() - 2) + "}")
                     .body()
                     .contains("compacted"));
             try (var stream = other.gateway.watch(watchOf("quiet", later.get()))) {
@@ -314,6 +316,7 @@ class EtcdPortTest {
             redis.configSet("history", "off");
             for (int i = 0; i < 40; i++)
                 redis.set("k" + i, "x".repeat(100_000));
+            redis.incr("k9+");
             var isOver = new AtomicBoolean();
             var writer = CompletableFuture.runAsync(() -> {
                 while (!isOver.get())

@@ -1,6 +1,7 @@
 package org.bellwether.etcd.keys;
 
 import com.google.protobuf.Message;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -61,12 +62,19 @@ public final class KvService {
         var range = selection.range();
         var consistency = request.getSerializable() ? node.local() : Consistency.LINEARIZABLE;
         Runnable scan = () -> new RangeAnswer(node, rpc, selection, consistency).send();
-        if (range.isOneKey() && selection.at() == null)
-            readOneKey(rpc, selection, consistency, scan);
-        else if (request.getSerializable())
-            scan.run();
-        else
-            node.withHistory(rpc, selection.count(range), range, scan);
+        boolean isOneKey = range.isOneKey() && selection.at() == null;
+        Runnable answer = isOneKey ? () -> readOneKey(rpc, selection, consistency, scan) : scan;
+        // An operator's look at all keys must not begin to record queues and caches.
+        boolean isSurvey = range.prefix().isEmpty() && request.getLimit() == 0
+                && (request.getKeysOnly() || request.getCountOnly());
+        if (isSurvey || isOneKey && !node.hasSeparateHistories()) {
+            answer.run();
+        } else if (request.getSerializable()) {
+            node.suggestHistory(rpc, selection.count(range), range);
+            answer.run();
+        } else {
+            node.withHistory(rpc, selection.count(range), range, answer);
+        }
     }
 
     /// @param scan answers instead if the value is too long for the loop
@@ -111,9 +119,12 @@ public final class KvService {
     private void txn(Rpc rpc, TxnRequest request) {
         if (partsOf(request) > PARTS_MAX) throw RpcError.Known.TOO_MANY_OPERATIONS.error();
         var txn = new TxnTranslation(node.compacted()).txnOf(request);
-        write(rpc, txn, txn.then().isEmpty() ? KeyRange.ALL : Txn.keysOf(txn.then().getFirst()),
+        var ranges = new ArrayList<KeyRange>();
+        txn.forEach(_ -> {
+        }, op -> ranges.add(Txn.keysOf(op)));
+        node.withHistories(rpc, txn, ranges.iterator(), () -> node.write(rpc, txn,
                 applied -> rpc.answer(TxnTranslation.responseOf(request,
-                        (Result.Branch) applied.result(), node.header(applied.at()))));
+                        (Result.Branch) applied.result(), node.header(applied.at())))));
     }
 
     private static int partsOf(TxnRequest request) {

@@ -45,6 +45,8 @@ public final class WatchSession implements Rpc.Receiver {
     private @Nullable Revision barrier;
     private boolean awaitsWritable;
     private long nextId;
+    private boolean hasLostWatch;
+    private boolean hasAllRequests;
 
     private WatchSession(EtcdNode node, Rpc rpc) {
         this.node = node;
@@ -69,6 +71,17 @@ public final class WatchSession implements Rpc.Receiver {
             case PROGRESS_REQUEST -> beginProgress();
             case REQUEST_NOT_SET -> rpc.receiveNext();
         }
+    }
+
+    @Override
+    public void endOfInput() {
+        hasAllRequests = true;
+        endIfLost();
+    }
+
+    /// Patroni 3.0 overlooks that its watch was cancelled, but reads again when the stream ends.
+    private void endIfLost() {
+        if (hasLostWatch && hasAllRequests && watchers.isEmpty()) rpc.finish();
     }
 
     private void create(WatchCreateRequest request) {
@@ -145,6 +158,8 @@ public final class WatchSession implements Rpc.Receiver {
         rpc.release(memoryOf(watcher));
         rpc.send(why.setHeader(node.header()).setWatchId(watcher.id).setCanceled(true).build());
         reachedBarrier(watcher);
+        hasLostWatch |= why.getCompactRevision() != 0 || !why.getCancelReason().isEmpty();
+        endIfLost();
     }
 
     // Progress.

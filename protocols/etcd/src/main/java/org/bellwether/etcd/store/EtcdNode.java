@@ -1,6 +1,8 @@
 package org.bellwether.etcd.store;
 
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
 import java.util.function.Consumer;
 import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
@@ -12,24 +14,27 @@ import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Revision;
+import org.bellwether.api.Settings;
 import org.bellwether.api.StoreRequest;
 import org.bellwether.etcd.proto.Header;
 import org.bellwether.etcd.proto.HeaderOnly;
 import org.bellwether.etcd.rpc.Rpc;
 import org.bellwether.etcd.rpc.RpcError;
+import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.ClusterSecurity;
+import org.jspecify.annotations.Nullable;
 
 /// The store as all services of one node use it. Callbacks are [guarded][Rpc#guard]. Those that take an
 /// applied outcome are not called for another one, which ends the call.
 public final class EtcdNode {
     /// etcd gives a request seven seconds.
     public static final Duration TIMEOUT = Duration.ofSeconds(7);
-    private static final String COMPACTION_NOTE = "etcd-compacted";
 
     private final KeyValueStore store;
     private final ClusterSecurity security;
     private long clusterId;
     private boolean isRenewingHistory;
+    private boolean hasSeparateHistories;
     /// The newest revision that a client of this node was told.
     private Revision told = Revision.NONE;
 
@@ -100,44 +105,76 @@ public final class EtcdNode {
         if (written.compareTo(told) > 0) told = written;
     }
 
-    /// Begins the history, because a client of etcd may ask for any revision that it is told. That is
-    /// the history of all keys, unless the settings confine it.
+    /// Begins the history of some keys, because a client of etcd may ask for any revision that it is told.
     ///
     /// @param request is refused first if the client lacks the right
-    /// @param keys    that it uses
     public void withHistory(Rpc rpc, StoreRequest request, KeyRange keys, Runnable then) {
-        var all = store.historyOf(KeyRange.ALL);
-        var range = all == HistoryState.FORBIDDEN ? keys : KeyRange.ALL;
-        if (all == HistoryState.KEPT || store.historyOf(range) != HistoryState.NOT_BEGUN
-                || rpc.store().refusalOf(request) != null) {
+        withHistories(rpc, request, List.of(keys).iterator(), then);
+    }
+
+    /// Like [#withHistory], for several ranges.
+    public void withHistories(Rpc rpc, StoreRequest request, Iterator<KeyRange> ranges,
+            Runnable then) {
+        KeepHistory keep = null;
+        while (keep == null && ranges.hasNext())
+            keep = missingHistory(ranges.next());
+        if (keep == null || rpc.store().refusalOf(request) != null) {
             then.run();
             return;
         }
-        store.write(new KeepHistory(range, true), TIMEOUT, rpc.<Outcome>guarded(outcome -> {
-            if (!(outcome instanceof Outcome.Applied || outcome instanceof Outcome.Refused))
+        store.write(keep, TIMEOUT, rpc.<Outcome>guarded(outcome -> {
+            // Once this node has applied it, the other keys of the prefix need no write.
+            if (outcome instanceof Outcome.Applied)
+                whenCaughtUp(rpc, _ -> withHistories(rpc, request, ranges, then));
+            else if (outcome instanceof Outcome.Refused)
+                then.run();
+            else
                 throw RpcError.Known.NO_LEADER.error();
-            then.run();
         }));
+    }
+
+    /// Begins a history without waiting, for a read that must work without a leader.
+    public void suggestHistory(Rpc rpc, StoreRequest request, KeyRange keys) {
+        var keep = hasSeparateHistories() ? missingHistory(keys) : null;
+        if (keep != null && rpc.store().refusalOf(request) == null) renewHistory(keep);
+    }
+
+    public boolean hasSeparateHistories() {
+        if (!hasSeparateHistories) hasSeparateHistories = Capability.SEPARATE_HISTORIES.isIn(store);
+        return hasSeparateHistories;
+    }
+
+    /// Returns null if nothing has to begin. A cluster with a single history cannot answer for a range
+    /// across prefixes, so it records all keys, unless the settings confine that.
+    private @Nullable KeepHistory missingHistory(KeyRange keys) {
+        if (keys.isEmpty() || store.historyOf(keys) != HistoryState.NOT_BEGUN) return null;
+        boolean isConfined = hasSeparateHistories()
+                || store.historyOf(KeyRange.ALL) == HistoryState.FORBIDDEN;
+        return new KeepHistory(isConfined ? keys : KeyRange.ALL, true);
     }
 
     /// Called when a watch finds that the history begins after a revision. If that is the newest one, a
     /// client that reads again and watches from the revision of its read would fail until the next write.
     public void onHistoryLost(KeyRange range, Revision through) {
-        if (isRenewingHistory || !through.equals(store.node().revision())) return;
+        if (through.equals(store.node().revision())) renewHistory(new KeepHistory(range, true));
+    }
+
+    private void renewHistory(KeepHistory keep) {
+        if (isRenewingHistory) return;
         isRenewingHistory = true;
-        store.write(new KeepHistory(range, true), TIMEOUT, _ -> isRenewingHistory = false);
+        store.write(keep, TIMEOUT, _ -> isRenewingHistory = false);
     }
 
     /// Returns the revision, as etcd counts, below which a client has compacted the history; 0 for none.
-    /// That is only a mark for this port: the history has limits of its own.
+    /// Only this port refuses older revisions.
     public long compacted() {
-        var note = store.settings().note(COMPACTION_NOTE);
+        var note = store.settings().note(Settings.COMPACTION);
         return note.isEmpty() ? 0 : Long.parseLong(note);
     }
 
     /// Returns the write that moves the mark of [#compacted].
     public NoteEdit compaction(long number) {
-        return new NoteEdit(COMPACTION_NOTE, store.settings().note(COMPACTION_NOTE),
+        return new NoteEdit(Settings.COMPACTION, store.settings().note(Settings.COMPACTION),
                 Long.toString(number));
     }
 

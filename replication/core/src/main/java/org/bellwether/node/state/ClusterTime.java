@@ -9,6 +9,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
+import org.bellwether.machine.keyspace.HistoryRetention;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
@@ -132,7 +133,7 @@ public final class ClusterTime {
         }
         boolean isDue = !expired.isEmpty() || now.differsInDate(applied)
                 || machine.catalog().hasGarbage()
-                || machine.catalog().history().isTrimDue(now, machine.catalog().settings());
+                || new HistoryRetention(machine.catalog(), now).isDue();
         if (isDue && context.proposeRemoval(now, fittingInEntry(expired)))
             pace.removed(core.last().index(), expired.size() == Limits.DUE_KEYS_MAX, keys);
     }

@@ -164,7 +164,7 @@ public final class Eviction {
         var totals = census.totals();
         return totals == null
                 ? 0
-                : log.rowBytes(totals.bytes()) - log.layers().catalog().history().bytes();
+                : log.rowBytes(totals.bytes()) - log.layers().catalog().histories().bytes();
     }
 
     /// Removes as many as suit one entry, and returns whether none is left.

@@ -14,11 +14,11 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.WatchEvent;
 import org.bellwether.machine.Machine;
-import org.bellwether.machine.keyspace.HistoryPage;
+import org.bellwether.machine.keyspace.HistoryCursor;
 
 /// Reads the history from this node's tables, on the loop. The watchers share its decoded pages, and
 /// those that ask the same share one result.
-final class HistoryReader {
+final class HistoryReader implements HistoryCursor.PageSource {
     private static final int CACHED_BYTES_MAX = 8 * 1024 * 1024;
     /// A decoded page takes about so many times its size.
     private static final int DECODED_FACTOR = 3;
@@ -29,11 +29,13 @@ final class HistoryReader {
 
     private final Machine machine;
     /// In the order of their last use.
-    private final SequencedMap<Long, Decoded> pages = new LinkedHashMap<>(16, 0.75f, true);
+    private final SequencedMap<PageId, Decoded> pages = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<ChangesRead, Result.Changes> results = new HashMap<>();
     private Revision resultsAt = Revision.NONE;
     private long cachedBytes;
     private long readBytes;
+
+    private record PageId(int history, long number) {}
 
     private record Decoded(List<WatchEvent> events, int bytes) {}
 
@@ -41,7 +43,7 @@ final class HistoryReader {
         this.machine = machine;
     }
 
-    /// Called if the tables were replaced.
+    /// Called if the tables were replaced, or the ID of a history may have been used again.
     void forget() {
         pages.clear();
         results.clear();
@@ -53,12 +55,14 @@ final class HistoryReader {
         return readBytes;
     }
 
-    List<WatchEvent> eventsOf(long number) {
-        var page = pages.get(number);
+    @Override
+    public List<WatchEvent> eventsOf(int history, long number) {
+        var id = new PageId(history, number);
+        var page = pages.get(id);
         if (page == null) {
-            var stored = machine.historyPage(number);
+            var stored = machine.historyPage(history, number);
             page = new Decoded(stored.events(), stored.content().length());
-            pages.put(number, page);
+            pages.put(id, page);
             cachedBytes += (long) DECODED_FACTOR * page.bytes;
             while (cachedBytes > CACHED_BYTES_MAX && pages.size() > 1) {
                 cachedBytes -= (long) DECODED_FACTOR
@@ -69,10 +73,11 @@ final class HistoryReader {
         return page.events;
     }
 
-    private HistoryPosition lastOf(long number) {
-        var page = pages.get(number);
+    @Override
+    public HistoryPosition lastOf(int history, long number) {
+        var page = pages.get(new PageId(history, number));
         if (page != null) return page.events.getLast().position();
-        var stored = machine.historyPage(number);
+        var stored = machine.historyPage(history, number);
         readBytes += stored.content().length();
         return stored.last();
     }
@@ -86,26 +91,22 @@ final class HistoryReader {
     }
 
     private Result.Changes collect(KeyRange range, HistoryPosition after) {
-        var history = machine.catalog().history();
+        var changes = new HistoryCursor(machine.catalog().histories(), range, after, this);
         var found = new ArrayList<WatchEvent>();
-        long number = HistoryPage.firstAfter(history, after, this::lastOf);
         long readBytesMax = readBytes + READ_BYTES_MAX;
         long replyBytes = 0;
         var through = after;
-        for (; number < history.nextPage(); number++) {
-            var events = eventsOf(number);
-            if (replyBytes >= REPLY_BYTES || readBytes > readBytesMax && !through.equals(after)) {
-                boolean endsRevision = !events.getFirst().revision().equals(through.revision());
+        while (changes.hasNext()) {
+            if (replyBytes >= REPLY_BYTES || readBytes > readBytesMax) {
+                boolean endsRevision = !changes.peek().revision().equals(through.revision());
                 return new Result.Changes(found,
                         endsRevision ? HistoryPosition.after(through.revision()) : through);
             }
-            for (var event : events) {
-                if (event.position().compareTo(after) <= 0 || !range.contains(event.key()))
-                    continue;
-                found.add(event);
-                replyBytes += event.size();
-            }
-            through = events.getLast().position();
+            var event = changes.next();
+            through = event.position();
+            if (!range.contains(event.key())) continue;
+            found.add(event);
+            replyBytes += event.size();
         }
         return new Result.Changes(found, after.max(HistoryPosition.after(machine.revision())));
     }

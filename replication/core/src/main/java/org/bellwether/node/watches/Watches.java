@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangesRead;
 import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.KeepHistory;
@@ -22,7 +23,9 @@ import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.keyspace.Histories;
 import org.bellwether.machine.keyspace.HistoryExtent;
+import org.bellwether.machine.keyspace.KeySelector;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingRead;
@@ -44,13 +47,16 @@ public final class Watches {
     private final HistoryReader history;
     private final WatchIndex<Watcher> waiting = new WatchIndex<>();
     private final Deque<Watcher> ready = new ArrayDeque<>();
-    /// Reads whose history has yet to begin, by its prefix.
-    private final Map<Bytes, List<Watcher>> beginning = new LinkedHashMap<>();
+    /// Reads whose history has yet to begin.
+    private final List<Watcher> beginning = new ArrayList<>();
+    /// The histories that this node is asking the leader for.
+    private final Set<KeySelector> requested = new HashSet<>();
+    /// The IDs of the histories that reads wait for, or did since the last heartbeat.
+    private final Set<Integer> watched = new TreeSet<>();
     private int size;
-    /// No waiting read has missed a change up to this revision, or in a page before this one.
+    /// No waiting read has missed a change up to this revision, or in a page of these histories.
     private Revision seenRevision = Revision.NONE;
-    private long unseenPage;
-    private List<HistoryExtent.Kept> seenKept = List.of();
+    private Histories seen = Histories.NONE;
     private boolean isScheduled;
 
     /// The parts of the node that a watch needs.
@@ -64,6 +70,11 @@ public final class Watches {
         final KeyRange range;
         @Nullable
         HistoryPosition after;
+        /// The histories that it waits for.
+        List<Integer> sources = List.of();
+        /// The keys whose history it waits to begin.
+        @Nullable
+        KeySelector wanted;
 
         Watcher(ChangesRead read, PendingRead caller) {
             this.caller = caller;
@@ -112,28 +123,39 @@ public final class Watches {
 
     private void serve() {
         long readBytesMax = history.readBytes() + Limits.TURN_READ_BYTES;
-        boolean hasSeenAll = wakeForNewPages(readBytesMax);
-        wakeBegun();
+        wakeForNewPages(readBytesMax - Limits.TURN_READ_BYTES / 2);
+        beginning.removeIf(watcher -> seen.records(watcher.range) && ready.add(watcher));
         for (int i = 0; i < TURN_READS_MAX && !ready.isEmpty()
                 && (i == 0 || history.readBytes() < readBytesMax); i++)
             serve(ready.removeFirst());
-        if (!hasSeenAll || !ready.isEmpty()) scheduleTurn();
+        if (!ready.isEmpty()) scheduleTurn();
     }
 
-    /// @return whether it has got to the last page
-    private boolean wakeForNewPages(long readBytesMax) {
-        var extent = machine.catalog().history();
-        if (!extent.kept().equals(seenKept) || extent.goneThrough().compareTo(seenRevision) > 0
-                || unseenPage < extent.firstPage())
+    private void wakeForNewPages(long readBytesMax) {
+        var histories = machine.catalog().histories();
+        if (!histories.routes().equals(seen.routes())) {
+            history.forget();
             waiting.takeIf(_ -> true, this::wake);
-        seenKept = extent.kept();
-        for (; !waiting.isEmpty() && unseenPage < extent.nextPage(); unseenPage++) {
+        }
+        if (waiting.isEmpty()) watched.clear();
+        for (int id : watched) {
+            if (!wakeByKey(id, histories.extent(id), readBytesMax))
+                waiting.takeIf(watcher -> watcher.sources.contains(id), this::wake);
+        }
+        seen = histories;
+        seenRevision = machine.revision();
+    }
+
+    /// @return false if the new changes of the history are too many, or some are gone
+    private boolean wakeByKey(int id, HistoryExtent extent, long readBytesMax) {
+        long page = seen.extent(id).nextPage();
+        if (extent.goneThrough().compareTo(seenRevision) > 0 || page < extent.firstPage())
+            return false;
+        for (; !waiting.isEmpty() && page < extent.nextPage(); page++) {
             if (history.readBytes() >= readBytesMax) return false;
-            for (var event : history.eventsOf(unseenPage))
+            for (var event : history.eventsOf(id, page))
                 waiting.takeFor(event.key(), this::wake);
         }
-        unseenPage = extent.nextPage();
-        seenRevision = machine.revision();
         return true;
     }
 
@@ -143,24 +165,29 @@ public final class Watches {
         ready.addLast(watcher);
     }
 
-    private void wakeBegun() {
-        var extent = machine.catalog().history();
-        beginning.entrySet().removeIf(
-                each -> extent.completeAfter(KeyRange.withPrefix(each.getKey())) != null
-                        && ready.addAll(each.getValue()));
-    }
-
     private void serve(Watcher watcher) {
         if (!context.tablesAreTrusted()) {
             answer(watcher, context.notReady());
             return;
         }
-        var oldest = machine.catalog().history().completeAfter(watcher.range);
+        var planner = machine.historyPlanner(context.now());
+        var missing = planner.beginningFor(watcher.range);
+        if (seen.records(watcher.range)) {
+            read(watcher);
+        } else if (missing == null) {
+            answer(watcher, new Outcome.Refused(planner.refusal()));
+        } else {
+            watcher.wanted = missing.keys();
+            beginning.add(watcher);
+        }
+        if (missing != null) begin(missing.keys(), watcher.range);
+    }
+
+    private void read(Watcher watcher) {
+        var oldest = Objects.requireNonNull(seen.completeAfter(watcher.range));
         var now = HistoryPosition.after(machine.revision());
         var after = watcher.after;
-        if (oldest == null) {
-            begin(watcher);
-        } else if (after == null) {
+        if (after == null) {
             answer(watcher, new Result.Changes(List.of(), now));
         } else if (after.compareTo(HistoryPosition.after(oldest)) < 0) {
             answer(watcher, new Outcome.Refused(new Refusal.Compacted(oldest)));
@@ -177,6 +204,8 @@ public final class Watches {
     private void await(Watcher watcher, Result.Changes none) {
         if (!watcher.caller.isOverdue(loop.nanoTime())) {
             watcher.after = none.through();
+            watcher.sources = seen.sourcesOf(watcher.range, none.through());
+            watched.addAll(watcher.sources);
             waiting.add(watcher.range, watcher);
         } else if (host.whyNotReady.get() == null) {
             answer(watcher, none);
@@ -185,27 +214,21 @@ public final class Watches {
         }
     }
 
-    private void begin(Watcher watcher) {
-        var settings = machine.catalog().settings();
-        var prefix = machine.catalog().history().prefixFor(watcher.range, settings);
-        if (prefix == null) {
-            answer(watcher, new Outcome.Refused(HistoryExtent.forbiddenBy(settings)));
-            return;
-        }
-        var watchers = beginning.computeIfAbsent(prefix, _ -> new ArrayList<>());
-        watchers.add(watcher);
-        if (watchers.size() > 1) return;
-        host.store.get().write(new KeepHistory(watcher.range), BEGIN_TIMEOUT, outcome -> {
-            if (!(outcome instanceof Outcome.Applied)) failBeginning(prefix, outcome);
+    private void begin(KeySelector keys, KeyRange range) {
+        if (!requested.add(keys)) return;
+        host.store.get().write(new KeepHistory(range), BEGIN_TIMEOUT, outcome -> {
+            requested.remove(keys);
+            if (outcome instanceof Outcome.Applied) return;
+            boolean isInDoubt = outcome instanceof Outcome.Unknown
+                    || outcome instanceof Outcome.NotLeader;
+            failBeginning(watcher -> keys.equals(watcher.wanted), isInDoubt ? notBegun() : outcome);
         });
     }
 
-    private void failBeginning(Bytes prefix, Outcome outcome) {
-        var forReads = outcome instanceof Outcome.Unknown || outcome instanceof Outcome.NotLeader
-                ? notBegun()
-                : outcome;
-        for (var watcher : Objects.requireNonNullElse(beginning.remove(prefix), List.<Watcher>of()))
-            answer(watcher, forReads);
+    private void failBeginning(Predicate<Watcher> fails, Outcome outcome) {
+        var failed = beginning.stream().filter(fails).toList();
+        beginning.removeIf(fails);
+        failed.forEach(watcher -> answer(watcher, outcome));
     }
 
     private static Outcome notBegun() {
@@ -222,17 +245,20 @@ public final class Watches {
     }
 
     public void onHeartbeat(long nowNanos) {
-        waiting.takeIf(watcher -> watcher.caller.isOverdue(nowNanos), this::wake);
+        watched.clear();
+        waiting.takeIf(watcher -> {
+            watched.addAll(watcher.sources);
+            return watcher.caller.isOverdue(nowNanos);
+        }, this::wake);
+        failBeginning(watcher -> watcher.caller.isOverdue(nowNanos), notBegun());
+        // The leader may have chosen other keys than this node expected.
+        beginning.removeIf(watcher -> !requested.contains(watcher.wanted) && ready.add(watcher));
         if (!ready.isEmpty()) scheduleTurn();
-        for (var each : List.copyOf(beginning.entrySet())) {
-            if (each.getValue().getFirst().caller.isOverdue(nowNanos))
-                failBeginning(each.getKey(), notBegun());
-        }
     }
 
     public void answerAll(Outcome outcome) {
         waiting.takeIf(_ -> true, ready::add);
-        beginning.values().forEach(ready::addAll);
+        ready.addAll(beginning);
         beginning.clear();
         var all = List.copyOf(ready);
         ready.clear();

@@ -41,7 +41,8 @@ public final class Catalog {
     private Settings settings = Settings.DEFAULT;
     private QueuePrefixes queues = new QueuePrefixes(List.of());
     SideRows side = SideRows.NONE;
-    HistoryExtent history = HistoryExtent.NONE;
+    /// From version 6 on they have their own row, so that writes of collections do not copy them.
+    Histories histories = Histories.NONE;
     KeptTotals kept = KeptTotals.NONE;
 
     private Catalog() {
@@ -53,7 +54,11 @@ public final class Catalog {
     public static Catalog read(int version, Function<Bytes, @Nullable Versioned> rows) {
         if (version < RulesVersion.V4) return OF_OLDER_RULES;
         var row = rows.apply(RowKeys.CATALOG);
-        return row == null || row.version() != ChangedRows.OWN_ROW ? EMPTY : decode(row.value());
+        if (row == null || row.version() != ChangedRows.OWN_ROW) return EMPTY;
+        var catalog = decode(row.value());
+        var histories = version < RulesVersion.V6 ? null : rows.apply(RowKeys.HISTORIES);
+        if (histories != null) catalog.histories = Histories.decode(histories.value());
+        return catalog;
     }
 
     private static Catalog decode(Bytes row) {
@@ -73,7 +78,7 @@ public final class Catalog {
         if (!in.isAtEnd()) catalog.setSettings(SettingsFields.decode(in.bytes()));
         if (in.isAtEnd()) return catalog;
         catalog.side = SideRows.read(in);
-        catalog.history = HistoryExtent.read(in);
+        catalog.histories = SingleHistory.read(in);
         if (!in.isAtEnd()) catalog.kept = KeptTotals.read(in);
         return catalog;
     }
@@ -88,7 +93,7 @@ public final class Catalog {
         if (hasSettings() || hasSideRowsOrHistory()) out.bytes(SettingsFields.encode(settings));
         if (hasSideRowsOrHistory()) {
             side.write(out);
-            history.write(out);
+            SingleHistory.write(histories.areSeparate() ? Histories.NONE : histories, out);
         }
         if (kept.pops() > 0) kept.write(out);
         return Bytes.wrap(out.toBytes());
@@ -106,7 +111,7 @@ public final class Catalog {
         copy.scripts = scripts;
         copy.settings = settings;
         copy.side = side;
-        copy.history = history;
+        copy.histories = histories;
         copy.kept = kept;
         copy.queues = queues;
         return copy;
@@ -117,7 +122,8 @@ public final class Catalog {
     }
 
     private boolean hasSideRowsOrHistory() {
-        return !side.equals(SideRows.NONE) || !history.equals(HistoryExtent.NONE)
+        return !side.equals(SideRows.NONE)
+                || !histories.areSeparate() && !histories.extents().isEmpty()
                 || kept.pops() > 0;
     }
 
@@ -125,14 +131,14 @@ public final class Catalog {
         return side;
     }
 
-    public HistoryExtent history() {
-        return history;
+    public Histories histories() {
+        return histories;
     }
 
     /// Whether the tables have rows that must stay when all keys are deleted, and are too many to be
     /// written again.
     boolean hasLastingRows(Stamp now) {
-        return side.outliveKeys(now) || !history.kept().isEmpty();
+        return side.outliveKeys(now) || !histories.routes().isEmpty() || histories.areSeparate();
     }
 
     /// Whether there are scripts, settings or counters, which stay when all keys are deleted.

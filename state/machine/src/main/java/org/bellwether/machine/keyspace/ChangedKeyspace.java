@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Expiry;
+import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.Item;
 import org.bellwether.api.KeyChange.Kind;
 import org.bellwether.api.KeyRange;
@@ -97,7 +98,7 @@ public final class ChangedKeyspace implements Keyspace {
     /// @param nextVersion version of the rules for the next entry
     /// @param isTick      whether the entry only sets the clocks and removes expired keys
     public RowChanges finish(long applied, int nextVersion, boolean isTick) {
-        history.finish(this, isTick);
+        history.finish(this, nextVersion, isTick);
         if (catalog().hasGarbage()) {
             long added = rows.addedBlocks();
             Garbage.remove(this, rows, added + (isTick ? GARBAGE_PER_TICK : GARBAGE_PER_ENTRY));
@@ -202,7 +203,10 @@ public final class ChangedKeyspace implements Keyspace {
 
     @Override
     public @Nullable Revision oldestRevisionOf(KeyRange range) {
-        return history.isOverfull() ? null : catalog().history.completeAfter(range);
+        var histories = catalog().histories;
+        var oldest = histories.completeAfter(range);
+        return oldest == null || histories.sourcesOf(range, HistoryPosition.after(oldest)).stream()
+                .anyMatch(history::hasOverflowed) ? null : oldest;
     }
 
     @Override
@@ -345,7 +349,8 @@ public final class ChangedKeyspace implements Keyspace {
     public void skipTo(Revision least) {
         if (least.compareTo(revision) > 0) revision = least;
         var catalog = rows.editCatalog();
-        catalog.history = catalog.history.losing(revision);
+        if (rulesVersion < RulesVersion.V6 || catalog.histories.areSeparate())
+            catalog.histories = catalog.histories.losing(revision);
     }
 
     /// Deletes a key, but keeps the blocks of its collection.
@@ -372,34 +377,52 @@ public final class ChangedKeyspace implements Keyspace {
     private void change(Bytes rowKey, @Nullable Versioned after, @Nullable Traits traits) {
         var catalog = catalog();
         var current = rows.get(rowKey);
-        var key = recordedKey(rowKey);
-        var replaced = key == null ? null : history.takeBefore(key);
-        if (key != null && replaced == null) replaced = itemOf(key, current);
+        var batch = batchFor(rowKey);
+        var key = batch == null ? rowKey : catalog.keyOf(rowKey);
+        var replaced = batch == null ? null : batch.takeBefore(key);
+        if (batch != null && replaced == null) replaced = itemOf(key, current);
         put(rowKey, after);
         hasOpenRevision |= current != null || after != null;
         if (current != null && catalog.side.traits() > 0 && Items.isString(current)
                 && (traits != null || after == null || !Items.isString(after)))
             TraitsRow.remove(this, rowKey);
         if (traits != null && !traits.equals(Traits.NONE)) TraitsRow.add(this, rowKey, traits);
-        if (key != null) history.add(revision.next(), key, replaced, itemOf(key, after));
+        if (batch != null) batch.add(revision.next(), key, replaced, itemOf(key, after));
     }
 
-    /// Returns null if the history does not record this row.
-    private @Nullable Bytes recordedKey(Bytes rowKey) {
+    /// Returns null if no history records the change of this row.
+    private HistoryWriter.@Nullable PendingChanges batchFor(Bytes rowKey) {
         var catalog = catalog();
-        if (catalog.history.kept().isEmpty() || catalog.databaseOf(rowKey) != 0) return null;
+        if (catalog.histories.routes().isEmpty() || catalog.databaseOf(rowKey) != 0) return null;
         var key = catalog.keyOf(rowKey);
-        return !key.isEmpty() && catalog.history.keeps(key) && !history.isOverfull() ? key : null;
+        return key.isEmpty() ? null : history.batchFor(key, rows);
+    }
+
+    /// Returns the first of these rows, as many as one entry can remove without an overflow of a history.
+    public List<Bytes> fittingInHistory(List<Bytes> rowKeys) {
+        var catalog = catalog();
+        long bytes = history.bytes();
+        for (int i = 0; i < rowKeys.size(); i++) {
+            if (bytes > 2 * Limits.ENTRY_WORK_BYTES) return rowKeys.subList(0, i);
+            var rowKey = rowKeys.get(i);
+            var row = catalog.databaseOf(rowKey) == 0
+                    && catalog.histories.records(catalog.keyOf(rowKey)) ? rows.get(rowKey) : null;
+            if (row != null)
+                bytes += rowKey.length() + Math.max(row.value().length(), LongStrings.length(row));
+        }
+        return rowKeys;
     }
 
     /// Reads a long string for the history, before a command changes its blocks.
     ///
     /// @param row that the command will replace
     public void holdItemBefore(Location at, @Nullable Versioned row) {
-        if (row == null || !CollectionRow.isIn(row) || catalog().history.kept().isEmpty()) return;
-        var key = recordedKey(catalog().rowKey(at.database(), at.key()));
-        if (key != null && Items.isString(row))
-            history.holdBefore(Items.of(this, key, row, history.heldValueBytesMax()));
+        if (row == null || !CollectionRow.isIn(row) || at.database() != 0
+                || !catalog().histories.records(at.key()) || !Items.isString(row))
+            return;
+        var batch = batchFor(catalog().rowKey(0, at.key()));
+        if (batch != null)
+            batch.holdBefore(Items.of(this, at.key(), row, batch.heldValueBytesMax()));
     }
 
     /// Ends what [#holdItemBefore] has begun.
@@ -450,6 +473,16 @@ public final class ChangedKeyspace implements Keyspace {
         return timers;
     }
 
+    /// Deletes the row of a key that has expired.
+    ///
+    /// @return whether there was one
+    public boolean removeIfExpired(Location key) {
+        var rowKey = catalog().rowKey(key.database(), key.key());
+        if (!hasExpired(rowKey)) return false;
+        removeExpired(key.database(), rowKey);
+        return true;
+    }
+
     private void removeExpired(int database, Bytes rowKey) {
         remove(rowKey);
         notifier.add(Kind.EXPIRED, new Location(database, catalog().keyOf(rowKey)), revision.next(),
@@ -494,7 +527,8 @@ public final class ChangedKeyspace implements Keyspace {
         var catalog = rows.editCatalog();
         catalog.setSettings(kept.settings());
         catalog.side = kept.side.cleared();
-        catalog.history = kept.history.cleared();
+        catalog.histories = SingleHistory.of(HistoryRoutes.NONE,
+                kept.histories.extent(Histories.SINGLE).cleared());
     }
 
     /// The rows stay until the leader names them. A database without keys needs a new space too, if
@@ -507,21 +541,27 @@ public final class ChangedKeyspace implements Keyspace {
 
     /// Called before the revision that replaces all keys of database 0. No change is recorded for each.
     private void loseHistory() {
-        var extent = catalog().history;
-        if (!extent.kept().isEmpty()) rows.editCatalog().history = extent.losing(revision.next());
+        var histories = catalog().histories;
+        if (!histories.routes().isEmpty())
+            rows.editCatalog().histories = histories.losing(revision.next());
     }
 
-    /// Keeps the changes of the keys with a prefix from now on. That takes no revision.
-    public void beginHistory(Bytes prefix) {
+    /// Keeps the changes of some keys from now on. That takes no revision.
+    public void beginHistory(KeySelector keys, boolean isCommon) {
         var catalog = rows.editCatalog();
-        catalog.history = catalog.history.keeping(prefix, revision);
+        catalog.histories = rulesVersion < RulesVersion.V6
+                ? SingleHistory.beginning(catalog.histories, keys.prefix(), revision)
+                : catalog.histories.separated(revision, now).beginning(keys, isCommon, revision,
+                        now);
     }
 
     /// Replaces the cluster's settings. That takes no revision.
     public void configure(Settings settings) {
         var catalog = rows.editCatalog();
         catalog.setSettings(settings);
-        catalog.history = catalog.history.under(settings, revision);
+        catalog.histories = rulesVersion < RulesVersion.V6
+                ? SingleHistory.under(catalog.histories, settings, revision)
+                : catalog.histories.separated(revision, now).under(settings, revision, now);
     }
 
     /// Deletes all keys of one database. If others have keys too, its rows stay until the leader names them.

@@ -55,6 +55,7 @@ final class ChangedRows {
     private long count;
     private Catalog catalog;
     private boolean isCatalogChanged;
+    private final Histories historiesBefore;
 
     /// A key with its value before this entry and its current value.
     private static final class Row {
@@ -79,6 +80,7 @@ final class ChangedRows {
     ChangedRows(RowReader storage, Catalog catalog, int expected) {
         this.storage = storage;
         this.catalog = catalog;
+        this.historiesBefore = catalog.histories;
         this.rows = LinkedHashMap.newLinkedHashMap(expected);
         this.count = storage.metadata().keys();
         this.sum = new TableChecksum.Sum(storage.metadata().checksum());
@@ -245,9 +247,19 @@ final class ChangedRows {
         isCatalogChanged = false;
     }
 
+    private void storeHistories() {
+        var histories = catalog.histories;
+        if (histories.equals(historiesBefore)) return;
+        if (histories.areSeparate())
+            putOwn(RowKeys.HISTORIES, histories.encode());
+        else if (historiesBefore.areSeparate())
+            put(RowKeys.HISTORIES, null);
+    }
+
     /// @param metadata its checksum is replaced
     RowChanges finish(CommitMetadata metadata) {
         if (isCatalogChanged) {
+            storeHistories();
             // The catalog counts its own row.
             put(RowKeys.CATALOG, ownRow(Bytes.EMPTY, Versioned.NEVER));
             put(RowKeys.CATALOG, ownRow(catalog.encode(), Versioned.NEVER));

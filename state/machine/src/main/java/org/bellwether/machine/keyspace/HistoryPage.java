@@ -12,17 +12,19 @@ import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.ItemFields;
 import org.bellwether.storage.Stamp;
 
-/// One row of the history: consecutive changes of one entry of the log.
+/// One row of a history: consecutive changes of one entry of the log.
 ///
 /// @param last    the position of its last change
 /// @param millis  of the entry, as [Stamp#elapsedMillis]
 /// @param content the whole row
 public record HistoryPage(HistoryPosition last, long millis, Bytes content) {
+    /// The row of a page, beside its value.
+    static final int ROW_BYTES = 64;
     private static final int HEAD_BYTES = 20;
 
     /// @param number from [HistoryExtent#firstPage] up to [HistoryExtent#nextPage]
-    public static HistoryPage read(Keyspace keyspace, long number) {
-        var content = keyspace.required(RowKeys.ofHistoryPage(number));
+    public static HistoryPage read(Keyspace keyspace, int history, long number) {
+        var content = keyspace.required(RowKeys.ofHistoryPage(history, number));
         var in = new FieldReader(content.array());
         return new HistoryPage(ItemFields.readPosition(in), in.i64(), content);
     }
@@ -48,7 +50,7 @@ public record HistoryPage(HistoryPosition last, long millis, Bytes content) {
     /// page. The search begins at the newest, where most watchers are.
     ///
     /// @param lastOf returns [#last] of a page
-    public static long firstAfter(HistoryExtent history, HistoryPosition position,
+    static long firstAfter(HistoryExtent history, HistoryPosition position,
             LongFunction<HistoryPosition> lastOf) {
         long low = history.firstPage();
         long high = history.nextPage();

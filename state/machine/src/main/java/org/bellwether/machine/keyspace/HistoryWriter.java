@@ -1,9 +1,13 @@
 package org.bellwether.machine.keyspace;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.Item;
@@ -11,73 +15,132 @@ import org.bellwether.api.KeyEvent;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Revision;
 import org.bellwether.api.WatchEvent;
+import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 
 /// Records the changes of one entry as [HistoryPage]s, and deletes old pages. The leader and each
 /// replica do that by themselves, so the history takes no space in the log.
 final class HistoryWriter {
-    /// An entry with more changes records none, and all older ones count as gone. Otherwise a short
-    /// delete could need more memory than the node has.
-    private static final int ENTRY_BYTES_MAX = 16 * 1024 * 1024;
+    /// A history with more changes in one entry *overflows*: it records none, and its older ones
+    /// count as gone. Otherwise a short delete could need more memory than the node has.
+    private static final int BATCH_BYTES_MAX = 16 * 1024 * 1024;
+    /// Above this size for all histories, the one with the most changes overflows.
+    private static final int ENTRY_BYTES_MAX = 2 * BATCH_BYTES_MAX;
     private static final int PAGE_BYTES = 32 * 1024;
-    /// The row of a page, beside its value.
-    private static final int ROW_BYTES = 64;
     /// An entry deletes so much beside as much as it adds.
     private static final int TRIMMED_BYTES = 16 * 1024;
     private static final int TRIMMED_BYTES_OF_TICK = 512 * 1024;
 
-    private final List<WatchEvent> events = new ArrayList<>(0);
-    /// The changes of this revision that still lack their cause, as places in [#events].
-    private final Map<Bytes, Integer> unnamed = new HashMap<>();
+    private final SortedMap<Integer, PendingChanges> batches = new TreeMap<>();
+    /// The changes of this revision that still lack their cause.
+    private Map<Bytes, EventSlot> unnamed = new HashMap<>();
     private int nextIndex;
-    /// The long strings of one command, as they were before it.
-    private final Map<Bytes, Item> held = new HashMap<>();
-    private long heldBytes;
+    /// The memory of all batches, with their held items.
     private long bytes;
+    private boolean holdsItems;
+
+    private record EventSlot(PendingChanges batch, int index) {}
+
+    /// The batch of one history.
+    final class PendingChanges {
+        private final List<WatchEvent> events = new ArrayList<>();
+        /// The long strings of one command, as they were before it.
+        private final Map<Bytes, Item> held = new HashMap<>();
+        private long eventBytes;
+        private long heldBytes;
+        private boolean hasOverflowed;
+
+        /// Values beyond the limit are not needed, because the history overflows.
+        int heldValueBytesMax() {
+            return heldBytes > BATCH_BYTES_MAX ? 0 : Limits.ITEM_BYTES_MAX;
+        }
+
+        void holdBefore(Item item) {
+            holdsItems = true;
+            held.put(item.key(), item);
+            heldBytes += item.size();
+            grow(item.size());
+        }
+
+        @Nullable
+        Item takeBefore(Bytes key) {
+            var item = held.remove(key);
+            if (item == null) return null;
+            heldBytes -= item.size();
+            bytes -= item.size();
+            return item;
+        }
+
+        private void dropHeld() {
+            held.clear();
+            bytes -= heldBytes;
+            heldBytes = 0;
+        }
+
+        void add(Revision at, Bytes key, @Nullable Item before, @Nullable Item after) {
+            var event = new WatchEvent(new HistoryPosition(at, nextIndex++),
+                    after == null ? "del" : "set", key, before, after);
+            unnamed.put(key, new EventSlot(this, events.size()));
+            events.add(event);
+            eventBytes += event.size();
+            grow(event.size());
+        }
+
+        private void grow(int added) {
+            bytes += added;
+            if (eventBytes > BATCH_BYTES_MAX) overflow();
+            while (bytes > ENTRY_BYTES_MAX) {
+                Collections.max(batches.values(),
+                        Comparator.comparingLong(each -> each.eventBytes + each.heldBytes))
+                        .overflow();
+            }
+        }
+
+        private void overflow() {
+            hasOverflowed = true;
+            unnamed.values().removeIf(slot -> slot.batch.hasOverflowed);
+            events.clear();
+            bytes -= eventBytes;
+            eventBytes = 0;
+            dropHeld();
+        }
+    }
 
     /// Returns the memory of the changes so far.
     long bytes() {
-        return isOverfull() ? 0 : bytes;
+        return bytes;
     }
 
+    /// Returns the changes so far, in their order.
     List<WatchEvent> events() {
-        return events;
+        return batches.values().stream().flatMap(batch -> batch.events.stream())
+                .sorted(Comparator.comparing(WatchEvent::position)).toList();
     }
 
-    boolean isOverfull() {
-        return bytes > ENTRY_BYTES_MAX;
+    boolean hasOverflowed(int history) {
+        var batch = batches.get(history);
+        return batch != null && batch.hasOverflowed;
     }
 
-    /// Values beyond the limit of an entry are not needed: it records nothing.
-    int heldValueBytesMax() {
-        return heldBytes > ENTRY_BYTES_MAX ? 0 : Limits.ITEM_BYTES_MAX;
-    }
-
-    void holdBefore(Item item) {
-        held.put(item.key(), item);
-        heldBytes += item.size();
-    }
-
+    /// Returns the batch for a key of database 0 that is about to change; null if the change is not
+    /// recorded.
     @Nullable
-    Item takeBefore(Bytes key) {
-        return heldBytes == 0 ? null : held.remove(key);
+    PendingChanges batchFor(Bytes key, ChangedRows rows) {
+        var histories = rows.catalog().histories;
+        var route = histories.routes().of(key);
+        if (route != null) {
+            var batch = batches.computeIfAbsent(route.history(), _ -> new PendingChanges());
+            return batch.hasOverflowed ? null : batch;
+        }
+        var unrecorded = histories.unrecorded();
+        if (unrecorded != null && !unrecorded.include(key))
+            rows.editCatalog().histories = histories.withUnrecorded(unrecorded.with(key));
+        return null;
     }
 
     void dropBefore() {
-        if (heldBytes == 0) return;
-        held.clear();
-        heldBytes = 0;
-    }
-
-    void add(Revision at, Bytes key, @Nullable Item before, @Nullable Item after) {
-        var event = new WatchEvent(new HistoryPosition(at, nextIndex++),
-                after == null ? "del" : "set", key, before, after);
-        bytes += event.size();
-        unnamed.put(key, events.size());
-        events.add(event);
-        if (!isOverfull()) return;
-        events.clear();
-        unnamed.clear();
+        if (holdsItems) batches.values().forEach(PendingChanges::dropHeld);
+        holdsItems = false;
     }
 
     boolean awaitsCause() {
@@ -86,58 +149,50 @@ final class HistoryWriter {
 
     /// The first event of a key after its change names the cause.
     void name(KeyEvent cause) {
-        var place = cause.database() == 0 ? unnamed.remove(cause.key()) : null;
-        if (place == null) return;
-        var event = events.get(place);
-        events.set(place, new WatchEvent(event.position(), cause.name(), event.key(),
-                event.before(), event.after()));
+        var slot = cause.database() == 0 ? unnamed.remove(cause.key()) : null;
+        if (slot == null) return;
+        var event = slot.batch.events.get(slot.index);
+        slot.batch.events.set(slot.index,
+                new WatchEvent(event.position(), cause.name(), event.key(),
+                        event.before(), event.after()));
     }
 
     void endRevision() {
-        if (nextIndex == 0) return;
         nextIndex = 0;
-        for (int i = events.size() - 1; !unnamed.isEmpty(); i--)
-            unnamed.remove(events.get(i).key());
+        // Clearing would take as long as the largest revision was.
+        if (!unnamed.isEmpty()) unnamed = new HashMap<>();
     }
 
     /// @param isTick whether the entry has no commands
-    void finish(ChangedKeyspace keyspace, boolean isTick) {
-        var before = keyspace.catalog().history;
-        if (bytes == 0 && before.firstPage() == before.nextPage()) return;
-        var history = isOverfull() ? before.losing(keyspace.revision()) : before;
+    void finish(ChangedKeyspace keyspace, int nextVersion, boolean isTick) {
+        var before = keyspace.catalog().histories;
+        if (before.extents().isEmpty() || before.areSeparate() && batches.isEmpty() && !isTick)
+            return;
+        var extents = new TreeMap<>(before.extents());
+        batches.forEach((history, batch) -> extents.put(history, batch.hasOverflowed
+                ? before.extent(history).losing(keyspace.revision())
+                : store(keyspace, history, batch.events)));
+        var grown = before.withExtents(extents);
+        var retention = new HistoryRetention(grown, keyspace.catalog().settings(), keyspace.now());
+        var after = retention.trim(keyspace,
+                grown.bytes() - before.bytes() + (isTick ? TRIMMED_BYTES_OF_TICK : TRIMMED_BYTES));
+        if (isTick && retention.hasLapsed()) after = after.withoutAllKeys(keyspace.revision());
+        if (nextVersion >= RulesVersion.V6 && !after.extents().isEmpty())
+            after = after.separated(keyspace.revision(), keyspace.now());
+        if (!after.equals(before)) keyspace.rows().editCatalog().histories = after;
+    }
+
+    private static HistoryExtent store(ChangedKeyspace keyspace, int history,
+            List<WatchEvent> events) {
+        var extent = keyspace.catalog().histories.extent(history);
         for (int from = 0, to = 0; from < events.size(); from = to) {
             int pageBytes = 0;
             while (to < events.size() && pageBytes < PAGE_BYTES)
                 pageBytes += events.get(to++).size();
             var page = HistoryPage.encode(events.subList(from, to), pageBytes, keyspace.now());
-            keyspace.rows().addOwn(RowKeys.ofHistoryPage(history.nextPage()), page);
-            history = history.withPage(ROW_BYTES + page.length(), keyspace.now());
+            keyspace.rows().addOwn(RowKeys.ofHistoryPage(history, extent.nextPage()), page);
+            extent = extent.withPage(HistoryPage.ROW_BYTES + page.length(), keyspace.now());
         }
-        history = trim(keyspace, history,
-                history.bytes() - before.bytes()
-                        + (isTick ? TRIMMED_BYTES_OF_TICK : TRIMMED_BYTES));
-        if (!history.equals(before)) keyspace.rows().editCatalog().history = history;
-    }
-
-    private static HistoryExtent trim(ChangedKeyspace keyspace, HistoryExtent extent,
-            long bytesMax) {
-        var settings = keyspace.catalog().settings();
-        var history = extent;
-        while (extent.bytes() - history.bytes() < bytesMax
-                && history.isTrimDue(keyspace.now(), settings)) {
-            var page = HistoryPage.read(keyspace, history.firstPage());
-            var dated = history.withFirstMillis(page.millis());
-            if (page.last().revision().compareTo(history.goneThrough()) > 0) {
-                if (!dated.isTrimDue(keyspace.now(), settings)) return dated;
-                var ageless = history.withFirstMillis(HistoryExtent.AGELESS);
-                if (!ageless.isTrimDue(keyspace.now(), settings) && page.millis() == HistoryPage
-                        .read(keyspace, history.nextPage() - 1).millis())
-                    return ageless;
-            }
-            keyspace.rows().put(RowKeys.ofHistoryPage(history.firstPage()), null);
-            history = history.withoutFirstPage(ROW_BYTES + page.content().length(),
-                    page.last().revision());
-        }
-        return history;
+        return extent;
     }
 }

@@ -59,7 +59,7 @@ public interface Keyspace {
 
     /// Returns the oldest revision at which a range can be read; null if its history is not kept.
     default @Nullable Revision oldestRevisionOf(KeyRange range) {
-        return catalog().history().completeAfter(range);
+        return catalog().histories().completeAfter(range);
     }
 
     /// Returns the changes that the history has, and that are in no [HistoryPage] yet.

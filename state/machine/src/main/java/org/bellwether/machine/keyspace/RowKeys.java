@@ -37,6 +37,7 @@ public final class RowKeys {
 
     public static final Bytes CATALOG = Bytes.wrap(begin((byte) 'c', 0).array());
 
+    static final Bytes HISTORIES = Bytes.wrap(begin((byte) 'g', 0).array());
     static final Bytes KEPT_POPS = Bytes.wrap(begin((byte) 'j', 0).array());
     /// The rows of keys begin with this, unless they are their own row keys.
     static final Bytes KEYS = Bytes.wrap(begin(KEY, 0).array());
@@ -115,8 +116,11 @@ public final class RowKeys {
                 .putInt(number).array());
     }
 
-    static Bytes ofHistoryPage(long number) {
-        return Bytes.wrap(begin(HISTORY_PAGE, Long.BYTES).putLong(number).array());
+    static Bytes ofHistoryPage(int history, long number) {
+        return Bytes.wrap(history == Histories.SINGLE
+                ? begin(HISTORY_PAGE, Long.BYTES).putLong(number).array()
+                : begin(HISTORY_PAGE, Integer.BYTES + Long.BYTES).putInt(history).putLong(number)
+                        .array());
     }
 
     static Bytes ofQueue(Bytes rowKey) {

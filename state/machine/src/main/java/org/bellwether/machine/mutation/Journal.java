@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.UUID;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.KeySelector;
 import org.bellwether.machine.keyspace.SettingsFields;
 import org.bellwether.machine.tree.Element;
 import org.bellwether.machine.tree.WorkLimitException;
@@ -128,8 +129,16 @@ public final class Journal {
                         .number(version);
             case Mutation.SkipTo(var revision) ->
                 out.u8(MutationCodes.SKIP_TO).number(revision.number());
-            case Mutation.BeginHistory(var prefix) ->
-                out.u8(MutationCodes.BEGIN_HISTORY).bytes(prefix);
+            case Mutation.BeginHistory(var keys, boolean isCommon) -> {
+                if (isCommon || keys.match() != KeySelector.Match.PREFIX) {
+                    out.u8(MutationCodes.ROUTE_HISTORY)
+                            .u8(KeySelector.MATCHES.indexOf(keys.match())).bytes(keys.prefix())
+                            .u8(isCommon ? 1 : 0);
+                } else {
+                    out.u8(MutationCodes.BEGIN_HISTORY).bytes(keys.prefix());
+                }
+            }
+            case Mutation.RemoveExpired _ -> out.u8(MutationCodes.REMOVE_EXPIRED);
             case Mutation.Advance _ -> out.u8(MutationCodes.ADVANCE);
             case Mutation.Edit edit ->
                 write(edit.patch(),

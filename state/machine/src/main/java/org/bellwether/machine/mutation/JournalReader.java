@@ -13,6 +13,7 @@ import org.bellwether.api.Upload;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.machine.keyspace.KeySelector;
 import org.bellwether.machine.keyspace.SettingsFields;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Element;
@@ -54,7 +55,11 @@ public final class JournalReader {
                     in.upTo(Long.MAX_VALUE));
             case MutationCodes.SKIP_TO ->
                 new Mutation.SkipTo(new Revision(in.upTo(Long.MAX_VALUE)));
-            case MutationCodes.BEGIN_HISTORY -> new Mutation.BeginHistory(in.bytes());
+            case MutationCodes.BEGIN_HISTORY ->
+                new Mutation.BeginHistory(KeySelector.withPrefix(in.bytes()), false);
+            case MutationCodes.ROUTE_HISTORY -> new Mutation.BeginHistory(
+                    new KeySelector(oneOf(KeySelector.MATCHES), in.bytes()), bool());
+            case MutationCodes.REMOVE_EXPIRED -> new Mutation.RemoveExpired(key());
             case MutationCodes.EDIT ->
                 new Mutation.Edit(key(), oneOf(MutationCodes.EDITS), patch());
             case MutationCodes.DELETE -> new Mutation.Delete(key());

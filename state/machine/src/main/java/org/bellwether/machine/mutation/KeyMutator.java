@@ -71,7 +71,11 @@ public final class KeyMutator {
             case Mutation.DropLease(long id) -> LeaseRow.drop(keyspace, id);
             case Mutation.Remember(var id, var content, long deadline) ->
                 OutcomeRows.add(keyspace, id, content, deadline);
-            case Mutation.BeginHistory(var prefix) -> keyspace.beginHistory(prefix);
+            case Mutation.BeginHistory(var keys, boolean isCommon) ->
+                keyspace.beginHistory(keys, isCommon);
+            case Mutation.RemoveExpired(var key) -> {
+                return keyspace.removeIfExpired(key);
+            }
             case Mutation.Backdate(var key, var created, var modified, long version) ->
                 keyspace.backdate(key, new Versioned(Bytes.EMPTY, created, modified, version));
             case Mutation.SkipTo(var revision) -> keyspace.skipTo(revision);

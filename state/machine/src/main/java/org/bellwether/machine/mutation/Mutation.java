@@ -15,6 +15,7 @@ import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.KeptPops;
+import org.bellwether.machine.keyspace.KeySelector;
 import org.bellwether.machine.keyspace.ScriptPages;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Element;
@@ -117,8 +118,11 @@ public sealed interface Mutation {
     /// Stores the outcome of a [Once].
     record Remember(Bytes id, Bytes content, long deadline) implements Direct {}
 
-    /// Begins the history of the keys with a prefix.
-    record BeginHistory(Bytes prefix) implements Direct {}
+    /// Begins to record some keys, in a history of their own or in the common one.
+    record BeginHistory(KeySelector keys, boolean isCommon) implements Direct {}
+
+    /// Deletes the row of a key if it has expired.
+    record RemoveExpired(Location key) implements Direct, OfKey {}
 
     /// Gives an existing key other revisions and another version.
     record Backdate(Location key, Revision created, Revision modified,

@@ -51,6 +51,8 @@ final class MutationCodes {
     static final int SKIP_TO = 41;
     static final int KEEP_POP = 42;
     static final int RELEASE_POPS = 43;
+    static final int ROUTE_HISTORY = 44;
+    static final int REMOVE_EXPIRED = 45;
 
     /// Flags of a put.
     static final int SETS_EXPIRY = 1;

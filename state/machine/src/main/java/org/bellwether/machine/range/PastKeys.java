@@ -14,60 +14,87 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.RangeRead;
 import org.bellwether.api.Revision;
 import org.bellwether.api.WatchEvent;
+import org.bellwether.machine.keyspace.HistoryCursor;
 import org.bellwether.machine.keyspace.HistoryPage;
 import org.bellwether.machine.keyspace.Keyspace;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of a range that have changed since a revision, as they were then. Together with the
 /// present keys, they give the range at that revision.
-///
-/// @param range the first part of the range that was asked for, as far as its changes fit into memory
-/// @param items in the order of the read; null for a key that was absent
-record PastKeys(KeyRange range, NavigableMap<Bytes, @Nullable Item> items) {
+final class PastKeys {
     private static final int BYTES_MAX = 4 * 1024 * 1024;
 
-    static PastKeys none(RangeRead read) {
-        return new PastKeys(read.range(),
-                new TreeMap<>(read.isReverse() ? Comparator.<Bytes>reverseOrder() : null));
+    private final RangeRead read;
+    private final NavigableMap<Bytes, @Nullable Item> items;
+    private KeyRange range;
+    private long bytes;
+
+    /// @param work told the size of each page that is read
+    private record StoredPages(Keyspace keyspace,
+            LongConsumer work) implements HistoryCursor.PageSource {
+        @Override
+        public List<WatchEvent> eventsOf(int history, long number) {
+            return page(history, number).events();
+        }
+
+        @Override
+        public HistoryPosition lastOf(int history, long number) {
+            return page(history, number).last();
+        }
+
+        private HistoryPage page(int history, long number) {
+            var page = HistoryPage.read(keyspace, history, number);
+            work.accept(page.content().length());
+            return page;
+        }
+    }
+
+    /// Creates the past of a range that has not changed.
+    PastKeys(RangeRead read) {
+        this.read = read;
+        this.range = read.range();
+        this.items = new TreeMap<>(read.isReverse() ? Comparator.<Bytes>reverseOrder() : null);
     }
 
     /// @param work told the size of each page that is read
     static PastKeys at(Revision revision, RangeRead read, Keyspace keyspace, LongConsumer work) {
-        var history = keyspace.catalog().history();
+        var past = new PastKeys(read);
+        boolean isOneKey = read.range().isOneKey();
+        var row = isOneKey ? keyspace.row(keyspace.catalog().rowKey(0, read.range().from())) : null;
+        if (row != null && row.modified().compareTo(revision) <= 0) return past;
         var after = HistoryPosition.after(revision);
-        var range = read.range();
-        var items = none(read).items;
-        long bytes = 0;
-        long first = HistoryPage.firstAfter(history, after,
-                number -> HistoryPage.read(keyspace, number).last());
-        for (long number = first; number <= history.nextPage(); number++) {
-            for (var event : eventsOf(keyspace, number, work)) {
-                if (event.position().compareTo(after) <= 0 || !range.contains(event.key())
-                        || items.containsKey(event.key()))
-                    continue;
-                var item = event.before();
-                if (item != null && read.shows() != RangeRead.Shows.VALUES)
-                    item = item.withoutValue();
-                items.put(event.key(), item);
-                bytes += sizeOf(event.key(), item);
-                while (bytes > BYTES_MAX && items.size() > 1) {
-                    var last = Objects.requireNonNull(items.pollLastEntry());
-                    bytes -= sizeOf(last.getKey(), last.getValue());
-                    range = read.isReverse()
-                            ? new KeyRange(KeyRange.after(last.getKey()), range.to())
-                            : new KeyRange(range.from(), last.getKey());
-                }
-            }
-        }
-        return new PastKeys(range, items);
+        var changes = new HistoryCursor(keyspace.catalog().histories(), read.range(), after,
+                new StoredPages(keyspace, work));
+        while (changes.hasNext() && (!isOneKey || past.items.isEmpty()))
+            past.add(changes.next());
+        for (var change : keyspace.unstoredHistory())
+            if (change.position().compareTo(after) > 0) past.add(change);
+        return past;
     }
 
-    /// The page behind the last one is that of the running entry.
-    private static List<WatchEvent> eventsOf(Keyspace keyspace, long number, LongConsumer work) {
-        if (number == keyspace.catalog().history().nextPage()) return keyspace.unstoredHistory();
-        var page = HistoryPage.read(keyspace, number);
-        work.accept(page.content().length());
-        return page.events();
+    /// Returns the first part of the range that was asked for, as far as its changes fit into memory.
+    KeyRange range() {
+        return range;
+    }
+
+    /// Returns the keys in the order of the read, with null for one that was absent.
+    NavigableMap<Bytes, @Nullable Item> items() {
+        return items;
+    }
+
+    private void add(WatchEvent change) {
+        if (!range.contains(change.key()) || items.containsKey(change.key())) return;
+        var item = change.before();
+        if (item != null && read.shows() != RangeRead.Shows.VALUES) item = item.withoutValue();
+        items.put(change.key(), item);
+        bytes += sizeOf(change.key(), item);
+        while (bytes > BYTES_MAX && items.size() > 1) {
+            var last = Objects.requireNonNull(items.pollLastEntry());
+            bytes -= sizeOf(last.getKey(), last.getValue());
+            range = read.isReverse()
+                    ? new KeyRange(KeyRange.after(last.getKey()), range.to())
+                    : new KeyRange(range.from(), last.getKey());
+        }
     }
 
     private static int sizeOf(Bytes key, @Nullable Item item) {

@@ -6,7 +6,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Item;
@@ -34,6 +36,8 @@ public final class RangePage {
     private final Keyspace keyspace;
     private final RangeRead read;
     private final Bounds bounds;
+    /// Says whether a key that has expired, and still has its row, is left out.
+    private final Predicate<Bytes> hidesExpired;
     private final List<Item> items = new ArrayList<>();
     private final List<Bytes> groups = new ArrayList<>(0);
     private long count;
@@ -46,7 +50,9 @@ public final class RangePage {
     /// @param work told the size of each row that is read; may throw
     private record Bounds(long readBytesMax, long replyBytesMax, LongConsumer work) {}
 
-    private RangePage(Keyspace keyspace, RangeRead read, Bounds bounds) {
+    private RangePage(Keyspace keyspace, RangeRead read, Bounds bounds,
+            Predicate<Bytes> hidesExpired) {
+        this.hidesExpired = hidesExpired;
         this.keyspace = keyspace;
         this.read = read;
         this.bounds = bounds;
@@ -58,16 +64,29 @@ public final class RangePage {
         var keyspace = new ViewKeyspace(view);
         return new RangePage(keyspace, read,
                 new Bounds(READ_BYTES_MAX, Limits.LISTING_PAGE_BYTES_MAX, _ -> {
-                })).answer(() -> new KeyView(view, keyspace.catalog()));
+                }), hiddenFromClients(keyspace, read))
+                .answer(() -> new KeyView(view, keyspace.catalog()));
+    }
+
+    /// Time passes without a revision. So a recorded key stays until the revision that removes it, and
+    /// each revision has one content.
+    private static Predicate<Bytes> hiddenFromClients(Keyspace keyspace, RangeRead read) {
+        boolean isNewest = read.at() == null || keyspace.revision().equals(read.at());
+        return key -> isNewest && !keyspace.catalog().histories().records(key);
     }
 
     /// Reads up to the read's own limit, for a transaction.
     ///
     /// @param view is not needed for one key
     /// @param work told the size of each row that is read; throws if they are too many
+    /// @param expired told each key that is left out because it has expired
     public static Outcome whole(Keyspace keyspace, Supplier<KeyView> view, RangeRead read,
-            long replyBytesMax, LongConsumer work) {
-        var page = new RangePage(keyspace, read, new Bounds(Long.MAX_VALUE, replyBytesMax, work));
+            long replyBytesMax, LongConsumer work, Consumer<Bytes> expired) {
+        var page = new RangePage(keyspace, read, new Bounds(Long.MAX_VALUE, replyBytesMax, work),
+                key -> {
+                    if (read.at() == null) expired.accept(key);
+                    return read.at() == null;
+                });
         var outcome = page.answer(view);
         return page.isFull && page.count < read.limit()
                 ? new Outcome.Refused(new Refusal.OverLimit(Refusal.OverLimit.Subject.ANSWER,
@@ -81,7 +100,7 @@ public final class RangePage {
         if (refusal != null) return new Outcome.Refused(refusal);
         while (!isFull && !rest.isEmpty()) {
             var past = at == null || isNewest(at)
-                    ? PastKeys.none(read.of(rest))
+                    ? new PastKeys(read.of(rest))
                     : PastKeys.at(at, read.of(rest), keyspace, bounds.work);
             while (!isFull && !rest.intersect(past.range()).isEmpty())
                 scan(view, rest.intersect(past.range()), past.items());
@@ -142,7 +161,7 @@ public final class RangePage {
             }
             readBytes += bytes;
             boolean isHidden = next != null && next.getKey().equals(key) || !Items.isString(row)
-                    || read.at() == null && keyspace.isPast(row.expires());
+                    || keyspace.isPast(row.expires()) && hidesExpired.test(key);
             if (!isHidden) hasStopped = !add(key, () -> itemOf(key, row));
             return !hasStopped;
         }

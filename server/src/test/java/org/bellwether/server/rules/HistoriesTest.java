@@ -1,0 +1,292 @@
+package org.bellwether.server.rules;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Command;
+import org.bellwether.api.Expiry;
+import org.bellwether.api.HistoryState;
+import org.bellwether.api.KeepHistory;
+import org.bellwether.api.KeyRange;
+import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.RangeRead;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Result;
+import org.bellwether.api.Revision;
+import org.bellwether.api.Setting;
+import org.bellwether.api.Settings;
+import org.bellwether.api.Txn;
+import org.bellwether.api.WatchEvent;
+import org.bellwether.machine.keyspace.Histories;
+import org.bellwether.request.RulesVersion;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Each prefix has its own history, and loses changes only by its own traffic.
+class HistoriesTest {
+    private static final Duration HOUR = Duration.ofHours(1);
+
+    private final ReplicatedPair pair = new ReplicatedPair();
+
+    private static KeyRange range(String prefix) {
+        return KeyRange.withPrefix(Bytes.utf8(prefix));
+    }
+
+    private void begin(int version, String... prefixes) {
+        pair.upgradeTo(version);
+        for (var prefix : prefixes)
+            pair.write(new KeepHistory(range(prefix))).orThrow();
+    }
+
+    private Revision put(String key, int bytes) {
+        return pair.write(new Command.Put(Bytes.utf8(key), Bytes.wrap(new byte[bytes]))).orThrow()
+                .at();
+    }
+
+    /// Writes 2 MB of changes.
+    private void flood(String key) {
+        for (int i = 0; i < 20; i++)
+            put(key, 50_000);
+    }
+
+    /// Returns the keys of a prefix at a revision, or "compacted".
+    private String keysAt(String prefix, @Nullable Revision at) {
+        var outcome = pair
+                .read(new RangeRead(range(prefix), at, 100, RangeRead.Shows.KEYS, false, null));
+        return outcome instanceof Outcome.Refused(Refusal.Compacted _)
+                ? "compacted"
+                : ((Result.Range) outcome.orThrow().result()).items().stream()
+                        .map(item -> item.key().toUtf8()).collect(Collectors.joining(" "));
+    }
+
+    private Histories histories() {
+        return pair.replica.catalog().histories();
+    }
+
+    @Test
+    void aHistoryThatOverflowsTakesNoOtherWithIt() {
+        begin(RulesVersion.V6, "/service/", "page:");
+        for (int i = 0; i < 17; i++)
+            put("page:" + i, 1_000_000);
+        var before = put("/service/leader", 1);
+
+        pair.write(Txn.of(new Txn.Delete(KeyRange.ALL, false))).orThrow();
+
+        assertEquals("/service/leader", keysAt("/service/", before));
+        assertEquals("compacted", keysAt("page:", before));
+        assertEquals("compacted", keysAt("", before));
+    }
+
+    @Test
+    void largeKeysThatExpireTogetherKeepTheirHistory() {
+        begin(RulesVersion.V6, "page:");
+        for (int i = 0; i < 17; i++)
+            pair.write(new Command.Put(Bytes.utf8("page:" + i), Bytes.wrap(new byte[1_000_000]),
+                    new Expiry.In(1_000)));
+        var before = pair.tables.revision();
+
+        pair.pass(Duration.ofSeconds(2));
+
+        assertEquals(17, pair.changes(range("page:"), before).size());
+    }
+
+    @Test
+    void aboveTheTotalOnlyTheLargestHistoriesShrink() {
+        begin(RulesVersion.V6, "quiet/", "0/", "1/", "2/", "3/", "4/", "5/");
+        pair.set(Setting.HISTORY_SIZE, "1mb");
+        var before = put("quiet/a", 100_000);
+        put("quiet/b", 100_000);
+
+        for (int i = 0; i < 6; i++)
+            flood(i + "/k");
+        pair.pass(Duration.ZERO);
+
+        assertEquals("quiet/a", keysAt("quiet/", before));
+        assertTrue(histories().bytes() <= 4 << 20 && histories().bytes() > 3 << 20,
+                histories()::toString);
+    }
+
+    @Test
+    void anIdlePrefixCanBeReadAtAnyLaterRevision() {
+        begin(RulesVersion.V6, "idle/", "busy/");
+        var before = put("idle/a", 1);
+        flood("busy/k");
+
+        pair.pass(HOUR);
+
+        assertEquals("idle/a", keysAt("idle/", before));
+        assertEquals("compacted", keysAt("busy/", before));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"%x", "tenant-%d/key", "/%x/key"})
+    void manyNamesAreRecordedWithoutTheQueue(String pattern) {
+        begin(RulesVersion.V6);
+        var random = new Random(1);
+        for (int i = 0; i < 500; i++) {
+            var key = KeyRange.of(Bytes.utf8(pattern.formatted(random.nextInt())));
+            pair.write(new KeepHistory(key)).orThrow();
+            assertEquals(HistoryState.KEPT, pair.replica.historyPlanner(pair.now()).stateOf(key));
+        }
+        put("bull:jobs:1", 1);
+        var before = histories();
+
+        flood("bull:jobs:2");
+
+        assertSame(before, histories());
+        assertEquals(0, before.bytes());
+        assertTrue(before.extents().size() <= 65, before::toString);
+    }
+
+    @Test
+    void aRangeAcrossHistoriesIsReadableUntilOneOfItsChangesIsMissed() {
+        begin(RulesVersion.V6, "/a/", "/b/");
+        var before = put("/a/1", 1);
+        put("/b/1", 1);
+        assertEquals("/a/1", keysAt("", before));
+
+        put("queue:1", 1);
+
+        assertEquals("/a/1", keysAt("/", before));
+        assertEquals("compacted", keysAt("", before));
+    }
+
+    @Test
+    void theHistoryOfAllKeysEndsWhenItIsNotUsed() {
+        begin(RulesVersion.V6, "", "a/");
+        for (int i = 0; i < 4; i++) {
+            pair.pass(Duration.ofMinutes(3));
+            assertTrue(histories().records(KeyRange.ALL));
+            pair.write(new KeepHistory(KeyRange.ALL)).orThrow();
+        }
+        var before = put("a/1", 1);
+        flood("queue:1");
+
+        pair.pass(HOUR);
+        flood("queue:1");
+
+        assertTrue(histories().bytes() < 1_000, histories()::toString);
+        assertEquals("a/1", keysAt("a/", before));
+    }
+
+    @Test
+    void whereClientsCompact_changesStayUntilTheyDo_withinTheBudget() {
+        begin(RulesVersion.V6, "a/");
+        pair.set(Setting.HISTORY_SIZE, "1mb");
+        pair.write(new NoteEdit(Settings.COMPACTION, "", "1")).orThrow();
+        for (int i = 1; i <= 5; i++)
+            put("a/" + i, 1);
+        pair.pass(HOUR);
+        assertEquals("a/1", keysAt("a/", new Revision(1)));
+
+        pair.write(new NoteEdit(Settings.COMPACTION, "1", "4")).orThrow();
+        pair.pass(HOUR);
+        assertEquals("compacted", keysAt("a/", new Revision(1)));
+        assertEquals("a/1 a/2", keysAt("a/", new Revision(2)));
+
+        flood("a/1");
+        assertEquals("compacted", keysAt("a/", new Revision(5)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "queue:"})
+    void theHistoryOfVersion5StaysReadable_andIsIsolatedAfterTheUpgrade(String other) {
+        begin(RulesVersion.V5, other, "a/");
+        pair.set(Setting.HISTORY_SIZE, "1mb");
+        var before = put("a/1", 1);
+        put("a/2", 1);
+
+        begin(RulesVersion.V6, "a/");
+        var upgraded = put("a/3", 1);
+
+        assertEquals("a/1", keysAt("a/", before));
+        assertEquals("[a/2, a/3]", pair.changes(range("a/"), before).stream().map(WatchEvent::key)
+                .toList().toString());
+        flood("queue:1");
+        assertEquals("a/1 a/2 a/3", keysAt("a/", upgraded));
+        pair.set(Setting.HISTORY, "off");
+        pair.pass(Duration.ZERO);
+        assertEquals(5, pair.tables.metadata().keys(), "four keys and the catalog");
+    }
+
+    @Test
+    void aRevisionHasOneContentWhileAKeyExpires() {
+        begin(RulesVersion.V6, "a/");
+        for (var key : List.of("a/ends", "cache:ends"))
+            pair.write(new Command.Put(Bytes.utf8(key), Bytes.EMPTY, new Expiry.In(1)));
+        var before = put("a/stays", 1);
+        assertEquals("a/ends a/stays", keysAt("", null));
+        assertEquals("a/ends a/stays", keysAt("", before));
+
+        var txn = pair.write(
+                new Txn(List.of(Txn.Compare.absent(Bytes.utf8("a/ends"))), List.of(), List.of()))
+                .orThrow();
+
+        assertTrue(((Result.Branch) txn.result()).succeeded());
+        assertEquals("a/stays", keysAt("a/", txn.at()));
+        assertEquals("a/ends a/stays", keysAt("a/", before));
+        assertTrue(pair.changes(range("a/"), before).getFirst().isExpiry());
+    }
+
+    private static Bytes anyKey(Random random) {
+        var key = new StringBuilder();
+        for (int i = random.nextInt(5); i >= 0; i--)
+            key.append("abc/:".charAt(random.nextInt(5)));
+        return Bytes.utf8(key.toString());
+    }
+
+    private static KeyRange anyRange(Random random) {
+        return switch (random.nextInt(20)) {
+            case 0 -> new KeyRange(anyKey(random), anyKey(random));
+            case 1, 2, 3, 4, 5, 6 -> KeyRange.withPrefix(anyKey(random));
+            default -> KeyRange.of(anyKey(random));
+        };
+    }
+
+    /// Histories begin, narrow, lapse and lose pages. Whatever they call complete must be so.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void noHistoryHasASilentGap(int run) {
+        long seed = Long.getLong("bellwether.seed", 1) + run;
+        System.out.println("HistoriesTest has the seed " + seed);
+        var random = new Random(seed);
+        var written = new TreeMap<Revision, Bytes>();
+        begin(RulesVersion.V5);
+        int compared = 0;
+        for (int i = 0; i < 1_000; i++) {
+            if (i == 20 * run) pair.upgradeTo(RulesVersion.V6);
+            var key = anyKey(random);
+            written.put(put(key.toUtf8(), 1), key);
+            if (random.nextInt(1 + run) == 0)
+                pair.write(
+                        new KeepHistory(run == 0 && i < 400 ? KeyRange.of(key) : anyRange(random)));
+            if (random.nextInt(30) == 0) pair.pass(Duration.ofSeconds(random.nextInt(200)));
+            if (i % 500 == 450) pair.set(Setting.HISTORY_PREFIXES, "ab b/ b/c " + anyKey(random));
+            if (i % 500 == 499) pair.set(Setting.HISTORY_PREFIXES, "");
+            for (int read = 0; read < 4; read++) {
+                var range = anyRange(random);
+                var oldest = histories().completeAfter(range);
+                if (oldest == null) continue;
+                var expected = written.tailMap(oldest, false).entrySet().stream()
+                        .filter(each -> range.contains(each.getValue())).map(Map.Entry::getKey)
+                        .toList();
+                assertEquals(expected,
+                        pair.changes(range, oldest).stream().map(WatchEvent::revision).toList(),
+                        range::toString);
+                compared += expected.size();
+            }
+        }
+        assertTrue(compared > 500, compared + " changes");
+    }
+}

@@ -1,0 +1,117 @@
+package org.bellwether.machine.keyspace;
+
+import java.util.List;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.HistoryState;
+import org.bellwether.api.KeyRange;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Setting;
+import org.bellwether.api.Settings;
+import org.bellwether.machine.keyspace.KeySelector.Match;
+import org.bellwether.request.RulesVersion;
+import org.bellwether.storage.Stamp;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the history that begins for a request. The log carries the choice, so it is no rule.
+///
+/// A request gets a history for its first segment, or for its flat key. When those are too many,
+/// further ones share the common history. As that fills, its prefixes get shorter, which bounds
+/// their number.
+public record HistoryPlanner(Catalog catalog, int rulesVersion, Stamp now) {
+    private static final int SEGMENTS_MAX = 64;
+    /// Counted apart, so that a client with many flat keys leaves the segments their histories.
+    private static final int FLAT_NAMES_MAX = 16;
+    /// From so many routes on, a new one has the prefix that it shares with the nearest one.
+    private static final int EXACT_COMMON_ROUTES = 32;
+    /// From so many routes on, a new one has a prefix of one byte.
+    private static final int LONG_COMMON_ROUTES = 256;
+
+    /// @param isCommon whether the keys join the common history
+    public record Beginning(KeySelector keys, boolean isCommon) {}
+
+    /// Returns the prefixes whose changes may be kept.
+    static List<Bytes> allowedBy(Settings settings) {
+        if (settings.get(Setting.HISTORY).equals("off")) return List.of();
+        return settings.get(Setting.HISTORY_PREFIXES).isEmpty()
+                ? List.of(Bytes.EMPTY)
+                : settings.list(Setting.HISTORY_PREFIXES).stream().map(Bytes::utf8).toList();
+    }
+
+    /// Returns null if the settings forbid the history of a range.
+    private @Nullable Bytes allowedPrefix(KeyRange range) {
+        var prefix = range.prefix();
+        for (var allowed : allowedBy(catalog.settings()))
+            if (prefix.startsWith(allowed)) return allowed;
+        return null;
+    }
+
+    public HistoryState stateOf(KeyRange range) {
+        if (rulesVersion < RulesVersion.V5) return HistoryState.FORBIDDEN;
+        if (beginningFor(range) != null) return HistoryState.NOT_BEGUN;
+        return catalog.histories().records(range) ? HistoryState.KEPT : HistoryState.FORBIDDEN;
+    }
+
+    /// Returns the refusal for a range whose history is forbidden.
+    public Refusal refusal() {
+        boolean isOff = catalog.settings().get(Setting.HISTORY).equals("off");
+        return new Refusal.Conflict(
+                "the cluster keeps no history of these keys, because of its setting "
+                        + (isOff ? Setting.HISTORY : Setting.HISTORY_PREFIXES).word());
+    }
+
+    /// Returns null if the range has the best history that it can get, or may get none.
+    public @Nullable Beginning beginningFor(KeyRange range) {
+        var histories = catalog.histories();
+        var cover = histories.routes().covering(range);
+        if (cover != null && rulesVersion < RulesVersion.V6) return null;
+        var allowed = allowedPrefix(range);
+        if (allowed == null) return null;
+        if (rulesVersion < RulesVersion.V6)
+            return new Beginning(
+                    KeySelector.withPrefix(SingleHistory.prefixFor(histories, range, allowed)),
+                    false);
+        var wanted = selectorFor(range, allowed);
+        if (wanted.equals(KeySelector.ALL)) {
+            return cover == null || new HistoryRetention(catalog, now).isRenewalDue()
+                    ? new Beginning(wanted, false)
+                    : null;
+        }
+        if (cover != null && cover.keys().rank() >= wanted.rank()) return null;
+        if (hasRoomFor(wanted)) return new Beginning(wanted, false);
+        return cover == null || cover.keys().equals(KeySelector.ALL)
+                ? new Beginning(widened(wanted, range, allowed), true)
+                : null;
+    }
+
+    private static KeySelector selectorFor(KeyRange range, Bytes allowed) {
+        var prefix = range.prefix();
+        var segment = KeySelector.segmentOf(prefix);
+        boolean isFlat = KeySelector.isFlat(prefix);
+        if (allowed.length() > (isFlat ? 0 : segment.length()))
+            return KeySelector.withPrefix(allowed);
+        boolean isOneKey = isFlat && range.isOneKey() && segment.equals(prefix);
+        return new KeySelector(isOneKey ? Match.KEY : Match.PREFIX, segment);
+    }
+
+    private boolean hasRoomFor(KeySelector wanted) {
+        boolean isFlat = KeySelector.isFlat(wanted.prefix());
+        return catalog.histories().routes()
+                .ownHistories(isFlat) < (isFlat ? FLAT_NAMES_MAX : SEGMENTS_MAX);
+    }
+
+    private KeySelector widened(KeySelector wanted, KeyRange range, Bytes allowed) {
+        var common = catalog.histories().routes().stored().stream()
+                .filter(route -> route.history() == Histories.COMMON).toList();
+        if (common.size() < EXACT_COMMON_ROUTES) return wanted;
+        int length = common.size() >= LONG_COMMON_ROUTES
+                ? 1
+                : common.stream()
+                        .mapToInt(route -> KeySelector.sharedBytes(route.keys().prefix(),
+                                wanted.prefix()))
+                        .max().orElseThrow();
+        if (length == 0) return wanted;
+        return new KeySelector(
+                range.isOneKey() && KeySelector.isFlat(range.from()) ? Match.FLAT : Match.PREFIX,
+                KeySelector.head(wanted.prefix(), Math.max(length, allowed.length())));
+    }
+}
