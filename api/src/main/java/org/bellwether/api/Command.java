@@ -252,6 +252,11 @@ public sealed interface Command extends StoreRequest
         }
 
         @Override
+        public boolean onlyRemoves() {
+            return expiry instanceof Expiry.In(long millis) && millis <= 0;
+        }
+
+        @Override
         public List<Bytes> keys() {
             return List.of(key);
         }

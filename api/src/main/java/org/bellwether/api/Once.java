@@ -35,6 +35,11 @@ public record Once(Bytes id, Command command) implements Command {
     }
 
     @Override
+    public boolean onlyRemoves() {
+        return command.onlyRemoves();
+    }
+
+    @Override
     public long bytes() {
         return id.length() + command.bytes();
     }

@@ -15,22 +15,27 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
-import org.bellwether.api.Backup;
+import java.util.stream.Stream;
 import org.bellwether.api.Ack;
+import org.bellwether.api.Backup;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.ClusterView.Trouble;
 import org.bellwether.api.Command;
+import org.bellwether.api.Condition;
 import org.bellwether.api.Consistency;
-import org.bellwether.api.NodeId;
+import org.bellwether.api.Expiry;
+import org.bellwether.api.LeaseEdit;
 import org.bellwether.api.Limits;
+import org.bellwether.api.NodeId;
+import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
-import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.node.FaultyStorage.CommitFault;
+import org.bellwether.node.LocalCluster.RunningNode;
 import org.bellwether.storage.StorageBehindException;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +113,34 @@ class NodeDiskTest {
                     node.store.write(new Command.Delete(KEY), TIMEOUT).join());
             node.storage.lacksRoom = false;
             assertInstanceOf(Outcome.Applied.class, put(node, SMALL));
+        }
+    }
+
+    @Test
+    void tablesWithoutRoomAcceptRemovalsWithAnIdempotencyKey() throws Exception {
+        try (var cluster = new LocalCluster(folder, 1)) {
+            cluster.awaitReady();
+            var node = cluster.leader();
+            var keys = Stream.of("a", "b", "c").map(Bytes::utf8).toList();
+            for (var key : keys)
+                node.store.write(new Command.Put(key, Bytes.wrap(new byte[999])), TIMEOUT).join()
+                        .orThrow();
+            node.store.write(new LeaseEdit.Grant(7, 600_000, ""), TIMEOUT).join().orThrow();
+            node.storage.lacksRoom = true;
+
+            var copies = new Command.Transaction(List.of(),
+                    List.of(new Read.Get(keys.get(0)), new Command.Delete(keys.get(1))));
+            for (var adds : List.of(new Command.Put(KEY, KEY), copies))
+                assertTrue(refusedForSpace(node.store.write(Once.of(adds), TIMEOUT).join()));
+            for (var removes : List.of(new Command.Delete(keys.get(0)), new Command.Delete(KEY),
+                    new Command.Delete(keys.get(1), Condition.ALWAYS, true),
+                    new Command.Expire(keys.get(2), new Expiry.In(0), Command.Expire.When.ALWAYS),
+                    new LeaseEdit.Revoke(7, ""))) {
+                var once = Once.of(removes);
+                var first = node.store.write(once, TIMEOUT).join();
+                assertInstanceOf(Outcome.Applied.class, first, removes::toString);
+                assertEquals(first, node.store.write(once, TIMEOUT).join());
+            }
         }
     }
 

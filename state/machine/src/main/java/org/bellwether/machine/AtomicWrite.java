@@ -165,11 +165,13 @@ final class AtomicWrite implements Draft {
         if (stored != null) return FirstOutcome.decode(stored).answerTo(digest);
         var outcome = dispatch(once.command(), runner);
         if (isDiscarded || !FirstOutcome.isKept(once.command(), outcome)) return outcome;
+        boolean copiesValues = FirstOutcome.copiesValues(once.command(), outcome,
+                entry.hasChanged());
         execution.keys().apply(new Mutation.Remember(once.id(),
                 new FirstOutcome(digest, outcome).encode(),
                 keyspace.now().deadlineIn(Limits.ONCE_KEPT.toMillis())));
-        hasOnlyRemoved = false;
-        hasGrown |= outcome.valueBytes() > 0;
+        hasOnlyRemoved &= once.onlyRemoves() && !copiesValues;
+        hasGrown |= !hasOnlyRemoved && outcome.valueBytes() > 0;
         return outcome;
     }
 

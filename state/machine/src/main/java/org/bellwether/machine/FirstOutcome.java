@@ -3,6 +3,7 @@ package org.bellwether.machine;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Read;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Txn;
@@ -16,6 +17,8 @@ import org.bellwether.storage.View;
 ///
 /// @param digest of the command, to tell a repetition from another command with the same ID
 record FirstOutcome(long digest, Outcome outcome) {
+    /// An outcome of this size is a count or a status.
+    private static final int SHORT_BYTES = 64;
     private static final Outcome OTHER_COMMAND = new Outcome.Refused(
             new Refusal.Conflict("this idempotency key was used for another request"));
 
@@ -31,6 +34,21 @@ record FirstOutcome(long digest, Outcome outcome) {
         if (command instanceof Txn txn && txn.onlyReads()) return false;
         return outcome instanceof Outcome.Applied
                 || outcome instanceof Outcome.Refused(Refusal.ConditionFailed _);
+    }
+
+    /// Whether the outcome of a command that only removes has values that stay stored. A value that
+    /// the command has removed merely moves into the outcome.
+    static boolean copiesValues(Command command, Outcome outcome, boolean hasRemoved) {
+        return outcome.valueBytes() > SHORT_BYTES && (!hasRemoved || hasReads(command));
+    }
+
+    private static boolean hasReads(Command command) {
+        if (command instanceof Command.Transaction transaction)
+            return transaction.steps().stream().anyMatch(Read.class::isInstance);
+        boolean[] found = {false};
+        if (command instanceof Txn txn) txn.forEach(_ -> {
+        }, op -> found[0] |= op instanceof Txn.Get);
+        return found[0];
     }
 
     static FirstOutcome decode(Bytes row) {

@@ -1,12 +1,14 @@
 package org.bellwether.node.writes;
 
 import org.bellwether.api.Ack;
+import org.bellwether.api.Once;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.log.LogStore;
 import org.bellwether.machine.MutationPayload;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,8 @@ final class SpaceCheck {
     private static final int HEAP_PER_BYTE = 2;
     private static final Outcome NO_MEMORY = new Outcome.Refused(new Refusal.StorageFull(
             "the leader has no memory for so large a write; deletes and reads still work"));
+    private static final Outcome NO_OUTCOME = new Outcome.Refused(new Refusal.StorageFull(
+            "the leader has no memory for more idempotency keys; deletes without one still work"));
     /// In the words of Redis, for which client libraries look.
     private static final Outcome OVER_MAXMEMORY = new Outcome.Refused(
             new Refusal.StorageFull("command not allowed when used memory > 'maxmemory'."));
@@ -68,16 +72,18 @@ final class SpaceCheck {
     ///
     /// @param hasRoom see [#hasRoom]
     @Nullable
-    Outcome refusal(OpenEntry entry, Ack ack, boolean hasRoom, long receiptBytes) {
+    Outcome refusal(OpenEntry entry, PendingWrite write, boolean hasRoom, long receiptBytes) {
         if (!hasRoom) {
             if (entry.hasChanged() && !entry.hasOnlyRemoved()) return ReservedSpace.NO_DATA;
             if (entry.needsPieces()) return NO_PIECES;
-            if ((entry.isNeeded() || ack != Ack.QUORUM)
+            if ((entry.isNeeded() || write.ack != Ack.QUORUM)
                     && !fitsIntoLog(entry.bytes() + receiptBytes))
                 return ReservedSpace.NO_LOG;
         }
         if (!entry.hasChanged()) return null;
         if (exceedsMaxmemory(entry)) return OVER_MAXMEMORY;
+        // Its outcome is a new row, which must not take the last memory from plain deletes.
+        if (write.command.ifSmall() instanceof Once && storage.roomBytes() <= 0) return NO_OUTCOME;
         long bytes = (entry.hasOnlyRemoved() ? 0 : entry.rowBytes())
                 + (entry.needsPieces() ? entry.bytes() : 0);
         return bytes > 0 && bytes > storage.roomBytes() ? NO_MEMORY : null;

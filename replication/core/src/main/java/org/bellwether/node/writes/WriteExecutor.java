@@ -243,7 +243,7 @@ final class WriteExecutor implements EntryMaker {
         if (write.command.ifSmall() instanceof LeaseEdit.Renew renewal)
             leases.executed(write, renewal);
         long receiptBytes = receipts.bytesOf(write, outcome, hasRoom);
-        var noSpace = space.refusal(entry, write.ack, hasRoom,
+        var noSpace = space.refusal(entry, write, hasRoom,
                 executed.receiptBytes() + receiptBytes);
         if (noSpace != null) {
             write.answer(noSpace);
