@@ -20,6 +20,12 @@ public interface ChangeFeed {
         return 0;
     }
 
+    /// Whether this node may have reported the current change before: it applies entries again after
+    /// a restart or a repair. Valid only within the methods of a [Follower].
+    default boolean isReplaying() {
+        return false;
+    }
+
     /// Tells the listener the cluster's settings now, and whenever they change: before the changes of
     /// the next log entry are collected. It may add and remove followers.
     default void followSettings(Consumer<? super Settings> listener) {}

@@ -242,4 +242,9 @@ final class EntryApplier {
         return core != null
                 && (reads.freshAsOfNanos() != null || core.leads() && core.term() == at.term());
     }
+
+    /// See [Machine#logTruncated].
+    void logTruncated(long fromIndex) {
+        machine.logTruncated(fromIndex);
+    }
 }

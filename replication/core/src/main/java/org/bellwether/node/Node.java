@@ -196,6 +196,8 @@ public final class Node {
         startup = new Startup(settings.identity().cluster(), parts.log(), storage, loop, logWriter,
                 logApplier,
                 (recovered, space) -> takePart(recovered, space, started));
+        // Until the end of the log is known, every entry is an old one.
+        parts.state().machine().logOpened(Long.MAX_VALUE);
         startup.run();
     }
 
@@ -207,6 +209,7 @@ public final class Node {
                 logWriter, applier, writes, reads, terms,
                 cluster, maintenance);
         state = State.RUNNING;
+        parts.state().machine().logOpened(recovered.last().index());
         writes.start(recovered);
         cluster.start(recovered);
         heaps.update(core);

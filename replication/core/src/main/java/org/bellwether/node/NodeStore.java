@@ -252,6 +252,11 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     }
 
     @Override
+    public boolean isReplaying() {
+        return machine.isReplaying();
+    }
+
+    @Override
     public long expiredKeys() {
         return machine.expiredKeys();
     }

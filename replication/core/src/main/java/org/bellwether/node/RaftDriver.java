@@ -163,7 +163,11 @@ final class RaftDriver implements LogWriter.Owner {
 
     private void perform(Effects effects) {
         logWriter.submit(effects.persist(), effects.sendWhenSynced());
-        if (effects.persist() != null) reads.prefetch(effects.persist().entries());
+        var persist = effects.persist();
+        if (persist != null) {
+            reads.prefetch(persist.entries());
+            if (persist.truncateFrom() > 0) applier.logTruncated(persist.truncateFrom());
+        }
         release(effects.sendNow());
         applier.apply(effects);
         for (var fetch : effects.fetch()) {

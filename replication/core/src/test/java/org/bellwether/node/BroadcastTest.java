@@ -12,9 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.Command;
+import org.bellwether.api.KeyChange;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.Revision;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +83,41 @@ class BroadcastTest {
                                     each -> each.sinceHeard() != null && each.appliedIndex() > 1);
                 });
             }
+        }
+    }
+
+    /// The log does not know that its last entry is committed, so that is applied after the start.
+    @Test
+    void aRestartedNodeRepeatsNoMessage_andMarksRepeatedChanges() throws Exception {
+        try (var cluster = new LocalCluster(folder, 1)) {
+            cluster.awaitReady();
+            var publish = new Command.Program(Bytes.utf8("publish"));
+            var first = cluster.leader();
+            first.store.write(publish, TIMEOUT).join().orThrow();
+            first.stop();
+
+            var heard = new CopyOnWriteArrayList<String>();
+            cluster.beforeStart = node -> {
+                var store = node.node.store();
+                store.listen((_, message) -> heard.add("message " + message));
+                store.follow(new ChangeFeed.Follower() {
+                    @Override
+                    public void changed(KeyChange change) {
+                        heard.add(store.isReplaying() ? "old change" : "new change");
+                    }
+
+                    @Override
+                    public void cleared(Revision at) {}
+
+                    @Override
+                    public void jumped(Revision to) {}
+                });
+            };
+            cluster.start(first.self);
+            cluster.awaitReady();
+            cluster.leader().store.write(publish, TIMEOUT).join().orThrow();
+
+            assertEquals(List.of("old change", "new change", "message 2"), heard);
         }
     }
 

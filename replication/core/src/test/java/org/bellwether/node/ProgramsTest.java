@@ -51,6 +51,7 @@ public class ProgramsTest {
         }
         var written = draft.perform(new Command.Put(KEY, digits(number + 1)));
         switch (word) {
+            case "publish" -> draft.publish(KEY, digits(number + 1));
             case "discard" -> draft.discard();
             case "fail" -> throw new IllegalArgumentException("as it was told");
             case "work" -> draft.addSteps(Limits.PROGRAM_STEPS_MAX);

@@ -190,10 +190,24 @@ public final class Machine implements ChangeFeed {
         entry.notifier().sendTo(List.copyOf(followers));
         reportSettings(entry.catalog().settings());
         entry.notifier().changedLeases().forEach(leaseListener::accept);
-        // A repair can install older tables, and apply entries a second time.
-        if (storage.appliedIndex() <= publishedThrough) return;
+        if (isReplaying()) return;
         publishedThrough = storage.appliedIndex();
         entry.notifier().sendMessagesTo(subscriber);
+    }
+
+    @Override
+    public boolean isReplaying() {
+        return storage.appliedIndex() <= publishedThrough;
+    }
+
+    /// The node has started with a log that ends here. Its last process may have applied all of it.
+    public void logOpened(long lastIndex) {
+        publishedThrough = lastIndex;
+    }
+
+    /// The entries from this index on were never applied, and new ones replace them.
+    public void logTruncated(long fromIndex) {
+        publishedThrough = Math.min(publishedThrough, fromIndex - 1);
     }
 
     /// Sets the receiver of the messages in applied entries.

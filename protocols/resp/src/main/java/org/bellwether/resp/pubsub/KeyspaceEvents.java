@@ -48,13 +48,13 @@ public final class KeyspaceEvents implements ChangeFeed.Follower {
 
     @Override
     public void happened(KeyEvent change) {
-        if (flags.contains(ALL) || has(change.group()))
+        if ((flags.contains(ALL) || has(change.group())) && !feed.isReplaying())
             publish(change.database(), change.key(), change.name(), channels);
     }
 
     @Override
     public void created(int database, Bytes key) {
-        if (has('n')) publish(database, key, "new", channels);
+        if (has('n') && !feed.isReplaying()) publish(database, key, "new", channels);
     }
 
     public boolean reportsMisses() {
