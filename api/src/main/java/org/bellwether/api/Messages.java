@@ -11,7 +11,8 @@ package org.bellwether.api;
 public interface Messages {
     /// Passes a message to the listeners on this node, and sends it to all other nodes.
     ///
-    /// @throws IllegalArgumentException if channel and message together exceed [Limits#messageBytesMax]
+    /// @throws IllegalArgumentException if channel and message together exceed
+    ///     [Limits#messageBytesMax] of [KeyValueStore#writeLimits]
     void publish(Bytes channel, Bytes message);
 
     /// Adds a listener. It gets all messages from this moment on, from all nodes.

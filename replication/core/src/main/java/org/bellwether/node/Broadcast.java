@@ -43,10 +43,10 @@ final class Broadcast implements NodeLinks {
 
     void publish(Bytes channel, Bytes message) {
         int bytes = channel.length() + message.length();
-        if (bytes > limits.messageBytesMax()) {
+        if (bytes > context.writeLimits().messageBytesMax()) {
             throw new IllegalArgumentException("a message of " + bytes
                     + " bytes, its channel included, is over the limit of "
-                    + limits.messageBytesMax());
+                    + context.writeLimits().messageBytesMax());
         }
         deliver(channel, message);
         var core = context.core();

@@ -12,12 +12,15 @@ import org.bellwether.transport.PeerCodec;
 import org.bellwether.transport.PeerMessage;
 import org.bellwether.transport.Transport;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// The forwards and replies for one peer, which leave in their order.
+/// The forwards, replies and large published messages for one peer, which leave in their order.
 ///
 /// A large message is offered first, and sent in pieces as the peer's [MessageAssembler] requests
 /// them. Few pieces are in the link's buffer at a time, so heartbeats and appends pass between them.
 final class PeerQueue {
+    private static final Logger log = LoggerFactory.getLogger(PeerQueue.class);
     /// A message in pieces is dropped if its other side is silent for this long.
     static final Duration SILENCE_MAX = Duration.ofSeconds(10);
     /// A queue has stopped moving if its peer has taken and requested nothing for this long.
@@ -37,11 +40,20 @@ final class PeerQueue {
     /// The message before all waiting ones.
     private @Nullable Transfer transfer;
     private long replyBytes;
+    /// The size of the waiting published messages.
+    private long publishedBytes;
+    private boolean hasDropped;
     private long movedNanos;
 
     private record Queued(Part part, boolean isInPieces) {
         long replyBytes() {
-            return part.message() instanceof PeerMessage.Forward ? 0 : part.bytes();
+            return part.message() instanceof PeerMessage.Forward
+                    ? 0
+                    : part.bytes() - publishedBytes();
+        }
+
+        long publishedBytes() {
+            return part.message() instanceof PeerMessage.Published ? part.bytes() : 0;
         }
     }
 
@@ -50,6 +62,7 @@ final class PeerQueue {
         final long id;
         final Frame frame;
         final long replyBytes;
+        final boolean isPublished;
         int sentBytes;
         int requestedBytes;
 
@@ -57,6 +70,7 @@ final class PeerQueue {
             this.id = id;
             this.frame = PeerCodec.encode(queued.part.message(), (int) queued.replyBytes());
             this.replyBytes = queued.replyBytes();
+            this.isPublished = queued.publishedBytes() > 0;
         }
     }
 
@@ -71,8 +85,21 @@ final class PeerQueue {
 
     void add(Part part, boolean mayUsePieces) {
         var queued = new Queued(part, mayUsePieces && part.bytes() > limits.entryBytesMax());
+        if (queued.publishedBytes() > 0 && publishedBytes > limits.peerMessagesBytesMax()) {
+            if (!hasDropped)
+                log.warn("published messages for node {} are dropped, because {} bytes are waiting",
+                        peer, publishedBytes);
+            hasDropped = true;
+            return;
+        }
         waiting.addLast(queued);
         replyBytes += queued.replyBytes();
+        publishedBytes += queued.publishedBytes();
+    }
+
+    /// Whether a published message has not left completely.
+    boolean hasPublished() {
+        return publishedBytes > 0 || transfer != null && transfer.isPublished;
     }
 
     /// Returns the size of the replies that have not left completely.
@@ -100,6 +127,7 @@ final class PeerQueue {
     boolean sendAll(long nowNanos) {
         while (finishTransfer(nowNanos) && !waiting.isEmpty() && mayLeave(waiting.getFirst())) {
             var next = waiting.removeFirst();
+            publishedBytes -= next.publishedBytes();
             movedNanos = nowNanos;
             if (next.isInPieces) {
                 transfer = new Transfer(ids.getAsLong(), next);
@@ -115,7 +143,7 @@ final class PeerQueue {
 
     /// Forwards need no back-pressure here, because only few are unanswered at a time.
     private boolean mayLeave(Queued next) {
-        return next.replyBytes() == 0
+        return next.part.message() instanceof PeerMessage.Forward
                 || transport.bytesWaiting(peer) < limits.peerBufferBytesMax() / BUSY_SHARE;
     }
 

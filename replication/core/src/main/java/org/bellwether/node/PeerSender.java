@@ -19,11 +19,14 @@ import org.bellwether.transport.Transport;
 ///
 /// One write or its reply can exceed a frame, and one entry of small commands can have replies of
 /// many megabytes. The transport closes a link whose buffer overflows, and all replies on that link
-/// are then lost. So these messages pass through a [PeerQueue]. All others leave at once.
+/// are then lost. So these messages pass through a [PeerQueue], as do large published ones. All
+/// others leave at once.
 final class PeerSender {
     private static final Duration RETRY = Duration.ofMillis(1);
     /// The fields of a forward, and again those of each of its commands.
     private static final int FORWARD_FIELDS_BYTES = 64;
+    /// The fields of a published message, and its objects while it waits.
+    private static final int PUBLISHED_FIELDS_BYTES = 128;
 
     private final Transport transport;
     private final Platform platform;
@@ -50,9 +53,20 @@ final class PeerSender {
             case PeerMessage.Forward forward -> add(to, List.of(partOf(forward)));
             case PeerMessage.ForwardReply reply -> add(to, splitter().split(reply, roomBytes()));
             case PeerMessage.WaitReplies replies -> add(to, splitter().split(replies, roomBytes()));
+            case PeerMessage.Published published -> publish(to, published);
             default -> transport.send(to, message);
         }
         context.scheduleTurn();
+    }
+
+    /// A large message travels in pieces, and later ones wait behind it.
+    private void publish(NodeId to, PeerMessage.Published published) {
+        long bytes = (long) published.channel().length + published.message().length;
+        var queue = queues.get(to);
+        if (bytes <= limits.messageBytesMax() && (queue == null || !queue.hasPublished()))
+            transport.send(to, published);
+        else
+            add(to, List.of(new Part(published, bytes + PUBLISHED_FIELDS_BYTES)));
     }
 
     private static Part partOf(PeerMessage.Forward forward) {

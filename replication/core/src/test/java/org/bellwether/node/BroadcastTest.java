@@ -122,6 +122,24 @@ class BroadcastTest {
     }
 
     @Test
+    void messagesAsLargeAsAValueKeepTheirOrder() throws Exception {
+        try (var cluster = new LocalCluster(folder, 2)) {
+            cluster.awaitReady();
+            var from = cluster.leader();
+            var to = cluster.replica();
+            from.store.write(new Command.Put(KEY, KEY), TIMEOUT).join().orThrow();
+            var sizes = List.of(1, 16 << 20, 2, 2 << 20, 3, 9 << 20, 4);
+            var received = new CopyOnWriteArrayList<Integer>();
+            to.loop.execute(
+                    () -> to.node.store().listen((_, message) -> received.add(message.length())));
+            from.loop.execute(() -> sizes
+                    .forEach(size -> from.node.store().publish(KEY, Bytes.wrap(new byte[size]))));
+            LocalCluster.await("all messages", () -> received.size() == sizes.size());
+            assertEquals(sizes, received);
+        }
+    }
+
+    @Test
     void publishedMessagesArriveOnEveryNodeInOrder() throws Exception {
         try (var cluster = new LocalCluster(folder, 3)) {
             cluster.awaitReady();
@@ -152,7 +170,7 @@ class BroadcastTest {
             var first = cluster.nodes().getFirst();
             first.loop.execute(() -> {
                 try {
-                    first.node.store().publish(KEY, Bytes.wrap(new byte[2 << 20]));
+                    first.node.store().publish(KEY, Bytes.wrap(new byte[33 << 20]));
                 } catch (IllegalArgumentException tooLong) {
                     refused.complete(tooLong);
                 }

@@ -123,7 +123,7 @@ final class PubSubCommands {
         var channel = channelOf(arguments.bytes(1), isSharded);
         var message = arguments.bytes(2);
         long bytes = (long) channel.length() + message.length();
-        int bytesMax = context.limits().messageBytesMax();
+        int bytesMax = context.messageBytesMax();
         if (bytes > bytesMax) {
             throw new CommandError("ERR message of " + bytes + " bytes, its channel included, is"
                     + " over the limit of " + bytesMax,

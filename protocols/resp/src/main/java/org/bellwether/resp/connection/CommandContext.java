@@ -10,6 +10,9 @@ import org.bellwether.redis.command.PlanContext;
 public interface CommandContext extends PlanContext {
     Limits limits();
 
+    /// Returns the limit for a published message with its channel.
+    int messageBytesMax();
+
     /// Selects a database: for the connection, or until the script ends.
     void select(int database);
 

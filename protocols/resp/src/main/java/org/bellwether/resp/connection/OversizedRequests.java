@@ -21,7 +21,7 @@ final class OversizedRequests {
     /// They have no keys, but take data. The other such commands work on the event loop with their
     /// names, patterns and settings.
     private static final Set<String> LARGE_WITHOUT_KEYS = Set.of("echo", "ping", "script|load",
-            "function|load", "function|restore", "import|apply");
+            "function|load", "function|restore", "import|apply", "publish", "spublish");
     /// The name of a command, which the limit of a write does not count.
     private static final int NAME_BYTES = 64;
 

@@ -105,6 +105,11 @@ public final class Session implements CommandContext {
     // The context of commands.
 
     @Override
+    public int messageBytesMax() {
+        return server.store().writeLimits().messageBytesMax();
+    }
+
+    @Override
     public Limits limits() {
         return server.store().limits();
     }

@@ -69,6 +69,7 @@ final class ProgramRun implements ScriptContext {
     private boolean isResp3;
     /// Zero until a command needs it. Keys do not expire while a program runs, so their time to live stands still too.
     private long clusterMillis;
+    private int messageBytesMax;
 
     ProgramRun(ScriptHost host, ProgramCode program, int codeBytes, Draft draft) {
         this.host = host;
@@ -315,6 +316,13 @@ final class ProgramRun implements ScriptContext {
     }
 
     // The context of commands.
+
+    @Override
+    public int messageBytesMax() {
+        if (messageBytesMax == 0)
+            messageBytesMax = withLoop(host.store()::writeLimits).messageBytesMax();
+        return messageBytesMax;
+    }
 
     @Override
     public Limits limits() {
