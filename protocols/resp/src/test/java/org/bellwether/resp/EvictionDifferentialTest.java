@@ -86,6 +86,8 @@ class EvictionDifferentialTest {
                 var theirs = new CacheClient(redis.connect());
                 var ours = new CacheClient(node.connect())) {
             ours.awaitReady();
+            // Otherwise the result depends on when a minute of the wall clock ends.
+            theirs.say("CONFIG SET lfu-decay-time 0");
             replay(policy, theirs, ours);
             var expected = survivors(theirs);
             var actual = survivors(ours);
