@@ -7,9 +7,11 @@ import org.jspecify.annotations.Nullable;
 /// [Result.Range]. A page ends at [#limit] and at [Limits#LISTING_PAGE_BYTES_MAX]. To get all pages
 /// of one revision, use [#at], or a [Listing].
 ///
+/// A key whose history is kept is shown up to the revision that removes it, even if it has expired
+/// before. So each revision has one content.
+///
 /// @param at       the revision to read; null for the newest. An older one needs the history, and is
-///                 otherwise [Refusal.Compacted]. It shows a key up to the revision that removed it,
-///                 even if the key had expired before
+///                 otherwise [Refusal.Compacted].
 /// @param limit    of the items and groups in the page
 /// @param grouping null to return every key
 public record RangeRead(KeyRange range, @Nullable Revision at, int limit, Shows shows,

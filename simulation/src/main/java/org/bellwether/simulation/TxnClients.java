@@ -17,6 +17,7 @@ import org.bellwether.api.Consistency;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.Item;
+import org.bellwether.api.KeepHistory;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Once;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class TxnClients {
     private static final Duration TIMEOUT = Duration.ofMillis(800);
     private static final long PAUSE = 15 * World.MILLI;
-    private static final String PREFIX = "txn/";
+    private static final String PREFIX = "txn";
     private static final KeyRange RANGE = KeyRange.withPrefix(Bytes.utf8(PREFIX));
     private static final int KEYS = 6;
     private static final int WRITERS = 3;
@@ -113,8 +114,15 @@ final class TxnClients {
         world.after(chance.untilNext(PAUSE), task);
     }
 
+    /// Each two keys share a prefix, which gets its own history at some time.
     private static Bytes key(int number) {
-        return Bytes.utf8(PREFIX + number);
+        return Bytes.utf8(PREFIX + number / 2 + "/" + number);
+    }
+
+    private void beginNarrowHistory() {
+        var keep = new KeepHistory(KeyRange.of(key(chance.below(KEYS))));
+        ask((store, reply) -> store.write(keep, TIMEOUT, reply), _ -> {
+        });
     }
 
     private void write() {
@@ -154,6 +162,7 @@ final class TxnClients {
 
     private void read() {
         if (stopped) return;
+        if (chance.below(30) == 0) beginNarrowHistory();
         long floor = acknowledged;
         var at = chance.below(3) == 0 ? new Revision(Math.max(0, floor - chance.below(200))) : null;
         var read = new RangeRead(RANGE, at, KEYS, RangeRead.Shows.VALUES, chance.below(2) == 0,

@@ -15,6 +15,7 @@ final class GrpcComparison {
     private static final String SERVICE = "/etcdserverpb.KV/";
     private static final int KEYS = 1_000;
     private static final int STORED_KEYS = 1_000_000;
+    private static final int LISTED_KEYS = 10_000;
     private static final int KEYS_PER_TXN = 20;
     private static final ByteString VALUE = ByteString.copyFromUtf8("v".repeat(128));
 
@@ -30,7 +31,10 @@ final class GrpcComparison {
         var loads = List.of(load("put", "Put", number -> put(number % KEYS)),
                 load("range of one key", "Range",
                         number -> RangeRequest.newBuilder().setKey(key(number % KEYS)).build()),
-                load("transaction", "Txn", GrpcComparison::compareAndPut));
+                load("transaction", "Txn", GrpcComparison::compareAndPut),
+                list(10), list(500), list(LISTED_KEYS));
+        for (var servers : List.of(ours, etcd))
+            fill(servers, "list/", LISTED_KEYS);
         var turns = new Turns(options);
         turns.add(ours, loads);
         turns.add(etcd, loads);
@@ -58,6 +62,13 @@ final class GrpcComparison {
                 .run(servers.port(), count));
     }
 
+    /// Reads the first keys of a prefix, and counts all.
+    private static Load list(int keys) {
+        var request = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("list/"))
+                .setRangeEnd(ByteString.copyFromUtf8("list0")).setLimit(keys).build();
+        return load("list of " + ResultTable.whole(keys) + " keys", "Range", _ -> request);
+    }
+
     private static ByteString key(long number) {
         return ByteString.copyFromUtf8("key/" + number);
     }
@@ -77,13 +88,18 @@ final class GrpcComparison {
         return txn.build();
     }
 
-    private static double megabytesWhenFilled(ServerGroup servers) throws IOException {
+    private static void fill(ServerGroup servers, String prefix, int keys) throws IOException {
         new GrpcLoad(SERVICE + "Txn", number -> {
             var txn = TxnRequest.newBuilder();
             for (int i = 0; i < KEYS_PER_TXN; i++)
-                txn.addSuccessBuilder().setRequestPut(put(number * KEYS_PER_TXN + i));
+                txn.addSuccessBuilder().getRequestPutBuilder().setValue(VALUE)
+                        .setKey(ByteString.copyFromUtf8(prefix + (number * KEYS_PER_TXN + i)));
             return txn.build();
-        }).run(servers.port(), STORED_KEYS / KEYS_PER_TXN);
+        }).run(servers.port(), keys / KEYS_PER_TXN);
+    }
+
+    private static double megabytesWhenFilled(ServerGroup servers) throws IOException {
+        fill(servers, "key/", STORED_KEYS);
         servers.awaitQuiet();
         return (double) servers.leaderMegabytes();
     }

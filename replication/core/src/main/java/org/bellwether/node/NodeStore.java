@@ -25,7 +25,6 @@ import org.bellwether.api.Messages;
 import org.bellwether.api.NodeLinks;
 import org.bellwether.api.NodeView;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
@@ -239,15 +238,10 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     public void list(Bytes prefix, Consistency consistency, Duration timeout,
             Consumer<? super Listing> opened, Consumer<? super Outcome> refused) {
         awaitCaughtUp(consistency, timeout, outcome -> {
-            var listing = outcome instanceof Outcome.Applied ? maintenance.list(prefix) : null;
-            if (listing != null) {
-                opened.accept(listing);
-            } else {
-                refused.accept(outcome instanceof Outcome.Applied
-                        ? new Outcome.Overloaded(Busy.FULL,
-                                Limits.LISTINGS_MAX + " listings of keys are being read")
-                        : outcome);
-            }
+            if (outcome instanceof Outcome.Applied)
+                maintenance.list(prefix, timeout, opened, refused);
+            else
+                refused.accept(outcome);
         });
     }
 

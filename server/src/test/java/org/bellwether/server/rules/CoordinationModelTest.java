@@ -269,6 +269,11 @@ class CoordinationModelTest {
                 grouping == null ? 1 + random.nextInt(20) : 1,
                 RangeRead.Shows.VALUES, random.nextBoolean(), grouping);
         var state = Objects.requireNonNull(states.get(at));
+        if (!range.isEmpty() && random.nextInt(20) == 0) pair.index(range);
+        var counted = read(
+                new RangeRead(range, read.at(), 1, RangeRead.Shows.COUNT, read.isReverse(), null));
+        assertEquals(state.keySet().stream().filter(range::contains).count(),
+                ((Result.Range) counted.orThrow().result()).count());
         var expected = new LinkedHashSet<Object>();
         (read.isReverse() ? state.descendingMap() : state).forEach((key, stored) -> {
             if (!range.contains(key)) return;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -27,6 +28,8 @@ import org.bellwether.api.Settings;
 import org.bellwether.api.Txn;
 import org.bellwether.api.WatchEvent;
 import org.bellwether.machine.keyspace.Histories;
+import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -237,6 +240,26 @@ class HistoriesTest {
         assertEquals("a/stays", keysAt("a/", txn.at()));
         assertEquals("a/ends a/stays", keysAt("a/", before));
         assertTrue(pair.changes(range("a/"), before).getFirst().isExpiry());
+    }
+
+    @Test
+    void theIndexCountsWithoutValues_andFollowsExpiryTypesAndFlushes() {
+        begin(RulesVersion.V6);
+        pair.index(range("a/"));
+        for (int i = 0; i < 100; i++)
+            put("a/" + i, 1_000);
+        pair.write(new Command.Put(Bytes.utf8("a/0"), Bytes.EMPTY, new Expiry.In(1)));
+        pair.write(new Command.DefinedCall(RedisCommands.call("SADD", "a/set", "x"))).orThrow();
+        pair.write(new Command.Rename(Bytes.utf8("a/set"), Bytes.utf8("a/1"), true)).orThrow();
+        var count = new RangeRead(range("a/"), null, 1, RangeRead.Shows.COUNT, false, null);
+        long before = pair.replica.lookedUpBytes();
+
+        var counted = Objects.requireNonNull(pair.replica.readRange(count, TurnBudget.unlimited()));
+
+        assertEquals(98, ((Result.Range) counted.orThrow().result()).count());
+        assertEquals(before, pair.replica.lookedUpBytes());
+        pair.write(new Command.DefinedCall(RedisCommands.call("SWAPDB", "0", "1"))).orThrow();
+        assertEquals(0, ((Result.Range) pair.read(count).orThrow().result()).count());
     }
 
     private static Bytes anyKey(Random random) {

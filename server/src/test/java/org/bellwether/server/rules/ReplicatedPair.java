@@ -1,6 +1,7 @@
 package org.bellwether.server.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -33,7 +34,11 @@ import org.bellwether.machine.Payload;
 import org.bellwether.machine.WriteLimits;
 import org.bellwether.machine.keyspace.HistoryCursor;
 import org.bellwether.machine.keyspace.HistoryRetention;
+import org.bellwether.machine.keyspace.Items;
+import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.range.RangePage;
+import org.bellwether.machine.range.SortedKeys;
+import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.Stamp;
 
@@ -96,9 +101,28 @@ final class ReplicatedPair implements HistoryCursor.PageSource {
         }
     }
 
+    /// Adds a range to the replica's index.
+    void index(KeyRange range) {
+        replica.rangeIndex().limitTo(Long.MAX_VALUE);
+        var target = replica.rangeIndex().begin(range, replica.catalog(), 0);
+        SortedKeys[] keys = {SortedKeys.EMPTY};
+        try (var view = new KeyView(replicaTables.view(), replica.catalog())) {
+            view.scanRange(target.range(), false, (key, row) -> {
+                if (Items.isString(row)) keys[0] = keys[0].with(key, row.expires());
+                return true;
+            });
+        }
+        target.fill(keys[0]);
+        assertNotNull(replica.rangeIndex().keysOf(range));
+    }
+
+    /// A view and the index must give the same answer.
     Outcome read(RangeRead read) {
         try (var view = replicaTables.view()) {
-            return RangePage.of(view, read);
+            var scanned = RangePage.of(view, read);
+            var lookedUp = replica.readRange(read, TurnBudget.unlimited());
+            if (lookedUp != null) assertEquals(scanned, lookedUp, read::toString);
+            return scanned;
         }
     }
 

@@ -31,6 +31,7 @@ import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.LeaseRow;
 import org.bellwether.machine.keyspace.ViewKeyspace;
 import org.bellwether.machine.keyspace.WrittenRows;
+import org.bellwether.machine.range.RangeIndex;
 import org.bellwether.machine.range.RangePage;
 import org.bellwether.machine.scope.CommandScope;
 import org.bellwether.machine.tree.TurnBudget;
@@ -55,6 +56,8 @@ import org.jspecify.annotations.Nullable;
 public final class Machine implements ChangeFeed {
     /// A longer entry reads its other rows when it is applied, off the loop if need be.
     private static final int PROBED_MUTATIONS_MAX = 4_096;
+    /// The lookup of a key in a range, and its objects.
+    private static final int RANGE_KEY_STEPS = 50;
 
     private final RowStorage storage;
     private final CallTable calls;
@@ -66,6 +69,7 @@ public final class Machine implements ChangeFeed {
     private final KeyReader reader;
     private final Limits limitsWithEmptyKey;
     private final RunningTotals totals = new RunningTotals();
+    private final RangeIndex rangeIndex = new RangeIndex();
     private final UsedKeys usedKeys = new UsedKeys();
     private final List<Consumer<? super Settings>> settingsListeners = new ArrayList<>();
     private final List<WrittenRows> writtenRows = new ArrayList<>();
@@ -185,6 +189,7 @@ public final class Machine implements ChangeFeed {
         expiredKeys += entry.expiredKeys();
         evictedKeys += entry.notifier().evictedKeys();
         totals.committed(entry.rows());
+        rangeIndex.committed(entry.rows(), entry.catalog());
         for (int i = 0; i < writtenRows.size(); i++)
             writtenRows.get(i).add(entry.rows());
         entry.notifier().sendTo(List.copyOf(followers));
@@ -321,6 +326,10 @@ public final class Machine implements ChangeFeed {
         writtenRows.remove(rows);
     }
 
+    public RangeIndex rangeIndex() {
+        return rangeIndex;
+    }
+
     public RunningTotals totals() {
         return totals;
     }
@@ -341,6 +350,7 @@ public final class Machine implements ChangeFeed {
 
     /// Tells the followers that the tables were replaced.
     public void tablesReplaced() {
+        rangeIndex.clear();
         totals.tablesReplaced();
         writtenRows.forEach(WrittenRows::forget);
         if (!settingsListeners.isEmpty()) reportSettings(catalog().settings());
@@ -357,6 +367,19 @@ public final class Machine implements ChangeFeed {
     /// Reads the current state.
     public Outcome read(Read.Plain read) {
         return reader.answer(0, read);
+    }
+
+    /// Reads a page of the current state; returns null if that needs a view, or exceeds the budget.
+    public @Nullable Outcome readRange(RangeRead read, TurnBudget budget) {
+        var work = new Work(Long.MAX_VALUE, Long.MAX_VALUE, budget);
+        try {
+            return RangePage.lookUp(applied, read, rangeIndex.keysOf(read.range()), bytes -> {
+                work.add(RANGE_KEY_STEPS);
+                work.addBytes(bytes);
+            });
+        } catch (TurnOverException tooLong) {
+            return null;
+        }
     }
 
     /// Like [#read(Read.Plain)]. A read that exceeds the budget is refused with [Refusal.OverLimit].

@@ -61,9 +61,10 @@ public final class KvService {
         var selection = RangeSelection.of(request);
         var range = selection.range();
         var consistency = request.getSerializable() ? node.local() : Consistency.LINEARIZABLE;
-        Runnable scan = () -> new RangeAnswer(node, rpc, selection, consistency).send();
         boolean isOneKey = range.isOneKey() && selection.at() == null;
-        Runnable answer = isOneKey ? () -> readOneKey(rpc, selection, consistency, scan) : scan;
+        Runnable answer = isOneKey
+                ? () -> readOneKey(rpc, selection, consistency)
+                : () -> new RangeAnswer(node, rpc, selection, consistency).send();
         // An operator's look at all keys must not begin to record queues and caches.
         boolean isSurvey = range.prefix().isEmpty() && request.getLimit() == 0
                 && (request.getKeysOnly() || request.getCountOnly());
@@ -77,14 +78,13 @@ public final class KvService {
         }
     }
 
-    /// @param scan answers instead if the value is too long for the loop
-    private void readOneKey(Rpc rpc, RangeSelection selection, Consistency consistency,
-            Runnable scan) {
+    private void readOneKey(Rpc rpc, RangeSelection selection, Consistency consistency) {
         node.read(rpc, new Read.Fetch(selection.range().from(), false), consistency, applied -> {
             var items = ((Result.Range) applied.result()).items();
             if (!items.isEmpty() && !items.getFirst().isString()) items = List.of();
-            if (!items.isEmpty() && !items.getFirst().hasValue()) {
-                scan.run();
+            // A key that has just expired belongs to the revisions before its delete event.
+            if (items.isEmpty() || !items.getFirst().hasValue()) {
+                new RangeAnswer(node, rpc, selection, Consistency.LOCAL).send();
                 return;
             }
             rpc.hold(applied.result().valueBytes());

@@ -2,7 +2,6 @@ package org.bellwether.etcd.keys;
 
 import java.util.Comparator;
 import java.util.List;
-import org.bellwether.api.Bytes;
 import org.bellwether.api.Item;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.RangeRead;
@@ -75,13 +74,6 @@ record RangeSelection(RangeRequest request, KeyRange range) {
 
     private boolean isReverse() {
         return isInKeyOrder() && isDescending();
-    }
-
-    /// Returns the part of the range that the store returns after a key.
-    KeyRange after(Bytes key) {
-        return isReverse()
-                ? new KeyRange(range.from(), key)
-                : new KeyRange(KeyRange.after(key), range.to());
     }
 
     boolean accepts(Item item) {

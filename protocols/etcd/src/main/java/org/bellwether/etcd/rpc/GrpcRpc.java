@@ -138,9 +138,9 @@ final class GrpcRpc extends Rpc {
     }
 
     @Override
-    void writeKeys(RangeResponse part) {
-        owedBytes -= part.getSerializedSize();
-        writeData(Unpooled.wrappedBuffer(part.toByteArray()));
+    void writeKeys(byte[] part) {
+        owedBytes -= part.length;
+        writeData(Unpooled.wrappedBuffer(part));
     }
 
     private ChannelHandlerContext context() {

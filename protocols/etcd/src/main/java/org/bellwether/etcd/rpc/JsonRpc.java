@@ -2,6 +2,7 @@ package org.bellwether.etcd.rpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -65,8 +66,13 @@ final class JsonRpc extends Rpc {
     }
 
     @Override
-    void writeKeys(RangeResponse part) {
-        var json = JsonMessages.print(part);
+    void writeKeys(byte[] part) {
+        String json;
+        try {
+            json = JsonMessages.print(RangeResponse.parseFrom(part));
+        } catch (InvalidProtocolBufferException malformed) {
+            throw new IllegalArgumentException(malformed);
+        }
         writeChunk(separator + json.substring(json.indexOf('[') + 1, json.lastIndexOf(']')));
         separator = ",";
     }

@@ -141,7 +141,7 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
     /// @param keyBytes the size of all [parts][#writeKeys], as [RangeResponse]s
     abstract void writeHead(RangeResponse head, long keyBytes);
 
-    abstract void writeKeys(RangeResponse part);
+    abstract void writeKeys(byte[] part);
 
     /// @param error null for a success
     abstract void writeEnd(@Nullable RpcError error);
@@ -281,9 +281,9 @@ public abstract sealed class Rpc permits GrpcRpc, JsonRpc {
         if (!hasEnded) writeHead(head, keyBytes);
     }
 
-    /// @param part has keys, and no other field
-    public final void sendKeys(RangeResponse part) {
-        if (!hasEnded && part.getKvsCount() > 0) writeKeys(part);
+    /// @param part an encoded [RangeResponse] with keys, and no other field
+    public final void sendKeys(byte[] part) {
+        if (!hasEnded && part.length > 0) writeKeys(part);
     }
 
     public final void finish() {

@@ -38,6 +38,11 @@ public final class RangePages {
         return Objects.requireNonNull(at);
     }
 
+    /// Whether the revision of the pages so far stays readable.
+    public boolean canReadAgain() {
+        return listing != null || node.store().historyOf(range) == HistoryState.KEPT;
+    }
+
     /// @param read of keys in the range
     public void read(RangeRead read, Consumer<Result.Range> done) {
         if (listing != null) {
@@ -51,7 +56,7 @@ public final class RangePages {
             consistency = Consistency.LOCAL;
             at = applied.at();
             if (isFirst && page.rest() != null
-                    && node.store().historyOf(range) != HistoryState.KEPT)
+                    && !canReadAgain())
                 readFromListing(read, done);
             else
                 done.accept(page);

@@ -97,6 +97,29 @@ public final class ListingRoute {
             exchange.answer(ProblemResponse.of(new Outcome.Refused(refusal)));
             return;
         }
+        if (read.shows() != Shows.COUNT) {
+            open(exchange, read, hasLimit, options);
+            return;
+        }
+        // The node's index answers most counts in one read.
+        exchange.store().read(read, options.consistency(), options.timeout(), outcome -> {
+            if (outcome instanceof Outcome.Applied(Result.Range page, var at)
+                    && page.rest() == null)
+                exchange.answer(
+                        countReply(at, page.count()).withConsistency(options.consistency()));
+            else if (outcome instanceof Outcome.Applied || outcome instanceof Outcome.Refused)
+                open(exchange, read, hasLimit, options);
+            else
+                exchange.answer(ProblemResponse.of(outcome));
+        });
+    }
+
+    private static Reply countReply(Revision at, long count) {
+        return new JsonObject().with("revision", at.number()).with("count", count).reply();
+    }
+
+    private void open(Exchange exchange, RangeRead read, boolean hasLimit, Options options) {
+        var prefix = read.range().prefix();
         long deadlineNanos = System.nanoTime() + options.timeout().toNanos();
         exchange.store().list(prefix, options.consistency(), options.timeout(), listing -> {
             var left = Duration.ofNanos(deadlineNanos - System.nanoTime());
@@ -145,8 +168,7 @@ public final class ListingRoute {
                 return;
             }
             open.listing.close();
-            answer.accept(new JsonObject().with("revision", revisionOf(open).number())
-                    .with("count", counted + page.count()).reply());
+            answer.accept(countReply(revisionOf(open), counted + page.count()));
         }, failed);
     }
 

@@ -39,6 +39,8 @@ final class ReadScheduler {
     private static final int PREFETCH_MAX = 32;
     /// A read of more keys runs in the background.
     private static final int LOOP_KEYS_MAX = Limits.RESP_ARGUMENTS_MAX;
+    /// Also bounds the depth of the stack if each answer asks for the next page.
+    private static final int RANGE_BYTES_MIN = 8 * 1024;
 
     private final RowStorage storage;
     private final Limits limits;
@@ -238,10 +240,29 @@ final class ReadScheduler {
         switch (read.read) {
             case Read.Plain plain -> answer(read, plain);
             case Read.Scan _, Read.ScanDatabase _ -> background.scan.accept(read.read, read);
-            case RangeRead range -> background.readLong.accept(range, read);
+            case RangeRead range -> readRange(read, range);
             case ChangesRead changes -> background.watch.accept(changes, read);
             case Read.Program(var code) -> run(read, code);
         }
+    }
+
+    private void readRange(PendingRead read, RangeRead range) {
+        var budget = slicing.budget(loop);
+        long before = machine.lookedUpBytes();
+        Outcome page;
+        try {
+            page = storage.isSlow() ? null : machine.readRange(range, budget);
+        } catch (StorageException broken) {
+            read.answer(context.notReady());
+            throw broken;
+        }
+        usedBytes += RANGE_BYTES_MIN + Math.max(machine.lookedUpBytes() - before,
+                budget.steps() * Limits.TURN_READ_BYTES / Limits.TURN_PROGRAM_STEPS);
+        if (usedBytes >= Limits.TURN_READ_BYTES / 2) scheduleTurn();
+        if (page == null)
+            background.readLong.accept(range, read);
+        else
+            read.answer(page);
     }
 
     private void run(PendingRead read, Bytes code) {

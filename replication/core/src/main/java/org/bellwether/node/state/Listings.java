@@ -1,6 +1,8 @@
 package org.bellwether.node.state;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +11,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Item;
@@ -22,17 +25,21 @@ import org.bellwether.api.Revision;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.range.RangePage;
 import org.bellwether.node.loop.Loop;
+import org.bellwether.node.requests.PendingCall;
 import org.jspecify.annotations.Nullable;
 
 /// The open listings of this node. Each has a view of its own, so that all its pages show the same moment.
 ///
 /// Many clients read only the first page. So a new listing takes the place of the one that was unused for the longest
-/// time, instead of being refused.
+/// time, and waits while all are being read.
 final class Listings {
     private static final Duration IDLE_MAX = Duration.ofSeconds(60);
     /// The values that an unused listing keeps must not cause the node to refuse writes.
     private static final Duration IDLE_MAX_IF_CONGESTED = Duration.ofSeconds(2);
     private static final int PAGES_WAITING_MAX = 64;
+    private static final int UNOPENED_MAX = 4_096;
+    private static final Outcome BUSY = new Outcome.Overloaded(Outcome.Busy.FULL,
+            Limits.LISTINGS_MAX + " listings of keys are being read");
 
     private final Supplier<KeyView> views;
     private final BooleanSupplier isCongested;
@@ -43,6 +50,9 @@ final class Listings {
     private final Set<Page> waiting = new LinkedHashSet<>();
     /// Pages that are read in the background, including those whose caller has timed out.
     private int reading;
+    private final Deque<Unopened> unopened = new ArrayDeque<>();
+
+    private record Unopened(Bytes prefix, Consumer<? super Listing> opened, PendingCall refused) {}
 
     /// @param isCongested whether the storage is behind, or short of memory
     Listings(Supplier<KeyView> views, BooleanSupplier isCongested, BackgroundThread background,
@@ -51,6 +61,31 @@ final class Listings {
         this.isCongested = isCongested;
         this.background = background;
         this.loop = loop;
+    }
+
+    void open(Bytes prefix, Duration timeout, Consumer<? super Listing> opened,
+            Consumer<? super Outcome> refused) {
+        if (unopened.size() == UNOPENED_MAX) {
+            refused.accept(BUSY);
+            return;
+        }
+        unopened.add(new Unopened(prefix, opened,
+                new PendingCall(loop.nanoTime() + timeout.toNanos(), refused)));
+        openWaiting();
+    }
+
+    private void openWaiting() {
+        while (!unopened.isEmpty()) {
+            var listing = begin(unopened.getFirst().prefix);
+            if (listing == null) return;
+            unopened.removeFirst().opened.accept(listing);
+        }
+    }
+
+    private void refuseWaiting(Predicate<PendingCall> isDue, Outcome outcome) {
+        var due = unopened.stream().map(Unopened::refused).filter(isDue).toList();
+        unopened.removeIf(each -> isDue.test(each.refused));
+        PendingCall.answerAll(due, outcome);
     }
 
     /// Returns null if there are too many listings, and all of them are being read.
@@ -67,6 +102,8 @@ final class Listings {
     }
 
     void onHeartbeat(long nowNanos) {
+        refuseWaiting(call -> call.isOverdue(nowNanos), BUSY);
+        openWaiting();
         for (var page : List.copyOf(waiting)) {
             if (nowNanos - page.deadlineNanos >= 0)
                 page.fail("this node has not read the keys in time");
@@ -80,6 +117,7 @@ final class Listings {
 
     /// Ends all listings: the node is closing, or its tables are in doubt or were replaced.
     void close() {
+        refuseWaiting(_ -> true, notReady("the listing has ended"));
         List.copyOf(open).forEach(Open::close);
     }
 
@@ -158,6 +196,7 @@ final class Listings {
             }, answer -> {
                 pageEnded();
                 if (waiting.remove(page)) answer.run();
+                openWaiting();
             }, why -> {
                 pageEnded();
                 page.fail(why);

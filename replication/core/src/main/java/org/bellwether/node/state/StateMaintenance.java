@@ -14,6 +14,7 @@ import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.RangeRead;
 import org.bellwether.api.Read;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.Payload;
@@ -49,6 +50,7 @@ public final class StateMaintenance {
     private final TableComparisons comparisons;
     private final KeyScans scans;
     private final LongReads longReads;
+    private final RangeScans rangeScans;
     private final Listings listings;
     private final FlushedKeys flushedKeys;
     private final RowCensus census;
@@ -81,6 +83,8 @@ public final class StateMaintenance {
                 Runtime.getRuntime().maxMemory());
         this.scans = new KeyScans(this::keyView, background, loop);
         this.listings = new Listings(this::keyView, state.storage()::isCongested, background, loop);
+        this.rangeScans = new RangeScans(state, background, context, new RangeIndexer(
+                machine.rangeIndex(), this::keyView, background, loop, settings.heapBytes()));
         this.flushedKeys = new FlushedKeys(this::keyView, state.storage()::isCongested, background,
                 loop);
         this.census = new RowCensus(state, background, loop);
@@ -96,6 +100,7 @@ public final class StateMaintenance {
                     listings.close();
                     census.close();
                     eviction.reset();
+                    rangeScans.tablesSuspected();
                     suspected.run();
                 });
         this.checkpointer = new Checkpointer(storage, logWriter, background, context, source,
@@ -230,7 +235,10 @@ public final class StateMaintenance {
 
     /// Answers a read in the background, from the current state.
     public void readLong(Read read, PendingRead caller) {
-        longReads.add(read, caller);
+        if (read instanceof RangeRead)
+            rangeScans.add(caller);
+        else
+            longReads.add(read, caller);
     }
 
     public boolean isReadingLong() {
@@ -252,10 +260,10 @@ public final class StateMaintenance {
             scans.read((Read.Scan) scan, read);
     }
 
-    /// Opens a listing of the current keys with a prefix; returns null if too many are being read.
-    @Nullable
-    public Listing list(Bytes prefix) {
-        return listings.begin(prefix);
+    /// Opens a listing of the keys with a prefix, as soon as it has a place.
+    public void list(Bytes prefix, Duration timeout, Consumer<? super Listing> opened,
+            Consumer<? super Outcome> refused) {
+        listings.open(prefix, timeout, opened, refused);
     }
 
     public void onHeartbeat(Raft core, long nowNanos) {
@@ -263,6 +271,7 @@ public final class StateMaintenance {
         scans.onHeartbeat(nowNanos);
         flushedKeys.onHeartbeat(core, nowNanos);
         longReads.onHeartbeat(nowNanos);
+        rangeScans.onHeartbeat(nowNanos);
         source.expire(nowNanos);
         fetch.expire(nowNanos);
         comparisons.expire(nowNanos);
@@ -283,6 +292,7 @@ public final class StateMaintenance {
         statistics.close();
         flushedKeys.close();
         longReads.close(outcome);
+        rangeScans.close(outcome);
         listings.close();
     }
 }

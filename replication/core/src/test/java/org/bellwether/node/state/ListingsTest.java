@@ -19,6 +19,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Listing;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.Outcome;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.Catalog;
@@ -148,6 +149,22 @@ class ListingsTest {
         assertNull(listings.begin(Bytes.EMPTY));
         runBackground();
         open();
+    }
+
+    @Test
+    void newListingsWaitWhileAllAreBeingRead() {
+        put("a", 1, Versioned.NEVER);
+        var pages = new ArrayList<Page>();
+        var refusals = new ArrayList<Outcome>();
+        for (int i = 0; i <= 200; i++) {
+            listings.open(Bytes.EMPTY, i < 200 ? TIMEOUT : Duration.ZERO,
+                    listing -> pages.add(read(listing, Bytes.EMPTY)), refusals::add);
+        }
+        pass(Duration.ofSeconds(1));
+        runBackground();
+
+        assertEquals(1, refusals.size(), "the last one has timed out");
+        assertEquals(200, pages.stream().filter(page -> page.keys.equals(List.of("a"))).count());
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -27,11 +28,14 @@ import org.bellwether.machine.keyspace.ViewKeyspace;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 
-/// Answers one [RangeRead]. It may block.
+/// Answers one [RangeRead].
 public final class RangePage {
     /// The rows that are read for one page, including expired keys, collections and values that the
     /// client did not request.
     private static final int READ_BYTES_MAX = 8 * 1024 * 1024;
+
+    /// A longer page is quicker to scan than to look up key by key.
+    public static final int LOOKED_UP_KEYS_MAX = 2_000;
 
     private final Keyspace keyspace;
     private final RangeRead read;
@@ -47,6 +51,11 @@ public final class RangePage {
     private KeyRange rest;
     private boolean isFull;
 
+    /// Passes on the rows of a range, in the order of the read.
+    private interface RowScan {
+        void run(KeyRange range, View.Visitor visitor);
+    }
+
     /// @param work told the size of each row that is read; may throw
     private record Bounds(long readBytesMax, long replyBytesMax, LongConsumer work) {}
 
@@ -59,20 +68,50 @@ public final class RangePage {
         this.rest = read.range();
     }
 
-    /// Reads a page for a client.
+    /// Reads a page for a client. It may block.
     public static Outcome of(View view, RangeRead read) {
+        return of(view, read, null);
+    }
+
+    /// Like [#of(View, RangeRead)].
+    ///
+    /// @param index has the keys of the range in this view; with it, a count reads no values
+    public static Outcome of(View view, RangeRead read, @Nullable SortedKeys index) {
         var keyspace = new ViewKeyspace(view);
-        return new RangePage(keyspace, read,
-                new Bounds(READ_BYTES_MAX, Limits.LISTING_PAGE_BYTES_MAX, _ -> {
-                }), hiddenFromClients(keyspace, read))
-                .answer(() -> new KeyView(view, keyspace.catalog()));
+        var keys = new KeyView(view, keyspace.catalog());
+        return forClient(keyspace, read, _ -> {
+        }).answer((range, visitor) -> keys.scanRange(range, read.isReverse(), visitor), index);
+    }
+
+    /// Reads a page for a client by lookups of single rows.
+    ///
+    /// @param index has the keys of the range; not needed for one key
+    /// @param work  told the size of each row that is read; may throw
+    /// @return null if the page needs a view
+    public static @Nullable Outcome lookUp(Keyspace keyspace, RangeRead read,
+            @Nullable SortedKeys index, LongConsumer work) {
+        boolean isShort = read.range().isOneKey() || read.range().isEmpty() || index != null
+                && (isPlainCount(read)
+                        || Math.min(read.limit(), index.count(read.range())) <= LOOKED_UP_KEYS_MAX);
+        if (!isShort) return null;
+        return forClient(keyspace, read, work).answer((range, visitor) -> Objects
+                .requireNonNull(index).scan(range, read.isReverse(), key -> {
+                    var row = keyspace.row(keyspace.catalog().rowKey(0, key));
+                    return row == null || visitor.visit(key, row);
+                }), index);
+    }
+
+    private static boolean isPlainCount(RangeRead read) {
+        return read.shows() == RangeRead.Shows.COUNT && read.grouping() == null;
     }
 
     /// Time passes without a revision. So a recorded key stays until the revision that removes it, and
     /// each revision has one content.
-    private static Predicate<Bytes> hiddenFromClients(Keyspace keyspace, RangeRead read) {
+    private static RangePage forClient(Keyspace keyspace, RangeRead read, LongConsumer work) {
         boolean isNewest = read.at() == null || keyspace.revision().equals(read.at());
-        return key -> isNewest && !keyspace.catalog().histories().records(key);
+        return new RangePage(keyspace, read,
+                new Bounds(READ_BYTES_MAX, Limits.LISTING_PAGE_BYTES_MAX, work),
+                key -> isNewest && !keyspace.catalog().histories().records(key));
     }
 
     /// Reads up to the read's own limit, for a transaction.
@@ -87,14 +126,15 @@ public final class RangePage {
                     if (read.at() == null) expired.accept(key);
                     return read.at() == null;
                 });
-        var outcome = page.answer(view);
+        var outcome = page.answer(
+                (range, visitor) -> view.get().scanRange(range, read.isReverse(), visitor), null);
         return page.isFull && page.count < read.limit()
                 ? new Outcome.Refused(new Refusal.OverLimit(Refusal.OverLimit.Subject.ANSWER,
                         page.replyBytes, replyBytesMax, "bytes"))
                 : outcome;
     }
 
-    private Outcome answer(Supplier<KeyView> view) {
+    private Outcome answer(RowScan rows, @Nullable SortedKeys index) {
         var at = read.at();
         var refusal = at == null ? null : whyUnreadable(at);
         if (refusal != null) return new Outcome.Refused(refusal);
@@ -102,12 +142,28 @@ public final class RangePage {
             var past = at == null || isNewest(at)
                     ? new PastKeys(read.of(rest))
                     : PastKeys.at(at, read.of(rest), keyspace, bounds.work);
+            if (index != null && isPlainCount(read)) count(index, past);
             while (!isFull && !rest.intersect(past.range()).isEmpty())
-                scan(view, rest.intersect(past.range()), past.items());
+                scan(rows, rest.intersect(past.range()), past.items());
         }
         return new Outcome.Applied(
                 new Result.Range(items, groups, count, rest.isEmpty() ? null : rest),
                 at == null ? keyspace.revision() : at);
+    }
+
+    private void count(SortedKeys index, PastKeys past) {
+        count += index.count(past.range());
+        past.items().forEach((key, item) -> {
+            if (index.contains(key)) count--;
+            if (item != null && item.isString()) count++;
+        });
+        if (!keyspace.catalog().histories().records(past.range())) {
+            index.scanExpiring(past.range(), (key, deadline) -> {
+                bounds.work.accept(0);
+                if (keyspace.isPast(deadline) && hidesExpired.test(key)) count--;
+            });
+        }
+        skip(past.range());
     }
 
     private boolean isNewest(Revision at) {
@@ -124,7 +180,7 @@ public final class RangePage {
     }
 
     /// Visits a range until its end, the end of the page, or a group, which the next scan skips.
-    private void scan(Supplier<KeyView> view, KeyRange range,
+    private void scan(RowScan rows, KeyRange range,
             NavigableMap<Bytes, @Nullable Item> past) {
         var merge = new Merge(past.entrySet().stream().filter(it -> range.contains(it.getKey()))
                 .iterator());
@@ -132,7 +188,7 @@ public final class RangePage {
             var row = keyspace.row(keyspace.catalog().rowKey(0, range.from()));
             if (row != null && !range.from().isEmpty()) merge.visit(range.from(), row);
         } else {
-            view.get().scanRange(range, read.isReverse(), merge);
+            rows.run(range, merge);
         }
         merge.visitPastBefore(null);
         if (!merge.hasStopped) skip(range);
