@@ -59,6 +59,8 @@ user_flags() {
 
 # RocksDB often starts and ends threads. With an arena for each thread, glibc would keep 50 MB of unused memory.
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+# By default, glibc raises this up to 32 MiB, and then keeps the memory of large batches and replies after they are freed.
+export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-262144}"
 
 # Prints the file of the JVM's ahead-of-time cache. In a checkout, its name identifies the jar, because the JVM does not detect a cache of
 # another jar, and would run the old classes.

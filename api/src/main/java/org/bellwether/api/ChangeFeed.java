@@ -35,6 +35,12 @@ public interface ChangeFeed {
         /// One key of database 0 was changed. A key that holds a collection counts as absent.
         void changed(KeyChange change);
 
+        /// Whether this follower uses [#changed]. If none does, the node need not keep each value
+        /// until it is reported. The answer must stay the same.
+        default boolean readsValues() {
+            return true;
+        }
+
         /// A key of any type and in any database was changed. This includes the changes that [#changed] reports.
         default void happened(KeyEvent event) {}
 

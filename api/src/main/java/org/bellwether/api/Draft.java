@@ -43,18 +43,23 @@ public interface Draft {
         return Revision.NONE;
     }
 
-    /// Estimates the memory of the changes so far.
+    /// Reports the memory that the program holds beside its changes. The store ends the run if the
+    /// node lacks it.
+    ///
+    /// @param moreBytes that the program is about to need for a moment
+    default void holdMemory(long bytes, long moreBytes) {}
+
+    /// Replaced by [#holdMemory].
     default long heldBytes() {
         return 0;
     }
 
-    /// Estimates the heap that the stored data takes; 0 if it is on disk.
+    /// Replaced by [#holdMemory].
     default long storedHeapBytes() {
         return 0;
     }
 
-    /// Lowers the memory that each further step may use while it runs, to what the program can spare.
-    /// A step that needs more is refused as [Refusal.OverLimit].
+    /// Replaced by [#holdMemory].
     default void limitStepMemory(long bytes) {}
 
     /// Runs a task that uses what belongs to the event loop. If the program runs on another thread,

@@ -69,7 +69,7 @@ public final class CollectionsBench {
         var memory = new MemoryStorage();
         var inMemory = new CollectionsBench(memory, rows);
         inMemory.fill(size);
-        try (var rocks = RocksStorage.open(folder, RocksConfig.ofNativeMemory(1L << 30));
+        try (var rocks = RocksStorage.open(folder, RocksConfig.DEFAULT.withCacheBytes(896L << 20));
                 var restore = rocks.restore()) {
             try (var view = memory.view()) {
                 view.scan(Bytes.EMPTY, (key, value) -> {

@@ -7,7 +7,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
 import org.bellwether.frontend.security.JoinToken;
 import org.bellwether.frontend.security.Secrets;
-import org.bellwether.server.config.MemoryBudget;
+import org.bellwether.memory.MemoryBudget;
 import org.bellwether.server.config.ServerConfig;
 import org.jspecify.annotations.Nullable;
 

@@ -131,6 +131,7 @@ public final class Server implements AutoCloseable {
                 LegacyRules.ALL, ReplaceableParts.standard()));
         this.store = node.store();
         this.backups = new BackupService(store, store.committedLog(), loop);
+        backups.drawOn(node.memory());
         node.onSecurity(security::apply);
         this.securityTasks = new SecurityTasks(security, tls, folder);
         var http = new HttpServer(store, loop, BuildVersion.number(), new NodeSecurity(security,
@@ -139,6 +140,8 @@ public final class Server implements AutoCloseable {
         var scripts = new RespScripts(store, security, config.maintenance().programTime());
         node.runPrograms(scripts);
         this.respBackend = new RespBackend(new RespNode(store, store, store, loop), scripts);
+        scripts.drawOn(node.memory());
+        respBackend.node().drawOn(node.memory());
         respBackend.node().setRedelivery(node.redelivery());
         respBackend.node().setExports(new Exports(loop, store::watchTables));
         for (var endpoint : config.endpoints().resp()) {
@@ -151,7 +154,7 @@ public final class Server implements AutoCloseable {
             frontEnds.add(port.protocol(), port.address(), port.factory().apply(host));
         var ports = frontEnds.ports();
         var descriptors = ClientDescriptors.ofProcess();
-        var memory = new SharedMemory(config.memory().clientBytes());
+        var memory = SharedMemory.of(node.memory());
         ports.values().forEach(port -> port.share(descriptors, memory));
         node.waitForClientsIf(memory::areClientsBehind);
         this.metrics = new Metrics(node, loop, BuildVersion.number(), ports,

@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.archive.backups.BackupNote.Field;
+import org.bellwether.memory.MemoryAccount;
+import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.state.CommittedLog;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,11 @@ public final class BackupService implements AutoCloseable {
         feed.followSettings(settings -> {
             if (!settings.note(BackupNote.NAME).equals(noteText)) loop.execute(this::follow);
         });
+    }
+
+    public void drawOn(MemoryAccount account) {
+        account.count(MemoryUse.TRANSFERS,
+                () -> uploader == null ? 0 : account.budget().uploadPartBytes());
     }
 
     private void onSecond() {

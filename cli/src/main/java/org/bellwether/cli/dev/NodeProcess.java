@@ -13,7 +13,7 @@ import org.bellwether.cli.options.Sizes;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
-import org.bellwether.server.config.MemoryBudget;
+import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.text.SavedText;
 import picocli.CommandLine.TypeConversionException;
@@ -85,7 +85,7 @@ final class NodeProcess {
         var limit = SavedText.value(System.getenv().getOrDefault(MEMORY_LIMIT, ""));
         if (!limit.isEmpty()) {
             try {
-                long heap = MemoryBudget.heapBytes(new Sizes().convert(limit), storage);
+                long heap = MemoryLimit.heapBytes(new Sizes().convert(limit), storage);
                 // The JVM must start, so that the node can report a limit that is out of range.
                 return "-Xmx" + Math.clamp(heap, HEAP_BYTES_MIN, HEAP_BYTES_MAX);
             } catch (TypeConversionException wrong) {

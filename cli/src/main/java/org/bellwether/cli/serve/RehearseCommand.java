@@ -23,7 +23,7 @@ import org.bellwether.cli.options.Durations;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.server.Server;
-import org.bellwether.server.config.MemoryBudget;
+import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
@@ -99,7 +99,7 @@ public final class RehearseCommand implements Runnable {
             var name = "n" + (configs.size() + 1);
             var storage = configs.size() == 1 ? StorageKind.MEMORY : StorageKind.ROCKSDB;
             var config = new ServerConfig(dir.resolve(name), at.http, at.peer, false)
-                    .withStorage(storage).withMemory(MemoryBudget.ofMachine(storage))
+                    .withStorage(storage).withMemory(MemoryLimit.ofMachine(storage))
                     .withResp(at.resp, null, Consistency.LINEARIZABLE, null);
             configs.add(config);
             founders.add(new Bootstrap.Founder(config.dir(), name, at.http, at.peer,

@@ -30,9 +30,10 @@ import org.bellwether.cli.options.Voters;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
+import org.bellwether.memory.MemoryBudget;
 import org.bellwether.server.Server;
 import org.bellwether.server.config.HeapSizer;
-import org.bellwether.server.config.MemoryBudget;
+import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
@@ -247,7 +248,7 @@ public final class ServeCommand implements Runnable {
         var host = chooseAddresses(isNew, contacts != null && contacts.isInvited());
         var etcdAddress = etcd.address(host);
         var config = config(etcdAddress);
-        var warning = heapWarning(Runtime.getRuntime().maxMemory());
+        var warning = heapWarning(MemoryBudget.ofProcess().heapBytes());
         if (warning != null) log.warn("{}", warning);
         if (isNew) {
             config = config.withAddresses(http == null ? Addresses.DEFAULT_HTTP : http,
@@ -370,8 +371,8 @@ public final class ServeCommand implements Runnable {
                     .withDeadAfter(deadAfter)
                     .withStorage(storage)
                     .withMemory(memoryLimit == null
-                            ? MemoryBudget.ofMachine(storage)
-                            : MemoryBudget.of(memoryLimit, storage))
+                            ? MemoryLimit.ofMachine(storage)
+                            : MemoryLimit.of(memoryLimit, storage))
                     .withSnapshotRate(snapshotRate)
                     .withScriptTime(scriptTime)
                     .withLogKeep(logKeep, logKeepTime);

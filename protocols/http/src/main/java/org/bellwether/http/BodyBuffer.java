@@ -66,6 +66,7 @@ final class BodyBuffer {
     HttpCall take(HttpRequest head) {
         var call = new HttpCall(head,
                 Bytes.wrap(length == bytes.length ? bytes : Arrays.copyOf(bytes, length)), null);
+        if (reservation != null) reservation.shrinkTo(length);
         call.reservation = reservation;
         reservation = null;
         clear();

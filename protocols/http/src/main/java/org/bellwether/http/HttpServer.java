@@ -70,6 +70,7 @@ import org.bellwether.http.routes.UserRoutes;
 import org.bellwether.http.routes.VerifyRoutes;
 import org.bellwether.http.routes.WaitingRoutes;
 import org.bellwether.http.routes.WatchRoute;
+import org.bellwether.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the HTTP API of one node.
@@ -125,7 +126,7 @@ public final class HttpServer implements FrontEnd {
     /// @param loop the node's event loop
     public HttpServer(KeyValueStore store, EventLoop loop, String version, NodeSecurity security) {
         this(store, loop, version, security, new Bounds(HttpTimeouts.DEFAULT,
-                Math.min(Limits.HTTP_HELD_BYTES_MAX, Runtime.getRuntime().maxMemory() / 4)));
+                Math.min(Limits.HTTP_HELD_BYTES_MAX, MemoryBudget.ofProcess().clientBytes())));
     }
 
     /// @param memoryBytesMax limit for the memory of all clients together

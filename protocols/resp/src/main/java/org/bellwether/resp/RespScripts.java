@@ -7,6 +7,8 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.memory.MemoryAccount;
+import org.bellwether.memory.MemoryUse;
 import org.bellwether.redis.command.CommandTable;
 import org.bellwether.resp.commands.AllCommands;
 import org.bellwether.resp.connection.Cursors;
@@ -40,6 +42,10 @@ public final class RespScripts implements ProgramRunner {
     /// Returns the commands for a Redis port of this node.
     CommandTable<ServedCommand> newTable() {
         return AllCommands.table(scripts);
+    }
+
+    public void drawOn(MemoryAccount account) {
+        account.count(MemoryUse.DATA, scripts::heapBytes);
     }
 
     void setNode(RespNode respNode) {

@@ -13,6 +13,7 @@ import org.bellwether.machine.Payload;
 import org.bellwether.machine.RunningEntry;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.Interest;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
@@ -42,7 +43,7 @@ final class CommandEntry implements RunningEntry {
         commands = entry.commands();
         outcomes = new ArrayList<>(commands.size());
         keyspace = new ChangedKeyspace(rows, start.catalog(), commands.size(), now,
-                new ChangeNotifier(start.isFollowed(), now));
+                new ChangeNotifier(start.interest(), now));
         execution = new CommandExecutor(keyspace, start.calls(), start.limits(), budget);
         logged = new LoggedCommands(execution);
         execution.removeDue(entry.expiredKeys());
@@ -83,8 +84,8 @@ final class CommandEntry implements RunningEntry {
     }
 
     @Override
-    public boolean notesChanges() {
-        return keyspace.notifier().isCollecting();
+    public Interest interest() {
+        return keyspace.notifier().interest();
     }
 
     @Override

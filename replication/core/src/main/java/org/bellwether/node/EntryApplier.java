@@ -78,7 +78,7 @@ final class EntryApplier {
         this.events = events;
         this.storage = state.storage();
         this.machine = state.machine();
-        this.slicer = new EntrySlicer(state, loop, slicing);
+        this.slicer = new EntrySlicer(state, loop, slicing, context.memory());
         this.time = time;
         this.cluster = cluster;
         this.maintenance = maintenance;
@@ -104,6 +104,10 @@ final class EntryApplier {
 
     void onTick() {
         if (!waiting.isEmpty() && !storage.isCongested()) applyWaiting();
+    }
+
+    long heapBytes() {
+        return waitingBytes + machine.unreportedBytes();
     }
 
     int waitingEntries() {
@@ -146,11 +150,23 @@ final class EntryApplier {
         loop.schedule(Duration.ZERO, () -> context.guard(() -> {
             turnScheduled = false;
             usedNanos = 0;
-            if (waiting.isEmpty()) return;
+            if (!settle() || waiting.isEmpty()) return;
             applyWaiting();
             // The leader appends no more while too much waits.
             if (writes.isWaiting()) context.scheduleTurn();
         }));
+    }
+
+    /// Continues the work that the last commit has left, for one turn.
+    ///
+    /// @return whether it is done
+    private boolean settle() {
+        if (!machine.isSettling()) return true;
+        long began = loop.nanoTime();
+        while (machine.isSettling() && loop.nanoTime() - began < TURN_NANOS)
+            machine.settle();
+        if (machine.isSettling()) scheduleTurn();
+        return !machine.isSettling();
     }
 
     private void mark(long nowNanos) {
@@ -178,6 +194,7 @@ final class EntryApplier {
     /// @return false if the entry is not finished; then this must be called again in the next turn
     /// @throws StorageCongestedException if the tables take nothing now; the entry changed nothing
     boolean apply(Entry entry) {
+        if (!settle()) return false;
         var at = entry.position();
         switch (entry.kind()) {
             case COMMANDS -> {
@@ -202,6 +219,7 @@ final class EntryApplier {
         writes.applied(entry);
         time.applied(entry);
         maintenance.applied(entry);
+        if (machine.isSettling()) scheduleTurn();
         return true;
     }
 

@@ -7,11 +7,14 @@ import org.bellwether.machine.Machine;
 import org.bellwether.machine.RunningEntry;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
+import org.bellwether.memory.MemoryAccount;
+import org.bellwether.memory.MemoryClaim;
 import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.state.LongWork;
 import org.bellwether.raft.Entry;
+import org.bellwether.storage.StorageBehindException;
 import org.bellwether.storage.StorageCongestedException;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +28,8 @@ final class EntrySlicer {
     private final Loop loop;
     private final Machine machine;
     private final Slicing slicing;
+    private final MemoryAccount memory;
+    private @Nullable MemoryClaim claim;
     private @Nullable RunningEntry paused;
     private @Nullable LongWork<RunningEntry> onThread;
     /// Number of loop turns that the entry on the thread has taken: at least one for a slice, and one for its commit.
@@ -32,7 +37,8 @@ final class EntrySlicer {
     /// Long entries come in series, as in a bulk load. A try on the loop would be wasted for each.
     private boolean expectsLong;
 
-    EntrySlicer(LocalState state, Loop loop, Slicing slicing) {
+    EntrySlicer(LocalState state, Loop loop, Slicing slicing, MemoryAccount memory) {
+        this.memory = memory;
         this.state = state;
         this.loop = loop;
         this.machine = state.machine();
@@ -45,6 +51,7 @@ final class EntrySlicer {
     /// @throws StorageCongestedException if the tables take nothing now; the entry changed nothing
     @Nullable
     List<Outcome> apply(Entry entry) {
+        if (awaitsStorage()) throw new StorageBehindException("earlier commits hold the memory");
         try {
             var finished = expectsLong ? runOnThread(entry) : runOnLoop(entry);
             return finished == null ? null : machine.commit(finished);
@@ -56,6 +63,12 @@ final class EntrySlicer {
             cancel();
             throw congested;
         }
+    }
+
+    /// A long entry takes its memory from clients, but must wait for that of the storage.
+    private boolean awaitsStorage() {
+        return onThread != null && memory.freeBytes() < 0 && state.storage().isCongested()
+                && !state.storage().isFull();
     }
 
     private @Nullable RunningEntry runOnLoop(Entry entry) {
@@ -83,7 +96,13 @@ final class EntrySlicer {
 
     private LongWork<RunningEntry> start(Entry entry) {
         var thread = new LongWork<RunningEntry>(state.storage(), slicing);
-        var begun = machine.begin(entry.index(), entry.payload(), thread, thread.budget());
+        var held = new MemoryClaim(memory);
+        claim = held;
+        var budget = thread.budget().withMemory(bytes -> {
+            held.hold(bytes);
+            return true;
+        });
+        var begun = machine.begin(entry.index(), entry.payload(), thread, budget);
         thread.start(() -> {
             var running = begun.get();
             running.proceed(_ -> false);
@@ -96,6 +115,8 @@ final class EntrySlicer {
     /// Drops an entry that is not finished.
     void cancel() {
         if (onThread != null) onThread.cancel();
+        if (claim != null) claim.close();
+        claim = null;
         onThread = null;
         paused = null;
         turns = 0;

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.bellwether.api.NodeId;
+import org.bellwether.memory.MemoryGate;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.transport.BadFrameException;
@@ -24,10 +25,13 @@ final class MessageAssembler {
     private static final Logger log = LoggerFactory.getLogger(MessageAssembler.class);
     /// Bytes that are requested ahead of those that have arrived.
     private static final int WINDOW_BYTES = 4 * 1024 * 1024;
+    /// While a message is decoded, it exists as a frame and as objects.
+    private static final int COPIES = 2;
 
     private final Loop loop;
     private final NodeContext context;
     private final int messageBytesMax;
+    private final MemoryGate gate;
     private final BooleanSupplier areClientsBehind;
     /// In the order of the offers.
     private final Map<NodeId, Incoming> incoming = new LinkedHashMap<>();
@@ -54,8 +58,18 @@ final class MessageAssembler {
             BooleanSupplier areClientsBehind) {
         this.loop = loop;
         this.context = context;
+        this.gate = new MemoryGate(context.memory());
         this.messageBytesMax = messageBytesMax;
         this.areClientsBehind = areClientsBehind;
+    }
+
+    long heapBytes() {
+        long bytes = 0;
+        for (int each : unanswered.values())
+            bytes += each;
+        for (var message : incoming.values())
+            if (message.frame != null) bytes += (long) COPIES * message.offer.bytes();
+        return bytes;
     }
 
     /// Whether this peer has offered a message that is not complete yet.
@@ -124,6 +138,8 @@ final class MessageAssembler {
             heldBytes += message.offer.bytes();
             if (message.frame != null) continue;
             if (!isAlone && heldBytes > context.writeLimits().requestBytesMax()) return;
+            if (!gate.admits((long) COPIES * message.offer.bytes(), isAlone, loop.nanoTime()))
+                return;
             message.frame = ByteBuffer.allocate(message.offer.bytes());
             message.heardNanos = loop.nanoTime();
             request(entry.getKey(), message);

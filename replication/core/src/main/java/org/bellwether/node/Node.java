@@ -18,6 +18,9 @@ import org.bellwether.api.RemovedException;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.log.LogStore.LogSpace;
 import org.bellwether.log.Recovered;
+import org.bellwether.memory.MemoryAccount;
+import org.bellwether.memory.MemoryBudget;
+import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.EventLog;
 import org.bellwether.node.context.NodeContext;
@@ -70,6 +73,7 @@ public final class Node {
     private final Loop loop;
     private final Limits limits;
     private final MemberHeaps heaps;
+    private final MemoryAccount memory;
     private final NodeId self;
     private final NodeContext context = new Context();
     private final PeerSender sender;
@@ -111,6 +115,7 @@ public final class Node {
         this.parts = parts;
         this.settings = parts.settings();
         this.limits = settings.limits();
+        this.memory = new MemoryAccount(MemoryBudget.of(settings.heapBytes(), 0));
         this.heaps = new MemberHeaps(settings, context);
         this.self = settings.self();
         this.loop = new GuardedLoop(parts.platform().loop(), this::halt);
@@ -181,6 +186,10 @@ public final class Node {
         return store;
     }
 
+    public MemoryAccount memory() {
+        return memory;
+    }
+
     public Redelivery redelivery() {
         return redelivery;
     }
@@ -214,6 +223,7 @@ public final class Node {
         cluster.start(recovered);
         heaps.update(core);
         redelivery.start();
+        countMemory(core);
         // Term 0 is older than any term in which this process may lead.
         time.tablesReplaced(0);
         logWriter.start(space, driver);
@@ -223,6 +233,13 @@ public final class Node {
         cluster.follow(core.membership());
         loop.schedule(config.tick(), this::tick);
         started.run();
+    }
+
+    private void countMemory(Raft core) {
+        storage.drawOn(memory);
+        memory.count(MemoryUse.LOG,
+                () -> core.windowBytes() + writes.heapBytes() + applier.heapBytes());
+        memory.count(MemoryUse.TRANSFERS, () -> sender.heapBytes() + assembler.heapBytes());
     }
 
     /// Hands leadership over if this node leads.
@@ -410,9 +427,8 @@ public final class Node {
         }
 
         @Override
-        public boolean awaitsLongWork() {
-            return Limits.isSmallHeap(settings.heapBytes())
-                    && (writes.isExecutingLong() || maintenance.isReadingLong());
+        public MemoryAccount memory() {
+            return memory;
         }
 
         @Override
@@ -522,6 +538,7 @@ public final class Node {
     private void tick() {
         if (state != State.RUNNING) return;
         loop.schedule(settings.cluster().tick(), this::tick);
+        memory.update();
         cluster.onTick(raft());
         driver().onTick();
         terms.onTick(raft());
@@ -530,6 +547,7 @@ public final class Node {
         waits.onTick();
         redelivery.onTick(raft(), shutdown.isLeaving());
         assembler.acceptOffers();
+        maintenance.resumeLongReads();
         delays.onTick(awaitsTransfer());
         if (++ticks % settings.cluster().ticks(settings.cluster().heartbeat()) == 0) heartbeat();
     }

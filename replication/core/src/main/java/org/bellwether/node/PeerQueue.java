@@ -107,6 +107,11 @@ final class PeerQueue {
         return replyBytes;
     }
 
+    long heapBytes() {
+        return replyBytes + publishedBytes
+                + (transfer == null ? 0 : transfer.frame.bytes() - transfer.replyBytes);
+    }
+
     boolean sendsPieces() {
         return transfer != null;
     }

@@ -96,6 +96,10 @@ final class PeerSender {
         return room;
     }
 
+    long heapBytes() {
+        return queues.values().stream().mapToLong(PeerQueue::heapBytes).sum();
+    }
+
     boolean hasWaitingMessages() {
         return !queues.isEmpty();
     }

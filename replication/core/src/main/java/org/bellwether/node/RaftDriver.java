@@ -136,7 +136,6 @@ final class RaftDriver implements LogWriter.Owner {
 
     private void endTurn() {
         if (!core.leads() || !applier.isBehind()) writes.dispatch(core, terms.leading());
-        maintenance.resumeLongReads();
         reads.requestConfirmation();
         writes.sendReplies();
         transport.flush();

@@ -3,6 +3,7 @@ package org.bellwether.node;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.keyspace.WrittenRows;
+import org.bellwether.memory.MemoryBudget;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
@@ -10,9 +11,6 @@ import org.jspecify.annotations.Nullable;
 /// Gives a reader one state of the tables after the other, each with the rows that were written since
 /// the state before. Used on the loop; the states can be read on any thread.
 public final class TableWatch implements AutoCloseable {
-    /// The keys of written rows take at most this fraction of the heap.
-    private static final int HEAP_SHARE = 64;
-
     private final Machine machine;
     private final Storage storage;
     private final NodeContext context;
@@ -29,7 +27,7 @@ public final class TableWatch implements AutoCloseable {
     }
 
     private static WrittenRows newRows() {
-        return new WrittenRows(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+        return new WrittenRows(MemoryBudget.ofProcess().exportedKeyBytes());
     }
 
     /// Whether rows were written since the last [#take].

@@ -560,4 +560,9 @@ public class Raft {
     public @Nullable PeerReport report(NodeId peer) {
         return role instanceof Leader leader ? leader.report(peer) : null;
     }
+
+    /// Returns the size of the entries that are in memory.
+    public long windowBytes() {
+        return log.windowBytes();
+    }
 }

@@ -200,6 +200,10 @@ final class RaftLog {
         windowFirst++;
     }
 
+    long windowBytes() {
+        return windowBytes;
+    }
+
     private void trimWindow() {
         if (windowHead > 64 && windowHead > window.size() / 2) {
             window.subList(0, windowHead).clear();

@@ -5,6 +5,7 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
+import org.bellwether.memory.MemoryBudget;
 
 /// Lets the heap follow the load. The flags in `build/node.flags` keep the heap close to the live data,
 /// so that a quiet node gives memory back. Under load, such a heap is collected several times a second,
@@ -34,7 +35,7 @@ public final class HeapSizer {
 
     /// Starts a thread that sizes the heap of this process.
     public static void start() {
-        if (Runtime.getRuntime().maxMemory() < HEAP_BYTES_MIN) return;
+        if (MemoryBudget.ofProcess().heapBytes() < HEAP_BYTES_MIN) return;
         Thread.ofPlatform().daemon().name("heap").start(() -> {
             try {
                 new HeapSizer().run();

@@ -10,13 +10,16 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.FrontEnd;
+import org.bellwether.frontend.connections.ClientDescriptors;
 import org.bellwether.frontend.security.PortPassword;
 import org.bellwether.http.BrowserAccess;
+import org.bellwether.memory.MemoryBudget;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.resp.connection.RespConfig;
 import org.bellwether.resp.connection.RespConfig.Roles;
 import org.bellwether.server.config.Endpoints.RespEndpoint;
+import org.bellwether.storage.rocksdb.RocksConfig;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of one node.
@@ -38,9 +41,9 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
                 new Endpoints(http, peer, null, null, List.of(), BrowserAccess.DEFAULT, List.of()),
                 new SecurityConfig(insecure, null, false),
                 StorageKind.ROCKSDB,
-                MemoryBudget.embedded(MemoryBudget.EMBEDDED_TABLES_BYTES),
+                MemoryBudget.ofProcess(),
                 defaultTiming(), MaintenanceConfig.DEFAULT,
-                Limits.DEFAULT.withQueuesFor(Runtime.getRuntime().maxMemory()));
+                Limits.DEFAULT.withQueuesFor(MemoryBudget.ofProcess().heapBytes()));
     }
 
     private static ClusterConfig defaultTiming() {
@@ -182,6 +185,12 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
     }
 
     /// Sets the memory that the node uses. By default it is small, for a node that shares its process with others.
+    public RocksConfig rocksDb() {
+        var config = memory.tablesBytes() == 0 ? RocksConfig.DEFAULT : RocksConfig.of(memory);
+        return config.withOpenFilesMax(
+                Math.max(RocksConfig.OPEN_FILES_MIN, ClientDescriptors.tablesMax()));
+    }
+
     public ServerConfig withMemory(MemoryBudget budget) {
         return new ServerConfig(dir, endpoints, security, storage, budget, cluster, maintenance,
                 limits);

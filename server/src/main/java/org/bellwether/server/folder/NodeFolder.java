@@ -155,7 +155,7 @@ public final class NodeFolder implements AutoCloseable {
     private static Tables tables(Path dir, ServerConfig config) throws StartException {
         try {
             return Tables.open(dir.resolve(Tables.FOLDER), config.storage(),
-                    config.memory().rocksDb());
+                    config.rocksDb());
         } catch (StartException refused) {
             if (refused.getCause() == null) throw refused;
             throw new StartException(

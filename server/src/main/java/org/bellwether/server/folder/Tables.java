@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.disk.FolderDisk;
+import org.bellwether.memory.MemoryBudget;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.storage.MemoryStorage;
@@ -37,7 +38,8 @@ public record Tables(Storage storage, @Nullable FolderDisk disk) implements Auto
                 case MEMORY -> {
                     var disk = new FolderDisk(folder);
                     try {
-                        yield new Tables(new MemoryStorage(disk, Runtime.getRuntime().maxMemory()),
+                        yield new Tables(
+                                new MemoryStorage(disk, MemoryBudget.ofProcess().heapBytes()),
                                 disk);
                     } catch (StorageException refused) {
                         disk.close();

@@ -24,6 +24,8 @@ import org.bellwether.frontend.connections.DurationHistogram;
 import org.bellwether.frontend.connections.RefusedWrites;
 import org.bellwether.frontend.connections.RequestStatistics.Ending;
 import org.bellwether.frontend.connections.RequestStatistics.Operation;
+import org.bellwether.memory.MemoryAccount;
+import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.HistoryFigures;
 import org.bellwether.node.Node;
 import org.bellwether.node.redelivery.Redelivery;
@@ -75,6 +77,18 @@ final class NodeSampler {
         node.onLogSync(logSyncs::record);
         node.onEvent(this::count);
         loopDelay.start();
+    }
+
+    private static void sampleMemory(Samples samples, MemoryAccount account) {
+        samples.gauge("bellwether_memory_budget_bytes", "Heap that all uses may take together.",
+                account.budget().sharedBytes());
+        for (var use : MemoryUse.values())
+            samples.gauge("bellwether_memory_used_bytes", "Heap that one use takes.",
+                    account.bytes(use), "use", use.label());
+        samples.counter("bellwether_memory_waits_total",
+                "Times that a large request has waited for memory.", account.waits());
+        samples.counter("bellwether_memory_rejections_total",
+                "Requests that were rejected for lack of memory.", account.rejections());
     }
 
     private static void sampleRedelivery(Samples samples, Redelivery.Figures figures) {
@@ -140,6 +154,7 @@ final class NodeSampler {
         // The others only know what the leader has told them.
         if (node.store().node().leads()) sampleCluster(samples, node.store().cluster());
         sampleQueues(samples);
+        sampleMemory(samples, node.memory());
         sampleRedelivery(samples, node.redelivery().figures());
         sampleBackups(samples, node.store());
         sampleHistories(samples, node.store().historyFigures());

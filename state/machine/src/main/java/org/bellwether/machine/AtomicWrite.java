@@ -234,6 +234,7 @@ final class AtomicWrite implements Draft {
                 throw new WorkLimitException(over);
             bytes += outcome.valueBytes();
             requireFits(bytes);
+            entry.setProgramBytes(bytes);
             outcomes.add(outcome);
         }
         return applied(new Result.Steps(outcomes));
@@ -322,18 +323,12 @@ final class AtomicWrite implements Draft {
     }
 
     @Override
-    public long heldBytes() {
-        return entry.heldBytes() + entry.bytes();
-    }
-
-    @Override
-    public long storedHeapBytes() {
-        return entry.storedHeapBytes();
-    }
-
-    @Override
-    public void limitStepMemory(long bytes) {
-        entry.limitCommandMemory(bytes);
+    public void holdMemory(long bytes, long moreBytes) {
+        entry.setProgramBytes(bytes);
+        guarded(() -> {
+            host.budget().requireMemory(moreBytes);
+            return null;
+        });
     }
 
     @Override

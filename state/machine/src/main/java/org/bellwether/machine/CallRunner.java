@@ -205,6 +205,7 @@ final class CallRunner {
                     + " has failed because of a bug, and changed nothing: " + bug));
         } finally {
             steps += scope.work().steps();
+            scope.work().releaseAll();
         }
         return new Outcome.Applied(result, finish.get());
     }

@@ -61,7 +61,7 @@ public final class DryRun {
         this.execution = new CommandExecutor(keyspace, calls, limits, budget);
         this.limits = limits;
         this.readLimits = machine.keyLimits();
-        this.heldBytesMax = machine.heldBytesLeft();
+        this.heldBytesMax = machine.heldBytesMax();
         this.usedKeys = machine.usedKeys();
     }
 

@@ -24,7 +24,7 @@ public record FinishedEntry(CommitMetadata before, RowChanges rows, Catalog cata
     /// See [RowStorage#prepare].
     FinishedEntry preparedFor(RowStorage storage) {
         var prepared = new RowChanges(storage.prepare(rows.changes()), rows.metadata(),
-                rows.deletesAll());
+                rows.deletesAll(), rows.growth());
         return new FinishedEntry(before, prepared, catalog, notifier, expiredKeys);
     }
 }

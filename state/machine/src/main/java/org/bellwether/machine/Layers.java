@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.Catalog;
-import org.bellwether.machine.keyspace.OverlayView;
 import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.OverlayView;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.Storage;
@@ -112,7 +112,10 @@ public final class Layers implements RowReader {
             if (Long.signum(expires) == Long.signum(deadline) && expires <= deadline)
                 found.add(new Due(expires, change.key()));
         }
-        for (var key : unchangedExpiredKeys(deadline, keysMax))
+        var unchanged = unchangedExpiredKeys(deadline, keysMax);
+        // Their rows can be large, and are needed only for the order.
+        if (found.isEmpty()) return unchanged.stream().limit(keysMax).toList();
+        for (var key : unchanged)
             found.add(new Due(Objects.requireNonNull(tables.get(key)).expires(), key));
         return found.stream()
                 .sorted(Comparator.comparingLong(Due::deadline).thenComparing(Due::key))

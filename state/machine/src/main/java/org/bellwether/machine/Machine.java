@@ -77,11 +77,13 @@ public final class Machine implements ChangeFeed {
     private long evictedKeys;
     private long expiredKeys;
     private long publishedThrough;
+    /// Whether the last committed entry may have been reported before.
+    private boolean isReplaying;
     private Messages.Listener subscriber = (_, _) -> {
     };
     private LongConsumer leaseListener = _ -> {
     };
-    private final List<ChangeFeed.Follower> followers = new ArrayList<>();
+    private final ChangeReporter reporter = new ChangeReporter();
 
     public Machine(RowStorage storage, CallTable calls, LegacyEntries legacy) {
         this(storage, calls, legacy, RulesVersion.NEWEST, Limits.DEFAULT);
@@ -143,7 +145,10 @@ public final class Machine implements ChangeFeed {
     public List<Outcome> apply(long index, byte[] payload) {
         var entry = begin(index, payload, storage, TurnBudget.unlimited()).get();
         entry.proceed(_ -> false);
-        return commit(entry);
+        var outcomes = commit(entry);
+        while (isSettling())
+            settle();
+        return outcomes;
     }
 
     /// Starts what [#apply] does, for a caller that divides the work. The returned task can run on any thread.
@@ -153,7 +158,7 @@ public final class Machine implements ChangeFeed {
     public Supplier<RunningEntry> begin(long index, byte[] payload, RowReader rows,
             TurnBudget budget) {
         requireNext(index);
-        var start = new RunningEntry.Start(rows, catalog(), calls, limits, !followers.isEmpty());
+        var start = new RunningEntry.Start(rows, catalog(), calls, limits, reporter.interest());
         if (MutationPayload.isOne(payload)) return () -> new MutationEntry(start, payload, budget);
         if (Payload.isMarker(payload)) return () -> new MarkerEntry(start, payload, versionMax);
         return () -> legacy.begin(start, payload, budget);
@@ -162,7 +167,7 @@ public final class Machine implements ChangeFeed {
     /// Whether an entry must begin again, because the tables were replaced or it has noted no changes for a new follower.
     public boolean isOutdated(RunningEntry entry) {
         return !entry.before().equals(storage.metadata())
-                || !followers.isEmpty() && !entry.notesChanges();
+                || !entry.interest().includes(reporter.interest());
     }
 
     /// Puts the changes of a finished entry, which is not [outdated][#isOutdated], into the tables, and returns its outcomes.
@@ -177,7 +182,7 @@ public final class Machine implements ChangeFeed {
     public boolean commitLayer(long index, FinishedEntry layer) {
         requireNext(index);
         boolean fits = layer.before().hasStateOf(storage.metadata())
-                && (followers.isEmpty() || layer.notifier().isCollecting());
+                && layer.notifier().interest().includes(reporter.interest());
         if (fits) commit(layer);
         return fits;
     }
@@ -192,17 +197,33 @@ public final class Machine implements ChangeFeed {
         rangeIndex.committed(entry.rows(), entry.catalog());
         for (int i = 0; i < writtenRows.size(); i++)
             writtenRows.get(i).add(entry.rows());
-        entry.notifier().sendTo(List.copyOf(followers));
+        // A repair can install older tables, and apply entries a second time.
+        isReplaying = storage.appliedIndex() <= publishedThrough;
+        if (!isReplaying) publishedThrough = storage.appliedIndex();
+        reporter.committed(entry.notifier(), isReplaying ? (_, _) -> {} : subscriber);
         reportSettings(entry.catalog().settings());
         entry.notifier().changedLeases().forEach(leaseListener::accept);
-        if (isReplaying()) return;
-        publishedThrough = storage.appliedIndex();
-        entry.notifier().sendMessagesTo(subscriber);
+    }
+
+    /// Whether a large commit has left work for [#settle]. Its changes are visible already.
+    public boolean isSettling() {
+        return storage.isSettling() || reporter.isReporting();
+    }
+
+    /// Does a slice of that work. The next commit would do all the rest at once.
+    public void settle() {
+        storage.settle();
+        reporter.sendSlice();
+    }
+
+    /// Returns the memory of the notifications that [#settle] has yet to send.
+    public long unreportedBytes() {
+        return reporter.heapBytes();
     }
 
     @Override
     public boolean isReplaying() {
-        return storage.appliedIndex() <= publishedThrough;
+        return isReplaying;
     }
 
     /// The node has started with a log that ends here. Its last process may have applied all of it.
@@ -253,8 +274,7 @@ public final class Machine implements ChangeFeed {
     /// @param host reads these layers
     public Supplier<OpenEntry> open(Layers layers, Stamp stamp, WriteLimits write, WriteHost host) {
         var start = startOn(layers, host.rows());
-        var heap = new OpenEntry.Heap(heldBytesLeft(), storage.heapBytes(), storage.spareBytes());
-        return () -> new OpenEntry(start, stamp, write, host, heap);
+        return () -> new OpenEntry(start, stamp, write, host, heldBytesMax);
     }
 
     /// Returns the layer of a [marker][Payload#isMarker].
@@ -263,7 +283,7 @@ public final class Machine implements ChangeFeed {
     }
 
     private RunningEntry.Start startOn(Layers layers, RowReader rows) {
-        return new RunningEntry.Start(rows, layers.catalog(), calls, limits, !followers.isEmpty());
+        return new RunningEntry.Start(rows, layers.catalog(), calls, limits, reporter.interest());
     }
 
     /// Begins to try out the next entries. That is valid until the tables change.
@@ -285,12 +305,12 @@ public final class Machine implements ChangeFeed {
 
     @Override
     public void follow(Follower follower) {
-        if (!followers.contains(follower)) followers.add(follower);
+        reporter.follow(follower);
     }
 
     @Override
     public void unfollow(Follower follower) {
-        followers.remove(follower);
+        reporter.unfollow(follower);
     }
 
     @Override
@@ -354,8 +374,7 @@ public final class Machine implements ChangeFeed {
         totals.tablesReplaced();
         writtenRows.forEach(WrittenRows::forget);
         if (!settingsListeners.isEmpty()) reportSettings(catalog().settings());
-        for (var follower : List.copyOf(followers))
-            follower.jumped(revision());
+        reporter.tablesReplaced(revision());
     }
 
     /// Skips an entry without commands.
@@ -397,20 +416,18 @@ public final class Machine implements ChangeFeed {
     ///
     /// @param read     a [Read.Plain] or a [RangeRead]
     /// @param stepsMax see [Limits#CALL_STEPS_MAX]
-    public Supplier<Outcome> prepareRead(View view, Read read, long stepsMax,
-            int replyBytesMax) {
+    public Supplier<Outcome> prepareRead(View view, Read read, long stepsMax, int replyBytesMax,
+            TurnBudget budget) {
         if (read instanceof RangeRead range) return () -> RangePage.of(view, range);
-        var runner = new CallRunner(calls, limits, stepsMax, replyBytesMax, TurnBudget.unlimited());
-        runner.setHeldBytesMax(heldBytesLeft());
+        var runner = new CallRunner(calls, limits, stepsMax, replyBytesMax, budget);
+        runner.setHeldBytesMax(heldBytesMax);
         return () -> new KeyReader(new ViewKeyspace(view), runner, true,
                 Math.max(replyBytesMax, Limits.WRITE_BYTES_MIN))
                 .answer(0, (Read.Plain) read);
     }
 
-    /// Tables in memory share the heap with commands and with the replies that clients have not read, so a command gets less
-    /// as the tables grow.
-    long heldBytesLeft() {
-        return Math.clamp(storage.spareBytes() / 3 * 2, heldBytesMax / 4, heldBytesMax);
+    long heldBytesMax() {
+        return heldBytesMax;
     }
 
     /// Returns the size of the values in a response if it was refused only because one of them is a long string; otherwise 0. A

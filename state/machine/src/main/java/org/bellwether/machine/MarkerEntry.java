@@ -3,6 +3,7 @@ package org.bellwether.machine;
 import java.util.function.LongPredicate;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
+import org.bellwether.machine.keyspace.Interest;
 import org.bellwether.storage.CommitMetadata;
 
 /// A running entry with a [marker][Payload#isMarker]. It changes no key, but may set the clocks and
@@ -18,7 +19,7 @@ final class MarkerEntry implements RunningEntry {
         int nextVersion = Math.max(before.version(), marker.newVersion());
         var now = EntryClocks.after(start.rows(), marker.stamp(), nextVersion);
         var keyspace = new ChangedKeyspace(start.rows(), start.catalog(), 0, now,
-                new ChangeNotifier(start.isFollowed(), now));
+                new ChangeNotifier(start.interest(), now));
         finished = FinishedEntry.of(before, keyspace, nextVersion, false);
     }
 
@@ -38,8 +39,8 @@ final class MarkerEntry implements RunningEntry {
     }
 
     @Override
-    public boolean notesChanges() {
-        return finished.notifier().isCollecting();
+    public Interest interest() {
+        return finished.notifier().interest();
     }
 
     @Override

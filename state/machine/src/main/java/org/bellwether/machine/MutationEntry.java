@@ -6,10 +6,12 @@ import java.util.function.LongPredicate;
 import org.bellwether.machine.keyspace.ChangeNotifier;
 import org.bellwether.machine.keyspace.ChangedKeyspace;
 import org.bellwether.machine.keyspace.EntryPieces;
+import org.bellwether.machine.keyspace.Interest;
 import org.bellwether.machine.mutation.JournalReader;
 import org.bellwether.machine.mutation.PieceReader;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.Work;
+import org.bellwether.memory.MemoryBudget;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
@@ -48,8 +50,9 @@ final class MutationEntry implements RunningEntry {
                 ? new MeteredRows(start.rows(), work)
                 : start.rows();
         this.keyspace = ChangedKeyspace.forMutations(rows, start.catalog(), now,
-                new ChangeNotifier(start.isFollowed(), now));
+                new ChangeNotifier(start.interest(), now));
         this.replay = new MutationReplay(keyspace, rows, open(entry, rows), work);
+        budget.countMemory(keyspace::heapBytes);
     }
 
     private JournalReader open(MutationPayload entry, RowReader rows) {
@@ -72,6 +75,7 @@ final class MutationEntry implements RunningEntry {
         while (replay.applyNext()) {
             if (work.steps() - askedAt < PAUSE_STEPS) continue;
             askedAt = work.steps();
+            budget.checkMemory(0);
             if (mustPause.test(askedAt - stepsBefore)) return false;
             budget.renew();
         }
@@ -86,7 +90,8 @@ final class MutationEntry implements RunningEntry {
 
     @Override
     public void prepareCommit(RowStorage storage) {
-        if (finished().rows().changes().size() > LARGE_ROWS)
+        if (keyspace.changedRows() > LARGE_ROWS
+                || keyspace.changedBytes() > MemoryBudget.SMALL_WORK_BYTES)
             finished = finished().preparedFor(storage);
     }
 
@@ -96,8 +101,8 @@ final class MutationEntry implements RunningEntry {
     }
 
     @Override
-    public boolean notesChanges() {
-        return keyspace.notifier().isCollecting();
+    public Interest interest() {
+        return keyspace.notifier().interest();
     }
 
     @Override

@@ -69,6 +69,7 @@ final class MutationReplay {
             }
             case Mutation.Staged part -> {
                 if (staged == null) staged = new StagedReplay(keyspace, work);
+                if (part instanceof Mutation.Commit) work.releaseAll();
                 staged.apply(part);
                 if (part instanceof Mutation.Commit) staged = null;
                 hasCalls = true;

@@ -34,8 +34,6 @@ import org.jspecify.annotations.Nullable;
 /// mutations before that write, as a replica does. That needs no undo log, and covers revisions, IDs
 /// of blocks and events too. The entry takes no more writes then, so each is replayed once at most.
 public final class OpenEntry {
-    /// Memory of a changed row or an event beside its bytes.
-    private static final int OBJECT_BYTES = 256;
     /// The loop commits a layer of so many rows in some milliseconds.
     private static final int LAYER_ROWS_MAX = 32 * 1024;
 
@@ -45,14 +43,13 @@ public final class OpenEntry {
     private final WriteLimits limits;
     private final WriteHost host;
     private final Journal journal;
-    private final long commandBytesMax;
-    private final Heap heap;
     private final ChangedKeyspace keyspace;
     private final CommandExecutor execution;
     private final Work work;
     private long lastStart;
     private long rowWritesBefore;
     private long replyBytes;
+    private long programBytes;
     private boolean hasOnlyRemoved = true;
     private boolean hasGrown;
     private @Nullable UsedKeys usedKeys;
@@ -68,32 +65,9 @@ public final class OpenEntry {
     public record Executed(Stamp stamp, List<byte[]> mutations, long bytes,
             @Nullable FinishedEntry layer) {}
 
-    /// The leader's heap at the start of an entry.
-    ///
-    /// @param heldBytesMax the memory that one command may hold
-    /// @param storedBytes  see [org.bellwether.storage.RowStorage#heapBytes]
-    /// @param spareBytes   see [org.bellwether.storage.RowStorage#spareBytes]
-    record Heap(long heldBytesMax, long storedBytes, long spareBytes) {
-        /// While it is added, an element exists as an argument, in a block and in the mutations, and
-        /// twice so in a sorted set.
-        private static final int ELEMENT_COPIES = 5;
-        private static final int ADDED_COPIES = 4;
-        /// This much fits beside full tables.
-        private static final int ELEMENT_BYTES_MIN = 4 << 20;
-
-        long elementBytesMax() {
-            return Math.max(spareBytes / ELEMENT_COPIES, ELEMENT_BYTES_MIN);
-        }
-
-        /// Returns the limit for all elements of a write. A member of a sorted set counts twice.
-        long addedBytesMax() {
-            return Math.max(spareBytes / ADDED_COPIES, 2L * ELEMENT_BYTES_MIN);
-        }
-    }
-
+    /// @param commandBytesMax the memory that one command may collect
     OpenEntry(RunningEntry.Start start, Stamp stamp, WriteLimits limits, WriteHost host,
-            Heap heap) {
-        this.heap = heap;
+            long commandBytesMax) {
         this.start = start;
         this.before = start.rows().metadata();
         this.now = EntryClocks.after(start.rows(), stamp, before.version());
@@ -104,13 +78,15 @@ public final class OpenEntry {
         this.keyspace = newKeyspace(new MeteredRows(start.rows(), work));
         var calls = CallRunner.forLeader(start.calls(), start.limits(), limits, journal,
                 host.budget());
-        this.commandBytesMax = Math.max(heap.heldBytesMax(), limits.rowBytesMax());
+        calls.setHeldBytesMax(Math.max(commandBytesMax, limits.rowBytesMax()));
+        journal.drawOn(host.budget());
+        host.budget().countMemory(() -> heldBytes() + bytes() + programBytes);
         this.execution = new CommandExecutor(keyspace, calls, journal, limits.bytesMax());
     }
 
     private ChangedKeyspace newKeyspace(RowReader rows) {
         return ChangedKeyspace.forMutations(rows, start.catalog(), now,
-                new ChangeNotifier(start.isFollowed(), now));
+                new ChangeNotifier(start.interest(), now));
     }
 
     /// Executes a write. If it exceeds a limit, it is refused and taken back.
@@ -119,7 +95,6 @@ public final class OpenEntry {
     public Outcome perform(Command command, ProgramRunner runner) {
         begin();
         journal.beginWrite(limits.bytesMax(), limits.rowsMax());
-        journal.limitElements(heap.elementBytesMax(), heap.addedBytesMax());
         var write = new AtomicWrite(this, execution, keyspace, limits, host, work);
         try {
             var outcome = write.perform(command, runner);
@@ -141,9 +116,10 @@ public final class OpenEntry {
         }
     }
 
-    /// Deletes the named rows if they have expired, and runs the timers among them. It must be all
+    /// Deletes the first named rows if they have expired, and runs the timers among them. It must be all
     /// that the entry does.
-    public void removeDue(List<Bytes> rowKeys) {
+    public void removeDue(List<Bytes> named) {
+        var rowKeys = named.stream().takeWhile(new RemovalSize(start.rows())::add).toList();
         begin();
         isTick = true;
         rowKeys.forEach(this::prolongOverdueOutcome);
@@ -196,17 +172,12 @@ public final class OpenEntry {
         rowWritesBefore = writes();
         hasOnlyRemoved = true;
         host.budget().renew();
-        execution.setHeldBytesMax(commandBytesMax);
+        programBytes = 0;
     }
 
-    /// See [org.bellwether.api.Draft#storedHeapBytes].
-    long storedHeapBytes() {
-        return heap.storedBytes();
-    }
-
-    /// Lowers the memory that one command may hold, until the write ends.
-    void limitCommandMemory(long bytes) {
-        execution.setHeldBytesMax(Math.min(bytes, commandBytesMax));
+    /// Sets the memory of the running script or transaction, beside its changes.
+    void setProgramBytes(long bytes) {
+        programBytes = bytes;
     }
 
     private long writes() {
@@ -254,13 +225,12 @@ public final class OpenEntry {
 
     /// Estimates the memory of the changed rows.
     public long rowBytes() {
-        return keyspace.changedBytes() + keyspace.historyBytes()
-                + (long) OBJECT_BYTES * keyspace.changedRows();
+        return keyspace.rowHeapBytes();
     }
 
     /// Estimates the memory of the changed rows, the events and the replies.
     public long heldBytes() {
-        return rowBytes() + replyBytes + (long) OBJECT_BYTES * keyspace.notifier().size();
+        return keyspace.heapBytes() + replyBytes;
     }
 
     /// Does the work of [#finish] now, while this thread can still read rows.

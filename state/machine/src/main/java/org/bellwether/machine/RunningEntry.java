@@ -6,7 +6,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.keyspace.Catalog;
-import org.bellwether.machine.tree.TurnOverException;
+import org.bellwether.machine.keyspace.Interest;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.RowStorage;
@@ -15,9 +15,9 @@ import org.bellwether.storage.RowStorage;
 public interface RunningEntry {
     /// The state before an entry.
     ///
-    /// @param isFollowed whether followers need the entry's changes
+    /// @param interest of the followers
     record Start(RowReader rows, Catalog catalog, CallTable calls, Limits limits,
-            boolean isFollowed) {}
+            Interest interest) {}
 
     /// Applies the next commands in order.
     ///
@@ -39,8 +39,8 @@ public interface RunningEntry {
     /// Returns the state of the tables that the entry began with.
     CommitMetadata before();
 
-    /// Whether it notes its changes for followers.
-    boolean notesChanges();
+    /// Returns how much of its changes it notes for followers.
+    Interest interest();
 
     /// Whether the entry has worked on collections.
     boolean hasCalls();

@@ -38,8 +38,7 @@ public final class RunningTotals {
             totals = new RowTotals();
             isComplete = true;
         }
-        for (var change : rows.changes())
-            totals.add(change);
+        totals.addAll(rows.growth());
     }
 
     void tablesReplaced() {

@@ -3,6 +3,7 @@ package org.bellwether.machine;
 import static org.bellwether.redis.CallingMachine.numbered;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,11 +19,12 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Step;
 import org.bellwether.legacy.EntryRehearsal;
 import org.bellwether.legacy.LegacyRules;
+import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.machine.tree.TurnOverException;
 import org.bellwether.redis.CallingMachine;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
-import org.bellwether.storage.ForwardingStorage;
 import org.bellwether.storage.Stamp;
 import org.bellwether.storage.TableChecksum;
 import org.junit.jupiter.api.BeforeAll;
@@ -70,23 +72,18 @@ class HeldMemoryTest {
     private Outcome readLong(Machine machine, String line) {
         try (var view = large.storage.view()) {
             return machine.prepareRead(view, query(line), Limits.LONG_READ_STEPS_MAX,
-                    Limits.LONG_READ_BYTES_MAX).get();
+                    Limits.LONG_READ_BYTES_MAX, TurnBudget.unlimited()).get();
         }
     }
 
     @Test
-    void aCommandGetsLessMemoryAsTablesInMemoryGrow() {
-        long[] spareBytes = {3_000_000};
-        var machine = new Machine(new ForwardingStorage(large.storage) {
-            @Override
-            public long spareBytes() {
-                return spareBytes[0];
-            }
-        }, RedisCommands.ALL, LegacyRules.ALL, RulesVersion.NEWEST, Limits.DEFAULT,
-                4 * HELD_BYTES_MAX);
-        assertInstanceOf(Outcome.Applied.class, readLong(machine, "SORT_RO list ALPHA LIMIT 0 1"));
-        spareBytes[0] = 0;
-        assertOverLimit(readLong(machine, "SORT_RO list ALPHA LIMIT 0 1"));
+    void aReadEndsWhenItsBudgetHasNoMoreMemory() {
+        try (var view = large.storage.view()) {
+            var read = large.machine.prepareRead(view, query("SORT_RO list ALPHA LIMIT 0 1"),
+                    Limits.LONG_READ_STEPS_MAX, Limits.LONG_READ_BYTES_MAX,
+                    TurnBudget.unlimited().withMemory(bytes -> bytes <= HELD_BYTES_MAX));
+            assertThrows(TurnOverException.class, read::get);
+        }
     }
 
     private static void assertOverLimit(Outcome outcome) {

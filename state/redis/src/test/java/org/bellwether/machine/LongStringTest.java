@@ -24,6 +24,7 @@ import org.bellwether.api.Revision;
 import org.bellwether.api.Upload;
 import org.bellwether.legacy.LegacyRules;
 import org.bellwether.machine.keyspace.StringPieces;
+import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.redis.Calls;
 import org.bellwether.redis.RedisCommands;
 import org.bellwether.request.RulesVersion;
@@ -60,7 +61,8 @@ class LongStringTest {
 
     private Bytes get(Bytes key) {
         try (var view = storage.view()) {
-            var result = machine.prepareRead(view, new Read.Get(key), 0, 0).get().orThrow()
+            var result = machine.prepareRead(view, new Read.Get(key), 0, 0, TurnBudget.unlimited())
+                    .get().orThrow()
                     .result();
             return ((Result.Found) result).value().value();
         }

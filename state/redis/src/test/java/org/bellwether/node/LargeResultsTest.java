@@ -115,7 +115,7 @@ class LargeResultsTest {
     }
 
     @Test
-    void anOpenViewLowersTheLimitForTheElementsOfAWrite() throws Exception {
+    void anOpenViewLowersTheMemoryForAWrite() throws Exception {
         restart(80 << 20);
         var element = "e".repeat(1_000_000);
         var push = call("RPUSH", Stream.concat(Stream.of("list"), Stream.generate(() -> element)
@@ -127,7 +127,7 @@ class LargeResultsTest {
             write(List.of(delete)).getFirst().orThrow();
 
             var refused = assertInstanceOf(Outcome.Refused.class, write(List.of(push)).getFirst());
-            assertTrue(refused.why().toString().contains("bytes of elements"), refused::toString);
+            assertTrue(refused.why().toString().contains("bytes of memory"), refused::toString);
         }
         LocalCluster.await("the push",
                 () -> write(List.of(push)).getFirst() instanceof Outcome.Applied);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.memory.MemoryAccount;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards all calls to another storage. Subclasses observe them or inject faults.
@@ -95,13 +96,18 @@ public class ForwardingStorage implements Storage {
     }
 
     @Override
-    public long spareBytes() {
-        return real.spareBytes();
+    public void drawOn(MemoryAccount account) {
+        real.drawOn(account);
     }
 
     @Override
-    public long heapBytes() {
-        return real.heapBytes();
+    public boolean isSettling() {
+        return real.isSettling();
+    }
+
+    @Override
+    public void settle() {
+        real.settle();
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;
 import org.bellwether.api.Bytes;
+import org.bellwether.memory.HeapSizes;
 import org.jspecify.annotations.Nullable;
 
 /// Values that are kept as separate objects and identified by numbers, because copying them would be expensive.
@@ -19,16 +20,10 @@ final class LargeValues {
 
     /// Heap per value in addition to its bytes: two objects, a reference and the entry in the list of free numbers.
     private static final int VALUE_BYTES = 48;
-    /// The G1 collector gives whole regions to an array of half a region or more. A region has 1 MiB if the heap has
-    /// at most 4 GiB.
-    private static final int REGION_BYTES = 1 << 20;
 
     /// Estimates the heap that a value takes.
     private static long heapBytesOf(Bytes value) {
-        long bytes = (long) value.length() + VALUE_BYTES;
-        return bytes < REGION_BYTES / 2
-                ? bytes
-                : (bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;
+        return VALUE_BYTES + HeapSizes.ofArray(value.length());
     }
 
     LargeValues() {

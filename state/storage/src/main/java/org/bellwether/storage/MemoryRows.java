@@ -67,6 +67,16 @@ final class MemoryRows {
         records.reclaimSpace((place, to) -> index.move(index.at(place), to));
     }
 
+    /// Estimates by how much a change lets the rows grow.
+    static long growth(RowStorage.Change change) {
+        return rowBytes(change.key(), change.value()) - rowBytes(change.key(), change.before())
+                - change.omittedBytes();
+    }
+
+    static long rowBytes(Bytes key, @Nullable Versioned row) {
+        return row == null ? 0 : ROW_BYTES + key.length() + row.value().length();
+    }
+
     /// Estimates the heap that the rows take.
     long heapBytes() {
         return records.heapBytes() + (long) index.size() * ROW_BYTES;

@@ -5,6 +5,8 @@ import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.disk.Disk;
+import org.bellwether.memory.MemoryAccount;
+import org.bellwether.memory.MemoryUse;
 import org.jspecify.annotations.Nullable;
 
 /// Tables in memory: the fastest storage, limited by the heap. With a disk, every flush saves all rows for the next
@@ -24,6 +26,7 @@ public final class MemoryStorage implements Storage {
     private final int chunksMax;
     private MemoryRows rows;
     private Expiries expiries = new Expiries();
+    private @Nullable LargeCommit settling;
     private final List<MemoryView> views = new ArrayList<>();
     private CommitMetadata metadata = CommitMetadata.NONE;
     private Bytes origin = Bytes.EMPTY;
@@ -85,7 +88,9 @@ public final class MemoryStorage implements Storage {
 
     @Override
     public @Nullable Versioned get(Bytes key) {
-        return rows.get(key);
+        return settling != null && settling.rows.containsKey(key)
+                ? settling.rows.get(key)
+                : rows.get(key);
     }
 
     @Override
@@ -95,37 +100,58 @@ public final class MemoryStorage implements Storage {
 
     @Override
     public List<Bytes> expiredKeys(long deadline, int keysMax) {
-        return expiries.through(deadline, keysMax);
+        return settling == null
+                ? expiries.through(deadline, keysMax)
+                : expiries.through(deadline, keysMax, settling);
     }
 
     @Override
     public List<Change> prepare(List<Change> changes) {
-        return new Expiries.Sorted(changes);
+        return new LargeCommit(changes);
     }
 
     @Override
     public void commit(List<Change> changes, CommitMetadata next) {
         requireForward(next);
         forgetClosedViews();
+        while (isSettling())
+            settle();
         requireRoom(changes, next);
-        expiries.update(changes);
-        for (int i = 0; i < changes.size(); i++) {
-            if (i % RowIndex.WARMED_MAX == 0 && changes instanceof PreparedChanges)
-                warm(changes.subList(i, Math.min(changes.size(), i + RowIndex.WARMED_MAX)));
-            var change = changes.get(i);
+        if (changes instanceof LargeCommit large) {
+            settling = large;
+        } else {
+            write(changes);
+        }
+        metadata = next;
+        heldBytes = bytesHeld();
+    }
+
+    private void write(List<Change> changes) {
+        for (var change : changes) {
+            expiries.update(change.key(), change.before(), change.value());
             if (change.value() == null) {
                 rows.remove(change.key());
             } else {
                 rows.put(change.key(), change.value());
             }
         }
-        metadata = next;
-        heldBytes = bytesHeld();
     }
 
-    /// The rows of a large commit have left the processor's caches since they were read.
-    private void warm(List<Change> next) {
+    @Override
+    public boolean isSettling() {
+        return settling != null;
+    }
+
+    @Override
+    public void settle() {
+        var commit = settling;
+        if (commit == null) return;
+        var next = commit.take(RowIndex.WARMED_MAX);
+        // The rows have left the CPU's caches since they were read.
         rows.warm(next.stream().map(Change::key).toList());
+        write(next);
+        if (commit.isComplete()) settling = null;
+        heldBytes = bytesHeld();
     }
 
     private void requireRoom(List<Change> changes, CommitMetadata next) {
@@ -141,21 +167,16 @@ public final class MemoryStorage implements Storage {
     private boolean needsMemory(List<Change> changes) {
         boolean freesOldRows = views.isEmpty() && !rows.isFullBut(PLACES_FOR_COMMITS);
         long added = 0;
-        for (var change : changes) {
-            added += rowBytes(change.key(), change.value());
-            if (freesOldRows)
-                added -= rowBytes(change.key(), change.before()) + change.omittedBytes();
-        }
+        for (var change : changes)
+            added += freesOldRows
+                    ? MemoryRows.growth(change)
+                    : MemoryRows.rowBytes(change.key(), change.value());
         return added > 0;
-    }
-
-    private static long rowBytes(Bytes key, @Nullable Versioned row) {
-        return row == null ? 0 : MemoryRows.ROW_BYTES + key.length() + row.value().length();
     }
 
     /// Estimates the heap that the tables take.
     private long bytes() {
-        return bytes(rows, expiries);
+        return bytes(rows, expiries) + (settling == null ? 0 : settling.growthLeft());
     }
 
     /// The same with everything that only views refer to.
@@ -193,6 +214,7 @@ public final class MemoryStorage implements Storage {
     private void retireRows() {
         if (!views.isEmpty()) replaced.add(new Replaced(List.copyOf(views), bytes()));
         views.clear();
+        settling = null;
     }
 
     int viewsKept() {
@@ -214,7 +236,7 @@ public final class MemoryStorage implements Storage {
         forgetClosedViews();
         var view = new MemoryView(rows.freeze(), metadata, origin);
         views.add(view);
-        return view;
+        return settling == null ? view : new OverlayView(view, settling.rows, metadata);
     }
 
     @Override
@@ -228,14 +250,16 @@ public final class MemoryStorage implements Storage {
     }
 
     @Override
-    public long spareBytes() {
-        return share.congestedBytes() - heapBytes();
+    public void drawOn(MemoryAccount account) {
+        account.count(MemoryUse.DATA, this::bytes);
+        account.count(MemoryUse.STORAGE, this::transientBytes);
     }
 
-    @Override
-    public long heapBytes() {
+    /// Returns the heap that views, a restore and a large commit take beside the tables.
+    long transientBytes() {
         forgetClosedViews();
-        return bytesHeld() + restoredBytes;
+        return bytesHeld() - bytes() + restoredBytes
+                + (settling == null ? 0 : settling.heapBytes());
     }
 
     /// Waiting helps only against the memory of views and restores. Tables that are too large by themselves need deletes,
@@ -270,10 +294,11 @@ public final class MemoryStorage implements Storage {
     @Override
     public long flush(View now) {
         if (file == null) return 0;
-        if (!(now instanceof MemoryView view)) {
+        var own = now instanceof OverlayView overlay ? overlay.below() : now;
+        if (!(own instanceof MemoryView view)) {
             throw new IllegalStateException("this view belongs to another storage");
         }
-        file.write(view, view.origin());
+        file.write(now, view.origin());
         durable = view.appliedIndex();
         return durable;
     }

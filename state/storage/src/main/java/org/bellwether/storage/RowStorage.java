@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.memory.MemoryAccount;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of the state machine's tables, for those that read and change single rows.
@@ -75,15 +76,16 @@ public interface RowStorage extends RowReader {
         return Long.MAX_VALUE;
     }
 
-    /// Returns [#roomBytes] less what open views and restores hold. Commands get their memory from it.
-    default long spareBytes() {
-        return Long.MAX_VALUE;
+    /// Lets the account count the heap that this storage takes, and limit its cache.
+    default void drawOn(MemoryAccount account) {}
+
+    /// Whether the last commit, a [prepared][#prepare] one, has left work for [#settle].
+    default boolean isSettling() {
+        return false;
     }
 
-    /// Estimates the heap that the rows take, with those of open views; 0 if they are on disk.
-    default long heapBytes() {
-        return 0;
-    }
+    /// Does a slice of that work. The next commit would do all the rest at once.
+    default void settle() {}
 
     /// Called while the storage is congested at the start of a node.
     ///

@@ -63,11 +63,11 @@ class HeapShareTest {
         var view = storage.view();
         for (int i = 0; i < keys; i++)
             delete(storage, i);
-        assertTrue(storage.spareBytes() <= storage.roomBytes() - (long) keys * VALUE_BYTES);
+        assertTrue(storage.transientBytes() >= (long) keys * VALUE_BYTES);
 
         view.close();
 
-        assertEquals(storage.roomBytes(), storage.spareBytes());
+        assertEquals(0, storage.transientBytes());
     }
 
     @Test
@@ -78,7 +78,7 @@ class HeapShareTest {
             for (int i = 0; i < 300; i++)
                 put(storage, 0, VALUE_BYTES);
 
-            long held = storage.roomBytes() - storage.spareBytes();
+            long held = storage.transientBytes();
             assertTrue(held >= VALUE_BYTES && held < 10 * VALUE_BYTES, held + " bytes");
         }
     }

@@ -67,14 +67,16 @@ class ArchitectureTest {
             module("request").uses("api").outside(JDK),
             module("raft").uses("fields", "api").outside(JDK),
             module("disk").outside(JDK, SLF4J),
+            module("memory").uses("api").outside(JDK),
             module("text").outside(JDK),
             module("log").uses("disk", "raft", "api").outside(JDK, SLF4J),
-            module("storage").uses("disk", "fields", "api").outside(JDK),
-            module("storage.rocksdb").uses("storage", "disk", "fields", "api")
+            module("storage").uses("memory").uses("disk", "fields", "api").outside(JDK),
+            module("storage.rocksdb").uses("memory").uses("storage", "disk", "fields", "api")
                     .outside(JDK, "org.rocksdb.."),
             module("machine.tree").uses("api").outside(JDK),
             module("machine.number").outside(JDK),
-            module("machine.keyspace").uses("machine.tree", "request", "fields", "storage", "api")
+            module("machine.keyspace").uses("memory")
+                    .uses("machine.tree", "request", "fields", "storage", "api")
                     .outside(JDK),
             module("machine.mutation")
                     .uses("fields", "machine.keyspace", "machine.tree", "storage", "api")
@@ -86,7 +88,7 @@ class ArchitectureTest {
                     .uses("request", "machine.scope", "machine.keyspace", "fields", "api")
                     .outside(JDK),
             module("machine.range").uses("machine.keyspace", "storage", "api").outside(JDK),
-            module("machine").uses("machine.range")
+            module("machine").uses("memory").uses("machine.range")
                     .uses("machine.call", "machine.scope", "machine.keyspace", "machine.tree",
                             "machine.mutation", "machine.number", "request", "fields", "storage",
                             "api")
@@ -115,9 +117,10 @@ class ArchitectureTest {
                     "redis.hyperloglog", "redis.sort", "redis.dump"),
             module("transport").uses("fields", "raft", "storage", "api").outside(JDK, SLF4J),
             module("node.loop").outside(JDK),
-            module("node.config").uses("node.loop", "machine.tree", "log", "raft", "api")
+            module("node.config").uses("memory")
+                    .uses("node.loop", "machine.tree", "log", "raft", "api")
                     .outside(JDK),
-            module("node.context")
+            module("node.context").uses("memory")
                     .uses("node.loop", "transport", "machine", "machine.keyspace", "storage",
                             "raft", "api")
                     .outside(JDK),
@@ -130,7 +133,7 @@ class ArchitectureTest {
                             "log", "disk",
                             "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.state").uses("machine.range")
+            module("node.state").uses("memory").uses("machine.range")
                     .uses("request",
                             "node.log", "node.requests", "node.context", "node.config", "node.loop",
                             "transport", "machine", "machine.keyspace", "machine.tree", "storage",
@@ -149,7 +152,7 @@ class ArchitectureTest {
                             "node.loop", "machine",
                             "machine.keyspace", "machine.tree", "storage", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.writes").uses("node.state")
+            module("node.writes").uses("memory").uses("node.state")
                     .uses("request", "machine.call", "node.membership", "node.requests",
                             "node.context", "node.config",
                             "node.loop", "transport", "machine", "machine.keyspace", "machine.tree",
@@ -163,7 +166,7 @@ class ArchitectureTest {
             module("node.redelivery").uses("node.context", "node.config", "node.loop", "transport",
                     "machine", "machine.call", "machine.keyspace", "request", "fields", "storage",
                     "raft", "api").outside(JDK),
-            module("node").uses("node.watches", "node.redelivery")
+            module("node").uses("memory").uses("node.watches", "node.redelivery")
                     .uses("request", "node.waits", "node.writes", "node.reads", "node.membership",
                             "node.state", "node.log", "node.requests", "node.context",
                             "node.config", "node.loop", "transport", "machine", "machine.keyspace",
@@ -186,17 +189,18 @@ class ArchitectureTest {
                     .uses("archive.resp", "redis.dump", "redis.toolkit", "node", "machine.keyspace",
                             "storage", "api")
                     .outside(JDK, SLF4J),
-            module("archive.backups.store").uses("disk", "text")
+            module("archive.backups.store").uses("memory").uses("disk", "text")
                     .outside(JDK, JDK_SECURITY, "software.amazon.awssdk.."),
             module("archive.backups.format")
                     .uses("archive.backups.store", "text", "storage", "raft", "api")
                     .outside(JDK, JDK_SECURITY),
-            module("archive.backups")
+            module("archive.backups").uses("memory")
                     .uses("archive.backups.format", "archive.backups.store", "node.state",
                             "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
             // A front end uses only the api.
-            module("frontend.connections").uses("request", "api").outside(JDK, "com.sun.management",
+            module("frontend.connections").uses("memory").uses("request", "api").outside(JDK,
+                    "com.sun.management",
                     "jdk.net",
                     SLF4J, NETTY),
             module("frontend.security").uses("redis.glob", "request", "fields", "disk", "api")
@@ -219,7 +223,7 @@ class ArchitectureTest {
                     .uses("http.exchange", "frontend.client", "frontend.tls", "frontend.security",
                             "frontend.connections", "api")
                     .outside(JDK, NETTY, "io.avaje.."),
-            module("http").uses("frontend")
+            module("http").uses("memory").uses("frontend")
                     .uses("http.routes", "http.exchange", "frontend.connections",
                             "frontend.security", "frontend.tls", "api")
                     .outside(JDK, NETTY),
@@ -230,7 +234,8 @@ class ArchitectureTest {
                     "resp.protocol", "frontend.security", "fields"),
             respPart("resp.rights").uses("resp.statistics", "resp.pubsub",
                     "frontend.security"),
-            respPart("resp.connection").uses("node.redelivery", "machine.call", "request")
+            respPart("resp.connection").uses("memory")
+                    .uses("node.redelivery", "machine.call", "request")
                     .uses("resp.nodes", "resp.statistics", "redis", "redis.stream",
                             "redis.dump", "archive.exporting")
                     .uses("resp.rights", "resp.pubsub", "resp.protocol",
@@ -241,12 +246,12 @@ class ArchitectureTest {
             respPart("resp.cluster").uses("resp.nodes", "redis.key", "resp.table",
                     "resp.connection",
                     "resp.rights", "resp.pubsub", "resp.protocol"),
-            respPart("resp.scripts").uses("resp.statistics")
+            respPart("resp.scripts").uses("memory").uses("resp.statistics")
                     .uses("resp.table", "resp.connection", "resp.rights",
                             "resp.pubsub", "resp.protocol", "frontend.connections",
                             "frontend.security", "lua", "lua.value", "redis.rdb", "fields")
                     .outside(SLF4J),
-            respPart("resp.commands").uses("node.redelivery")
+            respPart("resp.commands").uses("memory").uses("node.redelivery")
                     .uses("archive.backups", "archive.importing", "archive.resp")
                     .uses("resp.nodes", "resp.statistics", "fields")
                     .uses("resp.scripts", "resp.cluster", "resp.table",
@@ -254,7 +259,7 @@ class ArchitectureTest {
                             "resp.protocol", "frontend.connections", "frontend.security",
                             "redis.key", "redis.dump", "archive.exporting")
                     .outside(NETTY),
-            respPart("resp").uses("resp.nodes")
+            respPart("resp").uses("memory").uses("resp.nodes")
                     .uses("resp.commands", "resp.scripts", "resp.cluster",
                             "resp.connection", "resp.pubsub", "resp.protocol",
                             "frontend.connections", "frontend.security", "frontend.tls")
@@ -264,18 +269,19 @@ class ArchitectureTest {
                             JDK,
                             SLF4J,
                             NETTY),
-            module("server.metrics").uses("node.requests", "node.redelivery", "archive.backups")
+            module("server.metrics").uses("memory")
+                    .uses("node.requests", "node.redelivery", "archive.backups")
                     .uses("resp.statistics", "frontend.connections", "storage.rocksdb", "node",
                             "api")
                     .outside(JDK, SLF4J, "io.micrometer..", "io.prometheus.."),
             module("server.transport")
                     .uses("frontend.tls", "frontend.loop", "transport", "log", "api")
                     .outside(JDK, JDK_SECURITY, SLF4J, NETTY),
-            module("server.config").uses("frontend")
+            module("server.config").uses("memory").uses("frontend")
                     .uses("resp.connection", "http", "frontend.tls", "frontend.security",
                             "frontend.connections", "node.config", "storage.rocksdb", "api")
                     .outside(JDK, "com.sun.management.."),
-            module("server.folder")
+            module("server.folder").uses("memory")
                     .uses("server.config", "server.transport", "frontend.tls", "frontend.security",
                             "node.state", "node.config", "transport", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
@@ -286,7 +292,7 @@ class ArchitectureTest {
                             "node.log", "node.config", "transport", "machine", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("server").uses("node.redelivery", "legacy", "node.writes")
+            module("server").uses("memory").uses("node.redelivery", "legacy", "node.writes")
                     .uses("archive.exporting", "archive.backups", "http.exchange",
                             "resp.statistics")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",
@@ -300,7 +306,7 @@ class ArchitectureTest {
                     .outside(JDK, "com.sun.management..", SLF4J, NETTY,
                             "com.fasterxml.uuid.."),
             module("etcd.proto").outside(JDK, PROTOBUF),
-            etcdPart("etcd.rpc").uses("frontend", "frontend.tls")
+            etcdPart("etcd.rpc").uses("memory").uses("frontend", "frontend.tls")
                     .outside(JDK_SECURITY, "javax.naming..", SLF4J, NETTY),
             etcdPart("etcd.store").uses("etcd.rpc", "frontend"),
             etcdPart("etcd.keys").uses("frontend", "etcd.store", "etcd.rpc"),
@@ -309,7 +315,7 @@ class ArchitectureTest {
                     "archive.importing", "frontend.tls"),
             etcdPart("etcd").uses("etcd.admin", "etcd.keys", "etcd.store", "etcd.rpc",
                     "frontend"),
-            module("embedded")
+            module("embedded").uses("memory")
                     .uses("server", "server.folder", "server.config", "frontend.client",
                             "frontend.tls",
                             "frontend.json", "frontend.security", "api")
@@ -339,8 +345,10 @@ class ArchitectureTest {
                     .outside("com.sun.net.httpserver"),
             cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server.folder",
                     "frontend.tls"),
-            commands("cli.serve").uses("server", "server.folder", "server.config", "frontend.tls",
-                    "frontend.security", "text", "frontend", "etcd").outside(SLF4J),
+            commands("cli.serve").uses("memory")
+                    .uses("server", "server.folder", "server.config", "frontend.tls",
+                            "frontend.security", "text", "frontend", "etcd")
+                    .outside(SLF4J),
             commands("cli.keys").uses("frontend.json").outside("io.avaje.."),
             commands("cli.monitoring"),
             commands("cli.coordination"),

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.bellwether.api.Address;
-import org.bellwether.server.config.MemoryBudget;
+import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.tests.harness.BellProcess;
 import org.bellwether.transport.Ports;
@@ -26,7 +26,7 @@ record SmallNode(String name, BellProcess process, Address http,
                 storage.name().toLowerCase(Locale.ROOT)));
         arguments.addAll(List.of(how));
         var jvm = List.of("-XX:-UseSerialGC", "@" + Path.of("../build/node.flags").toAbsolutePath(),
-                "-Xmx" + MemoryBudget.heapBytes(LIMIT_BYTES, storage));
+                "-Xmx" + MemoryLimit.heapBytes(LIMIT_BYTES, storage));
         return new SmallNode(name, BellProcess.startWith(jvm, arguments.toArray(String[]::new)),
                 http, resp);
     }

@@ -21,7 +21,7 @@ import java.util.Map;
 import org.bellwether.cli.serve.OptionSources;
 import org.bellwether.cli.serve.ServeCommand;
 import org.bellwether.cli.terminal.Shell;
-import org.bellwether.server.config.MemoryBudget;
+import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.StorageKind;
 import org.bellwether.tests.harness.BellProgram;
 import org.junit.jupiter.api.Tag;
@@ -94,7 +94,7 @@ class LauncherTest {
                 "# comment\nstorage = memory\n memory-limit=2g # comment\n");
         var said = commandLineOf(dir, Map.of(),
                 ("serve " + options.replace("FILE", file.toString())).split(" "));
-        long heap = MemoryBudget.heapBytes((long) gigabytes << 30, storage);
+        long heap = MemoryLimit.heapBytes((long) gigabytes << 30, storage);
         assertTrue(said.startsWith("-Xmx" + (heap >> 20) + "m "), said);
     }
 
@@ -130,7 +130,7 @@ class LauncherTest {
         var serve = new CommandLine(new ServeCommand());
         var options = serve.parseArgs(new OptionSources(serve.getCommandSpec(), variables)
                 .complete(List.of(typed)).toArray(String[]::new));
-        long heap = MemoryBudget.heapBytes(options.matchedOptionValue("--memory-limit", 0L),
+        long heap = MemoryLimit.heapBytes(options.matchedOptionValue("--memory-limit", 0L),
                 options.matchedOptionValue("--storage", StorageKind.ROCKSDB));
         // On standard input, because the locale of this process may have only ASCII for arguments.
         var script = new StringBuilder(". ../build/jvm.sh\n");

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import org.bellwether.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
@@ -18,8 +19,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 final class S3Upload implements ObjectStore.NewObject {
     private static final int PARTS_MAX = 10_000;
     /// Some services need parts of equal size, so the heap decides beforehand how large an object can be.
-    private static final int PART_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 32, 8 << 20,
-            128 << 20);
+    private static final int PART_BYTES = MemoryBudget.ofProcess().uploadPartBytes();
 
     private final S3Objects objects;
     private final ArchiveLocation.Bucket bucket;

@@ -21,6 +21,7 @@ import org.bellwether.frontend.connections.KeepAlive;
 import org.bellwether.frontend.connections.WriteQueue;
 import org.bellwether.frontend.tls.TlsDetector;
 import org.bellwether.frontend.tls.TlsProfile;
+import org.bellwether.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Accepts the connections of etcd's clients. Like the HTTP port, it runs on the node's loop.
@@ -49,7 +50,7 @@ public final class RpcServer implements FrontEnd {
         this.routes = routes;
         this.tls = new TlsProfile(PROTOCOLS, clientAuthorities);
         this.port = new ClientPort<>("etcd clients", host.store().limits().httpConnectionsMax(),
-                Math.min(Limits.HTTP_HELD_BYTES_MAX, Runtime.getRuntime().maxMemory() / 4));
+                Math.min(Limits.HTTP_HELD_BYTES_MAX, MemoryBudget.ofProcess().clientBytes()));
         this.writes = new WriteQueue(host.store(), host.loop(), port.memory(), false);
         port.requireLoginIf(host.security()::requiresLogin);
     }

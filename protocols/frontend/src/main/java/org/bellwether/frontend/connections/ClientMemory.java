@@ -62,9 +62,7 @@ public final class ClientMemory {
         return bytes;
     }
 
-    /// Returns the memory of the clients of all ports. If that is much, it is counted again.
     public long bytesOfAllPorts() {
-        if (shared.bytes() > bytesMax / 4) recountIfDue();
         return shared.bytes();
     }
 

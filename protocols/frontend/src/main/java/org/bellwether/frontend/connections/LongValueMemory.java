@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.SequencedSet;
 import org.bellwether.api.Limits;
 import org.bellwether.frontend.connections.LongValueQuota.Reservation;
+import org.bellwether.memory.MemoryGate;
+import org.jspecify.annotations.Nullable;
 
 /// Lets the clients of all ports take turns with large requests, and with values above
 /// [Limits#valueBytesMax]. A request reserves its whole size before it is received, or before its
@@ -13,12 +15,23 @@ import org.bellwether.frontend.connections.LongValueQuota.Reservation;
 final class LongValueMemory {
     /// After this time, a client that keeps others waiting is disconnected.
     private static final Duration HELD_MAX = Duration.ofSeconds(60);
+    /// The same for a request that has arrived. It may wait for the store, and then behind unread replies.
+    private static final Duration IN_STORE_MAX = Duration.ofSeconds(150);
     /// Writes wait this long at most for a client to read a large reply.
     private static final Duration REPLY_WAIT_MAX = Duration.ofSeconds(3);
 
     private final SequencedSet<Reservation> waiting = new LinkedHashSet<>();
     private final SequencedSet<Reservation> granted = new LinkedHashSet<>();
     private long bytes;
+    private @Nullable MemoryGate gate;
+
+    void waitAt(MemoryGate ofNode) {
+        gate = ofNode;
+    }
+
+    long bytes() {
+        return bytes;
+    }
 
     /// @return whether the reservation is granted at once
     boolean request(Reservation reservation) {
@@ -30,9 +43,11 @@ final class LongValueMemory {
         return true;
     }
 
-    /// One reservation always fits.
+    /// A single reservation may exceed the limit for all.
     private boolean fits(Reservation reservation) {
-        return granted.isEmpty() || bytes + reservation.bytes <= reservation.totalBytesMax();
+        if (!granted.isEmpty() && bytes + reservation.bytes > reservation.totalBytesMax())
+            return false;
+        return gate == null || gate.admits(reservation.bytes, granted.isEmpty(), System.nanoTime());
     }
 
     private void grant(Reservation reservation) {
@@ -79,7 +94,7 @@ final class LongValueMemory {
         return replyBytes;
     }
 
-    private void grantWaiting() {
+    void grantWaiting() {
         while (!waiting.isEmpty() && fits(waiting.getFirst())) {
             var next = waiting.removeFirst();
             grant(next);
@@ -90,6 +105,7 @@ final class LongValueMemory {
     /// Called from time to time while a reservation waits.
     void evictOverdue(long nowNanos) {
         for (var each : List.copyOf(granted))
-            if (nowNanos - each.grantedNanos > HELD_MAX.toNanos()) each.evict();
+            if (nowNanos - each.grantedNanos > (each.isInStore ? IN_STORE_MAX : HELD_MAX).toNanos())
+                each.evict();
     }
 }

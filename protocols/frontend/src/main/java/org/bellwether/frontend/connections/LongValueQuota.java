@@ -30,6 +30,8 @@ public final class LongValueQuota {
 
     /// Keeps the memory until [#onRepliesWritten] is called and the reply has left.
     public void releaseAfterReply(Reservation reservation) {
+        reservation.isInStore = false;
+        reservation.grantedNanos = System.nanoTime();
         if (!closed) answered.add(reservation);
     }
 
@@ -58,6 +60,8 @@ public final class LongValueQuota {
         long grantedNanos;
         /// Whether it holds the reply to a write.
         boolean isForReply;
+        /// Whether its request waits for the store, which has timeouts of its own.
+        boolean isInStore;
         private @Nullable Runnable reserved;
 
         private Reservation() {}
@@ -78,8 +82,15 @@ public final class LongValueQuota {
             return false;
         }
 
+        /// Like [#reserve], for a request that has arrived.
+        public boolean reserveForStore(long wanted, Runnable onReserved) {
+            isInStore = true;
+            return reserve(wanted, onReserved);
+        }
+
         /// Releases the memory that a complete request does not use.
         public void shrinkTo(long usedBytes) {
+            isInStore = true;
             long kept = Math.max(usedBytes, totalBytesMax() / SMALLEST_PART);
             if (kept < bytes) memory.longValues().shrink(this, kept);
         }
@@ -90,6 +101,7 @@ public final class LongValueQuota {
             if (closed) return;
             open.remove(this);
             open.add(this);
+            isInStore = false;
             reserved = null;
             memory.longValues().takeForReply(this, replyBytes);
         }

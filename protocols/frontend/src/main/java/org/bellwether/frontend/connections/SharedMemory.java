@@ -3,6 +3,9 @@ package org.bellwether.frontend.connections;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.frontend.connections.ClientMemory.Client;
+import org.bellwether.memory.MemoryAccount;
+import org.bellwether.memory.MemoryGate;
+import org.bellwether.memory.MemoryUse;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the memory that the clients of all ports of a node use together. Each port also has a [limit of its own][ClientMemory].
@@ -16,6 +19,15 @@ public final class SharedMemory {
 
     public SharedMemory(long bytesMax) {
         this.bytesMax = bytesMax;
+    }
+
+    /// Returns the memory for clients that draws on a node's account.
+    public static SharedMemory of(MemoryAccount account) {
+        var memory = new SharedMemory(account.budget().clientBytes());
+        memory.longValues.waitAt(new MemoryGate(account));
+        account.count(MemoryUse.CLIENTS, () -> Math.max(memory.bytes, memory.longValues.bytes()));
+        account.onUpdate(memory.longValues::grantWaiting);
+        return memory;
     }
 
     void join(ClientMemory port) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// unsent bytes of the channel, so back-pressure works as for other replies.
 public final class SlicedWrites extends ChannelOutboundHandlerAdapter {
     /// Longer buffers are sent in slices.
-    public static final int WHOLE_BYTES_MAX = 2 * 1024 * 1024;
+    public static final int WHOLE_BYTES_MAX = 256 * 1024;
 
     private static final int SLICE_BYTES = 256 * 1024;
 

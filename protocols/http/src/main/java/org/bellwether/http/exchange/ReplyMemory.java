@@ -22,6 +22,6 @@ public record ReplyMemory(ClientMemory memory, Supplier<Reservation> reservation
 
     /// See [org.bellwether.api.ReadCaller#reserve].
     public boolean reserve(long bytes, Runnable reserved) {
-        return reservation.get().reserve(bytes, reserved);
+        return reservation.get().reserveForStore(bytes, reserved);
     }
 }

@@ -20,6 +20,7 @@ import org.bellwether.archive.exporting.Export;
 import org.bellwether.frontend.connections.ProcessUsage;
 import org.bellwether.frontend.security.Access;
 import org.bellwether.frontend.security.Right;
+import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.redelivery.Redelivery;
 import org.bellwether.redis.command.AclCategory;
 import org.bellwether.redis.command.CommandFlag;
@@ -223,6 +224,12 @@ final class InfoCommand {
         line("number_of_functions", counts.functions());
         line("number_of_libraries", counts.libraries());
         bytes("used_memory_scripts", counts.bytes());
+        var account = server.node().memory();
+        if (account != null) {
+            line("heap_budget", account.budget().sharedBytes());
+            for (var use : MemoryUse.values())
+                line("heap_" + use.label(), account.bytes(use));
+        }
         bytes("maxmemory", limit);
         line("maxmemory_policy", server.node().settings().get(Setting.MAXMEMORY_POLICY));
     }

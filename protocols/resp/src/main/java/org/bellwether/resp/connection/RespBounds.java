@@ -2,6 +2,7 @@ package org.bellwether.resp.connection;
 
 import java.time.Duration;
 import org.bellwether.api.Limits;
+import org.bellwether.memory.MemoryBudget;
 
 /// The limits for the clients of one port.
 ///
@@ -21,18 +22,18 @@ import org.bellwether.api.Limits;
 public record RespBounds(int connectionsMax, int pipelineMax, int pipelineBytes, int startedBytes,
         int readsMax, int unsentBytesMax, long heldBytesMax, long trackedBytesMax,
         Duration silence, Duration linger, Duration authTimeout) {
-    private static final long HELD_BYTES_MIN = Limits.RESP_REPLY_BYTES_MAX;
 
     /// Returns limits that follow the size of the heap. With a small one, each connection holds less, so that the others have
     /// their share.
     public static RespBounds of(Limits limits) {
-        long heldBytesMax = Math.clamp(Runtime.getRuntime().maxMemory() / 4, HELD_BYTES_MIN,
+        var budget = MemoryBudget.ofProcess();
+        long heldBytesMax = Math.min(budget.clientBytes(),
                 Limits.RESP_HELD_BYTES_MAX);
         return new RespBounds(Limits.RESP_CONNECTIONS_MAX, Limits.RESP_PIPELINE_MAX,
                 (int) Math.min(2L * limits.respRequestBytesMax(), heldBytesMax / 64),
                 limits.inboxBytesMax() / 4, Limits.RESP_READS_MAX,
                 (int) Math.min(Limits.RESP_UNSENT_BYTES_MAX, heldBytesMax / 32), heldBytesMax,
-                Math.min(Runtime.getRuntime().maxMemory() / 16, Limits.RESP_TRACKED_BYTES_MAX),
+                budget.trackedKeyBytes(),
                 Duration.ofSeconds(60), Duration.ofSeconds(5), Limits.RESP_STRANGER_TIME_MAX);
     }
 

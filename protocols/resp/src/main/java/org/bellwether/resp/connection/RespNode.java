@@ -19,6 +19,9 @@ import org.bellwether.api.Settings;
 import org.bellwether.api.SettingsEdit;
 import org.bellwether.archive.exporting.Exports;
 import org.bellwether.frontend.Capability;
+import org.bellwether.memory.MemoryAccount;
+import org.bellwether.memory.MemoryBudget;
+import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.redelivery.Redelivery;
 import org.bellwether.resp.nodes.AppliedRevisions;
 import org.bellwether.resp.nodes.NodeNotices;
@@ -34,8 +37,6 @@ public final class RespNode {
     private static final long CHECK_MILLIS = 50;
     /// A client's ID ends with its node's number, so that no two nodes give out the same.
     private static final int NODE_NUMBERS = 1_000;
-    /// The subscriptions of other nodes take at most this fraction of the heap.
-    private static final int REMOTE_NAMES_SHARE = 8;
 
     private final KeyValueStore store;
     private final Messages messages;
@@ -58,6 +59,7 @@ public final class RespNode {
     private boolean awaitsUpgrade;
     private @Nullable Exports exports;
     private @Nullable Redelivery redelivery;
+    private @Nullable MemoryAccount memory;
     private long lastId;
     private int number;
 
@@ -71,7 +73,7 @@ public final class RespNode {
         this.applied = new AppliedRevisions(store, notices,
                 () -> ports.forEach(port -> port.replicaWaits().checkSoon()));
         this.subscriptions = new ClusterSubscriptions(notices, loop,
-                Runtime.getRuntime().maxMemory() / REMOTE_NAMES_SHARE);
+                MemoryBudget.ofProcess().remoteSubscriptionBytes());
         this.monitors = new Monitors(notices, loop);
         this.pause = new ClientPause(loop, () -> connections().forEach(RespConnection::activate));
     }
@@ -121,6 +123,18 @@ public final class RespNode {
     /// Returns null if this node has none.
     public @Nullable Redelivery redelivery() {
         return redelivery;
+    }
+
+    public void drawOn(MemoryAccount account) {
+        memory = account;
+        account.count(MemoryUse.CLIENTS, subscriptions::heapBytes);
+        account.count(MemoryUse.CLIENTS,
+                () -> ports.stream().mapToLong(port -> port.trackedKeys().heapBytes()).sum());
+    }
+
+    /// Returns null if this node has none.
+    public @Nullable MemoryAccount memory() {
+        return memory;
     }
 
     public void addPort(RespPortState port) {

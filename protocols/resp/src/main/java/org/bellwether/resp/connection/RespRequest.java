@@ -10,6 +10,7 @@ import org.bellwether.api.Command;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
+import org.bellwether.api.PatientCaller;
 import org.bellwether.api.Read;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Refusal;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The connection writes the reply at the end of the turn. An error while a reply is written therefore cannot stop the
 /// node, which calls this object while it applies log entries.
-public final class RespRequest implements ReadCaller {
+public final class RespRequest implements ReadCaller, PatientCaller {
     /// The default timeout of HTTP requests, too.
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration LONG_VALUE_TIMEOUT = Duration.ofSeconds(30);
@@ -446,7 +447,7 @@ public final class RespRequest implements ReadCaller {
     @Override
     public boolean reserve(long valueBytes, Runnable reserved) {
         if (reservation == null) reservation = connection.longValues().newReservation();
-        return reservation.reserve(valueBytes, reserved);
+        return reservation.reserveForStore(valueBytes, reserved);
     }
 
     /// Takes over the memory that was reserved while this request, or its transaction, arrived.
@@ -461,6 +462,15 @@ public final class RespRequest implements ReadCaller {
     /// Called when the request is answered or dropped.
     void releaseLongValue() {
         if (reservation != null) connection.longValues().releaseAfterReply(reservation);
+    }
+
+    /// A Redis client chooses no timeout, so its long read waits for its turn.
+    @Override
+    public long patienceNanos() {
+        return writes || blocks
+                ? 0
+                : Duration.ofMillis(session().limits().timeoutMillisMax()).minus(timeout())
+                        .toNanos();
     }
 
     @Override

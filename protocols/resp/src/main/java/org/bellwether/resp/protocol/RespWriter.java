@@ -1,8 +1,10 @@
 package org.bellwether.resp.protocol;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.function.Consumer;
@@ -13,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// turn of the event loop go into one buffer, which [#take] returns.
 public final class RespWriter extends ReplyWriter {
     private static final int INITIAL_BYTES = 256;
-    private static final int COPIED_BYTES_MAX = 1024 * 1024;
+    private static final int DIRECT_BYTES_MAX = 256 * 1024;
+    private static final int COPIED_BYTES_MAX = 16 * 1024;
+    /// A type, a number and a line end.
+    private static final int LINE_BYTES_MAX = 32;
     private static final int CODE_BYTES_MAX = 64;
     private static final int KEPT_BYTES_MAX = 64 * 1024;
 
@@ -71,6 +76,8 @@ public final class RespWriter extends ReplyWriter {
     /// Removes the last bytes, so that [#pendingBytes] is `bytes` again.
     public void truncate(int bytes) {
         if (buffer != null) buffer.writerIndex(buffer.readerIndex() + bytes);
+        // Later replies must not overwrite an array that belongs to the store.
+        if (buffer instanceof CompositeByteBuf parts) parts.capacity(parts.writerIndex());
     }
 
     @Override
@@ -82,7 +89,7 @@ public final class RespWriter extends ReplyWriter {
     protected void line(char type, String text) {
         if (type == '-') onError(text);
         int length = text.length();
-        var out = out().writeByte(type).ensureWritable(length);
+        var out = roomFor(length).writeByte(type).ensureWritable(length);
         int start = out.writerIndex();
         for (int i = 0; i < length; i++)
             out.setByte(start + i, text.charAt(i));
@@ -91,7 +98,7 @@ public final class RespWriter extends ReplyWriter {
 
     @Override
     protected void line(char type, long number) {
-        var out = out().writeByte(type);
+        var out = roomFor(0).writeByte(type);
         Decimal.write(out, number);
         lineEnd(out);
     }
@@ -120,16 +127,35 @@ public final class RespWriter extends ReplyWriter {
         errorListener = listener;
     }
 
-    /// Does not copy a long array. The buffer is then a composite one, which the connection sends in slices.
     private void append(byte[] bytes) {
-        if (bytes.length <= COPIED_BYTES_MAX || isOnHeap) {
-            out().writeBytes(bytes);
-            return;
+        if (bytes.length > COPIED_BYTES_MAX && isLong(bytes.length)) {
+            extend(INITIAL_BYTES, bytes);
+        } else {
+            roomFor(bytes.length).writeBytes(bytes);
         }
-        buffer = Unpooled.compositeBuffer(Integer.MAX_VALUE)
-                .addFlattenedComponents(true, out())
-                .addComponent(true, Unpooled.wrappedBuffer(bytes))
-                .addComponent(false, Unpooled.wrappedBuffer(new byte[INITIAL_BYTES]));
+    }
+
+    /// Only short replies are outside of the heap, where the node has little room. Long ones become a
+    /// composite buffer of arrays, which the connection sends in slices.
+    private boolean isLong(int moreBytes) {
+        return !isOnHeap && pendingBytes() + moreBytes > DIRECT_BYTES_MAX;
+    }
+
+    /// A composite buffer would grow by megabytes if it were full.
+    private ByteBuf roomFor(int bytes) {
+        int needed = bytes + LINE_BYTES_MAX;
+        if (out().writableBytes() < needed && isLong(needed)) extend(needed + COPIED_BYTES_MAX);
+        return out();
+    }
+
+    /// Adds arrays without a copy, and room for more bytes behind them.
+    private void extend(int roomBytes, byte[]... arrays) {
+        var parts = out() instanceof CompositeByteBuf known
+                ? known.capacity(known.writerIndex())
+                : Unpooled.compositeBuffer(Integer.MAX_VALUE).addComponent(true, out());
+        for (var array : arrays)
+            parts.addComponent(true, Unpooled.wrappedBuffer(array));
+        buffer = parts.addComponent(false, Unpooled.wrappedBuffer(new byte[roomBytes]));
     }
 
     private ByteBuf out() {

@@ -189,4 +189,8 @@ public final class ClusterSubscriptions {
         if (dropped != null)
             List.copyOf(dropped.counts.keySet()).forEach(name -> set(dropped, name, 0));
     }
+
+    public long heapBytes() {
+        return remoteBytes;
+    }
 }

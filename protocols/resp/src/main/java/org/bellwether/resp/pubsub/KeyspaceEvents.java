@@ -47,6 +47,11 @@ public final class KeyspaceEvents implements ChangeFeed.Follower {
     public void changed(KeyChange change) {}
 
     @Override
+    public boolean readsValues() {
+        return false;
+    }
+
+    @Override
     public void happened(KeyEvent change) {
         if ((flags.contains(ALL) || has(change.group())) && !feed.isReplaying())
             publish(change.database(), change.key(), change.name(), channels);

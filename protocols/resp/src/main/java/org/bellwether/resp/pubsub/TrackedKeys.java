@@ -44,6 +44,10 @@ public final class TrackedKeys implements ChangeFeed.Follower {
         return clients.size();
     }
 
+    public long heapBytes() {
+        return bytes;
+    }
+
     public int keyCount() {
         return readers.size();
     }
@@ -111,6 +115,11 @@ public final class TrackedKeys implements ChangeFeed.Follower {
 
     @Override
     public void changed(KeyChange change) {}
+
+    @Override
+    public boolean readsValues() {
+        return false;
+    }
 
     /// Like Redis, does not distinguish between databases.
     @Override

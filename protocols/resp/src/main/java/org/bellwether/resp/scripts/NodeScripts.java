@@ -49,6 +49,10 @@ public final class NodeScripts {
                 libraries.all().size(), all.scriptBytes() + libraries.bytes() + local.bytes());
     }
 
+    public long heapBytes() {
+        return loaded.scriptBytes() + loaded.libraries().bytes() + local.bytes() + compiled.bytes();
+    }
+
     /// Returns the replicated scripts as this node has applied them.
     LoadedScripts loaded(KeyValueStore store) {
         long flushes = loaded.flushes();

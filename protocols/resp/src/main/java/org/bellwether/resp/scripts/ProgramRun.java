@@ -49,7 +49,6 @@ final class ProgramRun implements ScriptContext {
     private static final int MESSAGE_STEPS = 100;
     /// The length fields of a message or a key in the output.
     private static final int FIELD_BYTES = 8;
-    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     private final ScriptHost host;
     private final ProgramCode.Options options;
@@ -75,8 +74,7 @@ final class ProgramRun implements ScriptContext {
         this.host = host;
         this.options = program.options();
         this.draft = draft;
-        this.memory = new ProgramMemory(draft, codeBytes, HEAP_BYTES - draft.storedHeapBytes(),
-                draft.withLoop(host::clientBytes));
+        this.memory = new ProgramMemory(draft, codeBytes);
         this.access = draft.withLoop(() -> host.security().accessOf(program.user()).ofRedis());
         this.user = Objects.requireNonNullElse(program.user(), "");
         this.readKeys = options.tracksReads() ? new LinkedHashSet<>() : null;

@@ -61,6 +61,7 @@ final class RedisApi {
         long more = state.stepsUsed() - countedSteps;
         if (run == null || more <= 0) return;
         countedSteps += more;
+        run.memory().setScriptBytes(state.memoryBytesUsed());
         run.addSteps(more);
     }
 
@@ -75,7 +76,7 @@ final class RedisApi {
 
     /// Does not use the program's draft, which may have ended the run.
     void end() {
-        if (run != null) run.memory().setScriptBytes(0);
+        if (run != null) run.memory().onScriptEnded();
         run = null;
         if (replies.pendingBytes() > 0) replies.takeBytes();
     }
@@ -155,7 +156,6 @@ final class RedisApi {
         long before = program.stepsLeft();
         boolean isSupported = program.call(command, replies);
         chargeState(before - program.stepsLeft());
-        state.limitMemory(program.memory().scriptBytesMax());
         var reply = replies.takeBytes();
         var value = new RespToLua(state, reply).read();
         var error = isSupported ? null : RespToLua.errorIn(value);

@@ -21,8 +21,4 @@ public record ScriptHost(KeyValueStore store, ClusterSecurity security,
         return node == null ? List.of() : node.ports();
     }
 
-    /// Returns the memory that the clients of this node hold.
-    long clientBytes() {
-        return ports().isEmpty() ? 0 : ports().getFirst().memory().bytesOfAllPorts();
-    }
 }

@@ -3,7 +3,7 @@ package org.bellwether.resp.scripts;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Limits;
+import org.bellwether.memory.MemoryBudget;
 import org.jspecify.annotations.Nullable;
 
 /// Values by the SHA-1 of a script. Above a limit in bytes, it drops the values that were unused for the longest time.
@@ -19,7 +19,7 @@ final class ShaCache<V> {
 
     /// Makes a cache whose limit follows the heap.
     ShaCache() {
-        this(Math.min(Runtime.getRuntime().maxMemory() / 32, Limits.SCRIPT_CACHE_BYTES_MAX));
+        this(MemoryBudget.ofProcess().scriptCacheBytes());
     }
 
     ShaCache(long bytesMax) {

@@ -1,13 +1,19 @@
 package org.bellwether.resp.protocol;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
 import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.redis.toolkit.ReplyWriter;
@@ -112,7 +118,7 @@ public class RespWriterTest {
     }
 
     @Test
-    void repliesAllocateNothing() {
+    void shortRepliesAllocateNothing() {
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         var writer = new RespWriter(UnpooledByteBufAllocator.DEFAULT);
         byte[] value = new byte[100];
@@ -121,9 +127,9 @@ public class RespWriterTest {
             var first = writer.take();
             assertTrue(first != null);
             first.release();
-            writer.bulkString(new byte[1 << 20]);
+            writer.bulkString(new byte[1 << 17]);
             long before = threads.getCurrentThreadAllocatedBytes();
-            for (int i = 0; i < 5000; i++) {
+            for (int i = 0; i < 900; i++) {
                 writer.integer(Long.MIN_VALUE + i);
                 writer.bulkString(value);
                 writer.nullBulkString();
@@ -132,7 +138,31 @@ public class RespWriterTest {
             var buffer = writer.take();
             assertTrue(buffer != null);
             buffer.release();
-            assertTrue(round == 0 || allocated < 64 * 1024, allocated + " bytes allocated");
+            assertTrue(round == 0 || allocated < 8 * 1024, allocated + " bytes allocated");
         }
+    }
+
+    @Test
+    void longRepliesStayOnTheHeap_andLeaveTheirValuesUnchanged() {
+        var random = new Random(1);
+        var writer = new RespWriter(UnpooledByteBufAllocator.DEFAULT);
+        var plain = RespWriter.onHeap();
+        var stored = new byte[100_000];
+        for (int i = 0; i < 2_000; i++) {
+            var value = i % 50 == 0
+                    ? stored
+                    : ("" + i).repeat(random.nextInt(300)).getBytes(ISO_8859_1);
+            int kept = random.nextInt(4) == 0 ? writer.pendingBytes() : -1;
+            for (var each : List.of(writer, plain)) {
+                each.bulkString(value);
+                each.integer(i);
+                if (kept >= 0) each.truncate(kept);
+            }
+        }
+        var buffer = Objects.requireNonNull(writer.take());
+        assertFalse(buffer.isDirect());
+        assertEquals(Unpooled.wrappedBuffer(plain.takeBytes()), buffer);
+        assertArrayEquals(new byte[stored.length], stored);
+        buffer.release();
     }
 }

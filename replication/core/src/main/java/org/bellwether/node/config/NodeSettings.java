@@ -3,6 +3,7 @@ package org.bellwether.node.config;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.log.Identity;
+import org.bellwether.memory.MemoryBudget;
 
 /// The identity and the configuration of a node. They stay the same while it runs.
 ///
@@ -13,7 +14,8 @@ public record NodeSettings(Identity identity, JoinRecord joinRecord, ClusterConf
     /// Creates the settings of a node that may use the whole heap of this process.
     public NodeSettings(Identity identity, JoinRecord joinRecord, ClusterConfig cluster,
             MaintenanceConfig maintenance, Limits limits) {
-        this(identity, joinRecord, cluster, maintenance, limits, Runtime.getRuntime().maxMemory());
+        this(identity, joinRecord, cluster, maintenance, limits,
+                MemoryBudget.ofProcess().heapBytes());
     }
     public NodeId self() {
         return identity.node();

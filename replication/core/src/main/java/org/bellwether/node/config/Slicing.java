@@ -3,6 +3,7 @@ package org.bellwether.node.config;
 import java.time.Duration;
 import org.bellwether.api.Limits;
 import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.memory.MemoryBudget;
 import org.bellwether.node.loop.Loop;
 
 /// When work on collections is too much for one turn of the loop, and how a long entry is divided.
@@ -18,6 +19,7 @@ public record Slicing(long loopSteps, int sliceRows, Duration sliceTime, int pie
 
     /// Returns the budget for one command or one read.
     public TurnBudget budget(Loop loop) {
-        return new TurnBudget(loopSteps, loop::nanoTime, Limits.TURN_CALL_TIME.toNanos());
+        return new TurnBudget(loopSteps, loop::nanoTime, Limits.TURN_CALL_TIME.toNanos())
+                .withMemory(bytes -> bytes <= MemoryBudget.SMALL_WORK_BYTES);
     }
 }

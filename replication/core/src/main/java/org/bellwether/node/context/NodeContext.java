@@ -6,6 +6,7 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
+import org.bellwether.memory.MemoryAccount;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Raft;
@@ -54,9 +55,7 @@ public interface NodeContext {
     /// Whether the leader must execute no write, because earlier large replies have not left yet.
     boolean awaitsReplies();
 
-    /// Whether no long read or write may start, because one is running and the heap has no room for
-    /// both kinds at once.
-    boolean awaitsLongWork();
+    MemoryAccount memory();
 
     ProgramRunner programRunner();
 

@@ -3,6 +3,7 @@ package org.bellwether.node.reads;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ReadCaller;
 import org.bellwether.api.Result;
@@ -49,11 +50,12 @@ final class MultiGet {
                 results.add(Result.Absent.ABSENT);
                 continue;
             } else {
-                results.add(new Result.Found(machine.shown(row)));
+                if (!hasLongValue) results.add(new Result.Found(machine.shown(row)));
                 bytes += row.value().length();
             }
             var refusal = caller.refusal(bytes);
-            // A read of long values waits for memory.
+            // A read of long or many values waits for memory.
+            hasLongValue |= refusal != null && bytes > Limits.TURN_READ_BYTES;
             if (refusal != null && !(hasLongValue && refusal.isSafeToRetry())) return refusal;
         }
         if (hasLongValue) return machine.withLongValues(bytes);

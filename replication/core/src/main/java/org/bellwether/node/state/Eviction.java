@@ -87,7 +87,7 @@ public final class Eviction {
         this.context = context;
         this.census = census;
         this.flushedKeys = flushedKeys;
-        this.uses = new UseTracker(state, context, settings.heapBytes());
+        this.uses = new UseTracker(state, context);
         this.searchParts = new VictimSearch.Parts(uses, background, loop, context::scheduleTurn);
         this.stalledTicksMax = settings.cluster().ticks(STALL_MAX);
     }

@@ -5,13 +5,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Limits;
+import org.bellwether.machine.RemovalSize;
 import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.raft.Raft;
+import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the rows that `FLUSHDB` has left behind, in the background, so that the leader can name them in the entries that
@@ -26,7 +27,7 @@ final class FlushedKeys {
     private static final long AGE_NANOS = Duration.ofSeconds(30).toNanos();
 
     private final Supplier<KeyView> views;
-    private final BooleanSupplier isCongested;
+    private final RowStorage storage;
     private final BackgroundThread background;
     private final Loop loop;
     private final Deque<Bytes> found = new ArrayDeque<>();
@@ -36,11 +37,10 @@ final class FlushedKeys {
     private @Nullable Bytes last;
     private boolean isReading;
 
-    /// @param isCongested whether the storage is behind, or short of memory
-    FlushedKeys(Supplier<KeyView> views, BooleanSupplier isCongested, BackgroundThread background,
+    FlushedKeys(Supplier<KeyView> views, RowStorage storage, BackgroundThread background,
             Loop loop) {
         this.views = views;
-        this.isCongested = isCongested;
+        this.storage = storage;
         this.background = background;
         this.loop = loop;
         this.openedNanos = loop.nanoTime() - PAUSE_NANOS;
@@ -49,7 +49,8 @@ final class FlushedKeys {
     /// Returns some row keys that are found already, and looks for more. A row that stays is found again by the next pass.
     List<Bytes> take(int countMax) {
         var taken = new ArrayList<Bytes>();
-        while (taken.size() < countMax && !found.isEmpty())
+        var size = new RemovalSize(storage);
+        while (taken.size() < countMax && !found.isEmpty() && size.add(found.getFirst()))
             taken.add(found.removeFirst());
         // A new pass waits until the rows of the last one are removed.
         boolean needsMore = last == null
@@ -90,7 +91,7 @@ final class FlushedKeys {
         if (isReading) return;
         if (!core.leads())
             close();
-        else if (nowNanos - openedNanos > AGE_NANOS || isCongested.getAsBoolean())
+        else if (nowNanos - openedNanos > AGE_NANOS || storage.isCongested())
             closeView();
     }
 

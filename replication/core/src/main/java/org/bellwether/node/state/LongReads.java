@@ -3,14 +3,20 @@ package org.bellwether.node.state;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Read;
 import org.bellwether.machine.Machine;
+import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.machine.tree.TurnOverException;
+import org.bellwether.memory.MemoryClaim;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.requests.PendingRead;
 import org.bellwether.storage.SnapshotStorage;
@@ -24,10 +30,6 @@ final class LongReads {
     private static final int WAITING_MAX = 4_096;
     /// A small node gives a read less time. The [Machine] limits the memory that the read holds.
     private static final int HEAP_BYTES_PER_STEP = 24;
-    /// A reply exists up to three times while it grows and is copied.
-    private static final int HEAP_PER_REPLY = 12;
-    /// A small heap gives a reply up to this share, so that a read can return what a write stored.
-    private static final int HEAP_PER_REPLY_MIN = 6;
     private static final Outcome TIMEOUT = new Outcome.Overloaded(Busy.FULL,
             "this node has not finished the long read in time");
 
@@ -35,6 +37,7 @@ final class LongReads {
     private final Machine machine;
     private final BackgroundThread background;
     private final NodeContext context;
+    private final Loop loop;
     private final long stepsMax;
     private final int replyBytesMax;
 
@@ -44,20 +47,21 @@ final class LongReads {
     /// One read runs at a time, so that only one reply is in the making.
     private @Nullable Waiting running;
 
-    private record Waiting(Read read, PendingRead caller) {}
+    private record Waiting(Read read, PendingRead caller, MemoryClaim memory) {}
 
     /// Reads that were due in the same state, as those of a pipeline are.
     private record SharedView(View view, Deque<Waiting> reads) {}
 
-    LongReads(LocalState state, BackgroundThread background, NodeContext context, long heapBytes) {
+    LongReads(LocalState state, BackgroundThread background, NodeContext context, Loop loop) {
+        var budget = context.memory().budget();
+        this.loop = loop;
         this.context = context;
         this.storage = state.storage();
         this.machine = state.machine();
         this.background = background;
-        this.stepsMax = Math.min(Limits.LONG_READ_STEPS_MAX, heapBytes / HEAP_BYTES_PER_STEP);
-        this.replyBytesMax = Math.clamp(heapBytes / HEAP_PER_REPLY,
-                (int) Math.min(Limits.WRITE_BYTES_MIN, heapBytes / HEAP_PER_REPLY_MIN),
-                Limits.LONG_READ_BYTES_MAX);
+        this.stepsMax = Math.min(Limits.LONG_READ_STEPS_MAX,
+                budget.heapBytes() / HEAP_BYTES_PER_STEP);
+        this.replyBytesMax = budget.replyBytes();
     }
 
     void add(Read read, PendingRead caller) {
@@ -68,19 +72,16 @@ final class LongReads {
             return;
         }
         if (needsView) views.addLast(new SharedView(storage.view(), new ArrayDeque<>()));
-        views.getLast().reads.addLast(new Waiting(read, caller));
+        views.getLast().reads.addLast(new Waiting(read, caller, new MemoryClaim(context.memory())));
         waiting++;
         startNext();
-    }
-
-    boolean isRunning() {
-        return running != null;
     }
 
     void startNext() {
         while (running == null && !views.isEmpty()) {
             var first = views.getFirst();
-            if (!first.reads.isEmpty() && context.awaitsLongWork()) return;
+            if (!first.reads.isEmpty() && !first.reads.getFirst().memory.mayStart(loop.nanoTime()))
+                return;
             var next = first.reads.pollFirst();
             if (next == null) {
                 views.removeFirst().view.close();
@@ -95,26 +96,44 @@ final class LongReads {
         var caller = next.caller.readCaller();
         var refusal = caller == null ? null : caller.refusal();
         if (refusal != null) next.caller.answer(refusal);
-        if (next.caller.isAnswered()) return;
+        if (next.caller.isAnswered()) {
+            next.memory.close();
+            return;
+        }
         running = next;
-        background.read(machine.prepareRead(view, next.read, stepsMax, replyBytesMax)::get,
-                outcome -> end(next, outcome),
+        var read = machine.prepareRead(view, next.read, stepsMax, replyBytesMax,
+                TurnBudget.unlimited().withMemory(next.memory::tryHold));
+        background.read(() -> withinMemory(read),
+                outcome -> end(next,
+                        outcome.isPresent() ? outcome.get() : next.memory.rejection("read", 0)),
                 why -> end(next, new Outcome.Overloaded(Busy.NOT_READY, why)));
     }
 
-    private void end(Waiting ended, Outcome outcome) {
-        boolean takesTurns = context.awaitsLongWork();
+    private static Optional<Outcome> withinMemory(Supplier<Outcome> read) {
+        try {
+            return Optional.of(read.get());
+        } catch (TurnOverException lacksMemory) {
+            return Optional.empty();
+        }
+    }
+
+    /// @param outcome null if the read must run again
+    private void end(Waiting ended, @Nullable Outcome outcome) {
         running = null;
-        ended.caller.answer(outcome);
-        // At the end of the turn, a long write that has waited comes before the next read.
-        if (takesTurns)
-            context.scheduleTurn();
-        else
-            startNext();
+        if (outcome == null) {
+            views.getFirst().reads.addFirst(ended);
+            waiting++;
+        } else {
+            ended.memory.close();
+            ended.caller.answer(outcome);
+        }
+        startNext();
     }
 
     void onHeartbeat(long nowNanos) {
-        PendingCall.expire(callers(), nowNanos, TIMEOUT);
+        var callers = callers();
+        PendingCall.postpone(callers, Long.MAX_VALUE);
+        PendingCall.expire(callers, nowNanos, TIMEOUT);
     }
 
     private List<PendingRead> callers() {

@@ -14,13 +14,14 @@ import org.bellwether.machine.keyspace.KeyView;
 import org.bellwether.machine.range.RangeIndex;
 import org.bellwether.machine.range.RangePage;
 import org.bellwether.machine.range.SortedKeys;
+import org.bellwether.memory.MemoryAccount;
+import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.loop.Loop;
 import org.jspecify.annotations.Nullable;
 
 /// Fills the [RangeIndex] in the background, one range at a time. It takes only ranges that a client
 /// has just had scanned to their end, so it at most doubles the cost of that request.
 final class RangeIndexer {
-    private static final int HEAP_SHARE = 32;
     private static final int SLICE_BYTES = 4 * 1024 * 1024;
     /// A row counts as at least so many bytes of a slice.
     private static final int ROW_BYTES = 512;
@@ -65,12 +66,13 @@ final class RangeIndexer {
     }
 
     RangeIndexer(RangeIndex index, Supplier<KeyView> views, BackgroundThread background, Loop loop,
-            long heapBytes) {
+            MemoryAccount memory) {
         this.index = index;
         this.views = views;
         this.background = background;
         this.loop = loop;
-        this.bytesMax = heapBytes / HEAP_SHARE;
+        this.bytesMax = memory.budget().indexBytes();
+        memory.count(MemoryUse.INDEXES, index::bytes);
         index.limitTo(bytesMax);
     }
 

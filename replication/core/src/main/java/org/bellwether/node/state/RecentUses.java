@@ -12,8 +12,6 @@ final class RecentUses {
     /// Further uses do not protect a slot any better.
     private static final int WORTH_USES_MAX = 4;
     private static final int SLOTS_MIN = 1 << 12;
-    /// The table takes at most this fraction of the heap.
-    private static final int HEAP_SHARE = 32;
     // A slot has 16 bits of the hash, a count of 8 bits, and a revision.
     private static final int TIME_BITS = 40;
     private static final int TAG_SHIFT = 48;
@@ -26,8 +24,12 @@ final class RecentUses {
     private long[] slots = new long[SLOTS_MIN];
     private long halfLife = SLOTS_MIN;
 
-    RecentUses(long heapBytes) {
-        this.slotsMax = Math.min(1 << 26, heapBytes / HEAP_SHARE / Long.BYTES);
+    RecentUses(long bytesMax) {
+        this.slotsMax = Math.min(1 << 26, bytesMax / Long.BYTES);
+    }
+
+    long bytes() {
+        return (long) Long.BYTES * slots.length;
     }
 
     static int hash(int database, Bytes key) {

@@ -79,13 +79,12 @@ public final class StateMaintenance {
                 found -> divergence().suspectDamage(found));
         this.backups = new Backups(background);
         this.comparisons = new TableComparisons(storage, this::keyView, loop, background);
-        this.longReads = new LongReads(state, background, context,
-                Runtime.getRuntime().maxMemory());
+        this.longReads = new LongReads(state, background, context, loop);
         this.scans = new KeyScans(this::keyView, background, loop);
         this.listings = new Listings(this::keyView, state.storage()::isCongested, background, loop);
         this.rangeScans = new RangeScans(state, background, context, new RangeIndexer(
-                machine.rangeIndex(), this::keyView, background, loop, settings.heapBytes()));
-        this.flushedKeys = new FlushedKeys(this::keyView, state.storage()::isCongested, background,
+                machine.rangeIndex(), this::keyView, background, loop, context.memory()));
+        this.flushedKeys = new FlushedKeys(this::keyView, state.storage(), background,
                 loop);
         this.census = new RowCensus(state, background, loop);
         this.eviction = new Eviction(state, settings, context, census, flushedKeys,
@@ -241,11 +240,7 @@ public final class StateMaintenance {
             longReads.add(read, caller);
     }
 
-    public boolean isReadingLong() {
-        return longReads.isRunning();
-    }
-
-    /// Starts a long read that has waited for a long write.
+    /// Starts a long read that has waited for memory.
     public void resumeLongReads() {
         longReads.startNext();
     }

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyStatistics;
+import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.raft.Raft;
@@ -18,22 +19,21 @@ public final class UseTracker implements KeyStatistics.Observer {
 
     private final LocalState state;
     private final NodeContext context;
-    private final long heapBytes;
     /// The hashes of the keys that were read on this replica since the last tick.
     private final ByteBuffer reads = ByteBuffer.allocate(Integer.BYTES * REPORTED_MAX);
     /// Null unless this node leads, and the policy needs them.
     private @Nullable RecentUses recent;
 
-    UseTracker(LocalState state, NodeContext context, long heapBytes) {
+    UseTracker(LocalState state, NodeContext context) {
         this.state = state;
         this.context = context;
-        this.heapBytes = heapBytes;
+        context.memory().count(MemoryUse.INDEXES, () -> recent == null ? 0 : recent.bytes());
     }
 
     void onTick(Raft core, boolean isNeeded) {
         state.machine().usedKeys().setEvictionObserver(isNeeded ? this : null);
         if (isNeeded && core.leads()) {
-            if (recent == null) recent = new RecentUses(heapBytes);
+            if (recent == null) recent = new RecentUses(context.memory().budget().indexBytes());
             recent.fit(state.storage().metadata().keys());
         } else {
             recent = null;

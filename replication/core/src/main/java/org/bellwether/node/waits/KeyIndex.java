@@ -71,5 +71,10 @@ final class KeyIndex<V> implements ChangeFeed.Follower {
     public void changed(KeyChange change) {}
 
     @Override
+    public boolean readsValues() {
+        return false;
+    }
+
+    @Override
     public void cleared(Revision at) {}
 }

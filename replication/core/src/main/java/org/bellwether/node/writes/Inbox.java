@@ -44,6 +44,11 @@ public final class Inbox {
         return bytes;
     }
 
+    /// Returns the size of the writes that are copies. Large ones share the arrays of their requests.
+    long encodedBytes() {
+        return bytes - largeBytes;
+    }
+
     void add(PendingWrite write) {
         int size = size();
         if (size >= limits.inboxCommandsMax() || !fits(write)) {

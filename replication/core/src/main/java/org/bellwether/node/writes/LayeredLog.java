@@ -7,7 +7,6 @@ import org.bellwether.machine.FinishedEntry;
 import org.bellwether.machine.Layers;
 import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.RowChanges;
-import org.bellwether.machine.keyspace.RowTotals;
 import org.bellwether.node.context.LocalState;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.state.Eviction;
@@ -31,21 +30,9 @@ final class LayeredLog {
     private final Deque<LayeredEntry> entries = new ArrayDeque<>();
     private long lastWithoutLayer;
 
-    private static final class LayeredEntry {
-        final long index;
-        final RowChanges rows;
-        /// Counted only if it is needed.
-        private @Nullable Long growthBytes;
-
-        LayeredEntry(long index, RowChanges rows) {
-            this.index = index;
-            this.rows = rows;
-        }
-
+    private record LayeredEntry(long index, RowChanges rows) {
         long bytesAfter(long before) {
-            if (growthBytes == null)
-                growthBytes = rows.changes().stream().mapToLong(RowTotals::growthOf).sum();
-            return growthBytes + (rows.deletesAll() ? 0 : before);
+            return rows.growth().bytes() + (rows.deletesAll() ? 0 : before);
         }
     }
 

@@ -9,6 +9,7 @@ import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.WriteHost;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.tree.TurnBudget;
+import org.bellwether.memory.MemoryClaim;
 import org.bellwether.node.config.Slicing;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.state.LongWork;
@@ -19,26 +20,30 @@ import org.jspecify.annotations.Nullable;
 /// One write that the leader executes off the loop, in an entry of its own.
 final class OffLoopWrite implements WriteHost {
     final PendingWrite write;
+    final MemoryClaim memory;
     private final Layers layers;
     private final LongWork<Done> thread;
     private final TurnBudget budget;
-    private final long beganNanos;
+    private boolean hasStarted;
+    private long beganNanos;
     private int slices;
     /// Used by the thread only.
     private @Nullable View view;
 
     record Done(OpenEntry entry, Outcome outcome) {}
 
-    OffLoopWrite(PendingWrite write, Layers layers, Slicing slicing, long nowNanos) {
+    OffLoopWrite(PendingWrite write, Layers layers, Slicing slicing, MemoryClaim memory) {
         this.write = write;
         this.layers = layers;
         this.thread = new LongWork<>(layers, slicing);
-        this.budget = thread.budget();
-        this.beganNanos = nowNanos;
+        this.budget = thread.budget().withMemory(memory::tryHold);
+        this.memory = memory;
     }
 
     /// @param open makes the entry, with this object as its host
-    void start(Supplier<OpenEntry> open, CallTable calls, ProgramRunner runner) {
+    void start(Supplier<OpenEntry> open, CallTable calls, ProgramRunner runner, long nowNanos) {
+        hasStarted = true;
+        beganNanos = nowNanos;
         thread.start(() -> {
             try {
                 var entry = open.get();
@@ -49,6 +54,10 @@ final class OffLoopWrite implements WriteHost {
                 if (view != null) view.close();
             }
         });
+    }
+
+    boolean hasStarted() {
+        return hasStarted;
     }
 
     /// See [LongWork#runSlice].
@@ -69,6 +78,7 @@ final class OffLoopWrite implements WriteHost {
 
     void cancel() {
         thread.cancel();
+        memory.close();
     }
 
     @Override

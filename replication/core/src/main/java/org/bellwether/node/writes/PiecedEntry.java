@@ -36,6 +36,10 @@ final class PiecedEntry {
         return MutationPayload.lastPiece(stamp, appended, bytes, receipts);
     }
 
+    long leftBytes() {
+        return (long) left.size() * nextBytes();
+    }
+
     /// Returns the size of the next piece.
     int nextBytes() {
         return isAtEnd() ? 0 : left.getFirst().length;

@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides whether the leader has the space for a write that it has just executed.
 final class SpaceCheck {
-    /// A long value can take twice its length of the heap.
-    private static final int HEAP_PER_BYTE = 2;
     private static final Outcome NO_MEMORY = new Outcome.Refused(new Refusal.StorageFull(
             "the leader has no memory for so large a write; deletes and reads still work"));
     private static final Outcome NO_OUTCOME = new Outcome.Refused(new Refusal.StorageFull(
@@ -65,7 +63,7 @@ final class SpaceCheck {
     /// An entry that does not fit would block all deletes behind it.
     boolean isTight(OpenEntry entry, long appendedBytes) {
         return entry.hasChanged() && !entry.hasOnlyRemoved()
-                && HEAP_PER_BYTE * (appendedBytes + entry.rowBytes()) > storage.roomBytes();
+                && appendedBytes + entry.rowBytes() + entry.bytes() > storage.roomBytes();
     }
 
     /// Returns the outcome that refuses the entry's last write, or null.

@@ -22,6 +22,7 @@ import org.bellwether.machine.WriteLimits;
 import org.bellwether.machine.keyspace.StoredKey;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.TurnOverException;
+import org.bellwether.memory.MemoryClaim;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.config.Slicing;
 import org.bellwether.node.context.LocalState;
@@ -112,6 +113,10 @@ final class WriteExecutor implements EntryMaker {
         return running != null || pieces != null;
     }
 
+    long pieceBytes() {
+        return pieces == null ? 0 : pieces.leftBytes();
+    }
+
     boolean isReady() {
         return !isBusy() && log.isComplete();
     }
@@ -137,10 +142,9 @@ final class WriteExecutor implements EntryMaker {
         if (answerUnrun(taken.getFirst())) {
             taken.removeFirst();
         } else if (isLong(taken.getFirst())) {
-            boolean starts = !context.awaitsLongWork();
-            if (starts) start(taken.removeFirst());
+            start(taken.removeFirst(), new MemoryClaim(context.memory()));
             parts.inbox.putFirst(taken);
-            return starts;
+            return true;
         }
         var entry = openOnLoop(leading.stamp(), parts.slicing.budget(loop));
         entry.noteKeysIn(machine.usedKeys());
@@ -414,13 +418,29 @@ final class WriteExecutor implements EntryMaker {
 
     // Long and large writes.
 
-    private void start(PendingWrite write) {
+    private void start(PendingWrite write, MemoryClaim memory) {
         busySinceNanos = loop.nanoTime();
-        var execution = new OffLoopWrite(write, log.layers(), parts.slicing, busySinceNanos);
+        running = new OffLoopWrite(write, log.layers(), parts.slicing, memory);
+        startThread(running);
+    }
+
+    /// Each heartbeat and each applied entry tries again if the write must wait for memory.
+    private void startThread(OffLoopWrite execution) {
+        if (!execution.memory.mayStart(loop.nanoTime())) return;
         execution.start(machine.open(log.layers(), leading.stamp(), limits(), execution),
-                machine.calls(), context.programRunner());
-        running = execution;
+                machine.calls(), context.programRunner(), loop.nanoTime());
         rest();
+    }
+
+    private void repeatOrReject(OffLoopWrite execution) {
+        var command = execution.write.command;
+        var rejection = execution.memory.rejection(command.isProgram ? "script" : "write",
+                command.bytes);
+        if (rejection == null) {
+            start(execution.write, execution.memory);
+        } else {
+            stop(execution, rejection);
+        }
     }
 
     /// Appends what came due during a long write, if no write follows that one.
@@ -438,11 +458,19 @@ final class WriteExecutor implements EntryMaker {
     }
 
     private void proceed(Raft core, OffLoopWrite execution) {
+        if (!execution.hasStarted()) {
+            startThread(execution);
+            return;
+        }
         OffLoopWrite.Done done;
         try {
             done = execution.runSlice();
-        } catch (TurnOverException outdated) {
-            putBack();
+        } catch (TurnOverException dropped) {
+            if (execution.memory.hasFailed()) {
+                repeatOrReject(execution);
+            } else {
+                putBack();
+            }
             rest();
             return;
         }

@@ -129,9 +129,10 @@ public final class Writes {
         return !inbox.isEmpty() || executor != null && executor.isBusy();
     }
 
-    /// Whether a long or a large write is under way, or the next write waits until an entry is applied.
-    public boolean isExecutingLong() {
-        return executor != null && !executor.isReady();
+    /// Estimates the memory of the waiting and the executed writes.
+    public long heapBytes() {
+        return inbox.encodedBytes() + appended.work() + unchanged.bytes()
+                + (executor == null ? 0 : executor.pieceBytes());
     }
 
     /// Whether a caller still waits for an outcome.

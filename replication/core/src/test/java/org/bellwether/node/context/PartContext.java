@@ -6,6 +6,8 @@ import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.ProgramRunner;
+import org.bellwether.memory.MemoryAccount;
+import org.bellwether.memory.MemoryBudget;
 import org.bellwether.raft.Ballot;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
@@ -78,8 +80,8 @@ public class PartContext implements NodeContext {
     }
 
     @Override
-    public final boolean awaitsLongWork() {
-        return false;
+    public final MemoryAccount memory() {
+        return new MemoryAccount(MemoryBudget.ofProcess());
     }
 
     @Override

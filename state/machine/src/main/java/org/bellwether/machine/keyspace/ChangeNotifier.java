@@ -12,13 +12,17 @@ import org.bellwether.api.Messages;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
+import org.bellwether.memory.HeapSizes;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the changes of one entry, and reports them after they are in the tables.
 public final class ChangeNotifier {
     private static final long VALUE_BYTES_MAX = Limits.CHANGED_BYTES_MAX;
+    /// Memory of a notification or a message beside its bytes.
+    private static final int OBJECT_BYTES = 64;
 
+    private final Interest interest;
     private final boolean isCollecting;
     private final Stamp now;
     private final List<Notification> notifications = new ArrayList<>();
@@ -26,6 +30,7 @@ public final class ChangeNotifier {
     private final List<Message> messages = new ArrayList<>(0);
 
     private long valueBytes;
+    private long keptBytes;
     private int evictedKeys;
     private final List<Long> changedLeases = new ArrayList<>(0);
     private @Nullable HistoryWriter history;
@@ -37,11 +42,19 @@ public final class ChangeNotifier {
         void sendTo(ChangeFeed.Follower follower);
     }
 
-    /// @param isCollecting false if there is no follower; then it does nothing
-    /// @param now          the cluster's clocks at this entry
-    public ChangeNotifier(boolean isCollecting, Stamp now) {
-        this.isCollecting = isCollecting;
+    /// @param now the cluster's clocks at this entry
+    public ChangeNotifier(Interest interest, Stamp now) {
+        this.interest = interest;
+        this.isCollecting = interest != Interest.NONE;
         this.now = now;
+    }
+
+    public Interest interest() {
+        return interest;
+    }
+
+    public long heapBytes() {
+        return keptBytes + (long) OBJECT_BYTES * size();
     }
 
     public boolean isCollecting() {
@@ -77,7 +90,7 @@ public final class ChangeNotifier {
 
     /// Reports a change to the followers that know only the plain values of database 0.
     public void addChange(Kind kind, Location key, Revision at, @Nullable Versioned after) {
-        if (!isCollecting || key.database() != 0 || key.key().isEmpty()) return;
+        if (interest != Interest.VALUES || key.database() != 0 || key.key().isEmpty()) return;
         boolean isLong = LongStrings.length(after) != LongStrings.NONE;
         boolean isCollection = !isLong && CollectionRow.isIn(after);
         // The collection may have replaced a plain value.
@@ -89,6 +102,7 @@ public final class ChangeNotifier {
                 ? new KeyChange(Kind.DELETED, key.key(), at, null)
                 : new KeyChange(kind, key.key(), at,
                         after == null || omitsValue ? null : now.shown(after));
+        if (change.after() != null) keptBytes += HeapSizes.ofArray(change.after().value().length());
         notifications.add(follower -> follower.changed(change));
     }
 
@@ -143,6 +157,7 @@ public final class ChangeNotifier {
     /// Adds a message of a program. It is kept also if there is no follower.
     public void publish(Bytes channel, Bytes message) {
         messages.add(new Message(channel, message));
+        keptBytes += channel.length() + HeapSizes.ofArray(message.length());
     }
 
     /// Returns the number of changes and messages so far.
@@ -150,16 +165,16 @@ public final class ChangeNotifier {
         return notifications.size() + messages.size();
     }
 
-    public void sendMessagesTo(Messages.Listener listener) {
-        for (var message : messages)
-            listener.published(message.channel, message.content);
-    }
-
-    /// @param followers must not change meanwhile
-    public void sendTo(List<ChangeFeed.Follower> followers) {
-        for (var note : notifications) {
+    /// Sends one of the changes, or of the messages, which come after them.
+    ///
+    /// @param number below [#size]
+    public void send(int number, List<ChangeFeed.Follower> followers, Messages.Listener listener) {
+        if (number < notifications.size()) {
             for (var follower : followers)
-                note.sendTo(follower);
+                notifications.get(number).sendTo(follower);
+        } else {
+            var message = messages.get(number - notifications.size());
+            listener.published(message.channel, message.content);
         }
     }
 

@@ -78,7 +78,7 @@ public final class ChangedKeyspace implements Keyspace {
 
     /// Returns keys whose changes are dropped, under the rules that are in effect.
     public static ChangedKeyspace forDryRun(RowReader storage, Catalog catalog, Stamp now) {
-        return new ChangedKeyspace(storage, catalog, 0, new ChangeNotifier(false, now), now,
+        return new ChangedKeyspace(storage, catalog, 0, new ChangeNotifier(Interest.NONE, now), now,
                 storage.metadata().version());
     }
 
@@ -219,9 +219,14 @@ public final class ChangedKeyspace implements Keyspace {
         return hasOpenRevision;
     }
 
-    /// Returns the memory of the changes that this entry adds to the history.
-    public long historyBytes() {
-        return history.bytes();
+    /// Estimates the memory of the changed rows and their history.
+    public long rowHeapBytes() {
+        return rows.heapBytes() + history.bytes();
+    }
+
+    /// Like [#rowHeapBytes], with notifications and messages.
+    public long heapBytes() {
+        return rowHeapBytes() + notifier.heapBytes();
     }
 
     /// Returns a number that rises whenever a row changes.

@@ -14,7 +14,9 @@ import org.bellwether.api.Versioned;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.machine.tree.Tree;
 import org.bellwether.machine.tree.WorkLimitException;
+import org.bellwether.memory.HeapSizes;
 import org.bellwether.storage.CommitMetadata;
+import org.bellwether.storage.OverlayView;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.Stamp;
@@ -32,6 +34,8 @@ final class ChangedRows {
 
     /// After so many rows, it forgets all replaced values.
     private static final int KEEPING_ROWS_MAX = 1024;
+    /// Memory of a changed row beside its bytes.
+    private static final int ROW_OBJECT_BYTES = 256;
 
     private final RowReader storage;
     /// In the order of their first change.
@@ -45,6 +49,8 @@ final class ChangedRows {
     private long touchedBytes;
     private long writes;
     private long changedBytes;
+    /// The same with the gaps behind long values in the heap.
+    private long heapBytes;
     private int rowsMax = Integer.MAX_VALUE;
     private long changedBytesMax = Long.MAX_VALUE;
     /// The changed rows in key order; null until a program lists keys.
@@ -120,6 +126,8 @@ final class ChangedRows {
         writes++;
         boolean isNew = rows.put(row.key, row) == null;
         changedBytes += length(after) + (isNew ? key.length() : -length(row.now));
+        heapBytes += HeapSizes.ofArray(length(after))
+                + (isNew ? key.length() : -HeapSizes.ofArray(length(row.now)));
         row.now = after;
         if (sorted != null) sorted.put(row.key, after);
         if (rows.size() > rowsMax)
@@ -151,6 +159,10 @@ final class ChangedRows {
 
     int changedRows() {
         return rows.size();
+    }
+
+    long heapBytes() {
+        return heapBytes + (long) ROW_OBJECT_BYTES * rows.size();
     }
 
     long changedBytes() {
@@ -237,6 +249,7 @@ final class ChangedRows {
     void clear() {
         if (count > 0 || isCatalogChanged) writes++;
         changedBytes = 0;
+        heapBytes = 0;
         sorted = null;
         cleared = true;
         sum = new TableChecksum.Sum();
@@ -265,12 +278,14 @@ final class ChangedRows {
             put(RowKeys.CATALOG, ownRow(catalog.encode(), Versioned.NEVER));
         }
         var all = new ArrayList<Change>(rows.size());
+        var growth = new RowTotals();
         for (var row : rows.values()) {
             all.add(new Change(row.key, row.before, row.now, row.omittedBytes));
+            growth.add(all.getLast());
             // Only now, because an entry may change a long value many times.
             if (row.before != null && row.omittedBytes == 0) sum.remove(row.key, row.before);
             if (row.now != null) sum.add(row.key, row.now);
         }
-        return new RowChanges(all, metadata.withChecksum(sum.checksum()), cleared);
+        return new RowChanges(all, metadata.withChecksum(sum.checksum()), cleared, growth);
     }
 }

@@ -7,8 +7,9 @@ import org.bellwether.storage.RowStorage;
 /// The changes of one entry, with their checksum, ready for the tables.
 ///
 /// @param deletesAll whether all rows are deleted first
+/// @param growth     of the tables by these changes
 public record RowChanges(List<RowStorage.Change> changes, CommitMetadata metadata,
-        boolean deletesAll) {
+        boolean deletesAll, RowTotals growth) {
     /// Applies the changes as the next entry; see [RowStorage#commit].
     public void commitTo(RowStorage storage) {
         var next = metadata.withAppliedIndex(storage.appliedIndex() + 1);

@@ -29,7 +29,7 @@ public final class RowTotals {
     }
 
     /// Returns the bytes that a change adds; negative if it frees some.
-    public static long growthOf(RowStorage.Change change) {
+    private static long growthOf(RowStorage.Change change) {
         return bytesOf(change.key(), change.value()) - bytesOf(change.key(), change.before())
                 - change.omittedBytes();
     }

@@ -62,8 +62,10 @@ public final class StagedBlocks implements BlockStore {
         if (block == null) {
             block = new Block(keyspace.block(id));
             knownBytes += block.length();
+            work.holdBlocks(block.length());
             if (knownBytes > KNOWN_BYTES_MAX) {
                 known.keySet().retainAll(changed.keySet());
+                work.holdBlocks(-knownBytes);
                 knownBytes = 0;
             }
             known.put(id, block);
@@ -87,7 +89,9 @@ public final class StagedBlocks implements BlockStore {
     public void write(long id, Block block) {
         known.put(id, block);
         var before = changed.put(id, block);
-        changedBytes += block.length() - (before == null ? 0 : before.length());
+        int growth = block.length() - (before == null ? 0 : before.length());
+        changedBytes += growth;
+        work.holdBlocks(growth);
         if (changedBytes > changedBytesMax)
             throw new WorkLimitException("command", changedBytes, changedBytesMax, CHANGED_UNIT);
         if (before != null) return;

@@ -26,6 +26,7 @@ public final class WrittenRows {
             rowKeys = new HashSet<>();
             bytes = 0;
         }
+        if ((long) KEY_BYTES * entry.changes().size() > bytesMax) forget();
         for (var change : entry.changes()) {
             if (rowKeys == null) return;
             if (rowKeys.add(change.key())) bytes += KEY_BYTES + change.key().length();

@@ -7,20 +7,22 @@ import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.KeySelector;
 import org.bellwether.machine.keyspace.SettingsFields;
 import org.bellwether.machine.tree.Element;
+import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.machine.tree.WorkLimitException;
 import org.jspecify.annotations.Nullable;
 
 /// The mutations of one entry, encoded while the leader executes its writes. [JournalReader] decodes
 /// them.
 public final class Journal {
+    /// In the mutations, in a block, and while that is split.
+    private static final int ELEMENT_COPIES = 3;
+
     private final PieceWriter out;
     /// The key of the last mutation, which the next one need not repeat.
     private @Nullable Location selected;
     private long writeStart;
     private long writeBytesMax = Long.MAX_VALUE;
-    private long elementBytesMax = Long.MAX_VALUE;
-    private long addedBytesMax = Long.MAX_VALUE;
-    private long addedBytes;
+    private TurnBudget budget = TurnBudget.unlimited();
     private int events;
     private int eventsMax = Integer.MAX_VALUE;
 
@@ -39,15 +41,13 @@ public final class Journal {
     public void beginWrite(long bytesMax, int newEventsMax) {
         writeStart = length();
         writeBytesMax = bytesMax;
-        addedBytes = 0;
         events = 0;
         eventsMax = newEventsMax;
     }
 
-    /// Sets the limits for the elements that a write adds to collections: for each, and for all together.
-    public void limitElements(long eachBytesMax, long allBytesMax) {
-        elementBytesMax = eachBytesMax;
-        addedBytesMax = allBytesMax;
+    /// Asks this budget for memory before elements are copied.
+    public void drawOn(TurnBudget ofEntry) {
+        budget = ofEntry;
     }
 
     /// Drops the mutations that were added since the journal had this length.
@@ -64,7 +64,7 @@ public final class Journal {
 
     /// @throws WorkLimitException if the write has too many; the caller must [#truncate] them
     public void add(Mutation mutation) {
-        countElements(mutation);
+        budget.requireMemory(ELEMENT_COPIES * elementBytes(mutation));
         if (mutation instanceof Mutation.OfKey keyed && !keyed.key().equals(selected)) {
             selected = keyed.key();
             write(keyed.key(), out.u8(MutationCodes.SELECT));
@@ -80,29 +80,17 @@ public final class Journal {
             throw new WorkLimitException("write", events, eventsMax, "changes and messages");
     }
 
-    /// Refuses before the elements are copied.
-    private void countElements(Mutation mutation) {
-        switch (mutation) {
-            case Mutation.PutElement put -> count(put.element());
-            case Mutation.InsertAt insert -> count(insert.value().length());
-            case Mutation.SetAt set -> count(set.value().length());
-            case Mutation.Load load -> load.elements().forEach(this::count);
-            default -> {
-                return;
-            }
-        }
-        if (addedBytes > addedBytesMax)
-            throw new WorkLimitException("write", addedBytes, addedBytesMax, "bytes of elements");
+    private static long elementBytes(Mutation mutation) {
+        return switch (mutation) {
+            case Mutation.PutElement put -> bytesOf(put.element());
+            case Mutation.InsertAt insert -> insert.value().length();
+            case Mutation.SetAt set -> set.value().length();
+            default -> 0;
+        };
     }
 
-    private void count(Element element) {
-        count((long) element.key().length + element.value().length);
-    }
-
-    private void count(long bytes) {
-        if (bytes > elementBytesMax)
-            throw new WorkLimitException("element", bytes, elementBytesMax, "bytes");
-        addedBytes += bytes;
+    private static long bytesOf(Element element) {
+        return (long) element.key().length + element.value().length;
     }
 
     private void requireRoom() {
@@ -195,6 +183,7 @@ public final class Journal {
             case Mutation.Load load -> {
                 out.u8(MutationCodes.LOAD).u8(type).number(load.elements().size());
                 for (var element : load.elements()) {
+                    budget.requireMemory(ELEMENT_COPIES * bytesOf(element));
                     write(element, out);
                     requireRoom();
                 }

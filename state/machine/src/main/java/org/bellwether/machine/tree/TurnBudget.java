@@ -1,15 +1,19 @@
 package org.bellwether.machine.tree;
 
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
-/// Limits how long one command or one read holds the event loop. Unlike the limit of [Work], it never decides an
+/// Limits how long one command or one read holds the event loop, and its memory. Unlike the limit of [Work], it never decides an
 /// outcome, so it may differ between nodes: work that exceeds it is dropped, and done again on another thread.
 public final class TurnBudget {
     /// Steps between two readings of the clock: some rows, which may come from a slow disk.
     private static final int CLOCK_STEPS = 500;
     /// A small command is not timed: a pause of the JVM within it would make its whole entry start again.
     private static final int UNTIMED_STEPS = 2_000;
+
+    /// Smaller amounts of memory are checked together with the time.
+    private static final int UNCHECKED_BYTES_MAX = 256 * 1024;
 
     private final LongSupplier nanoClock;
     private final long nanosMax;
@@ -21,6 +25,9 @@ public final class TurnBudget {
     /// Time counts from the first check.
     private boolean isTiming;
     private long startNanos;
+    private LongPredicate hasMemory = _ -> true;
+    private LongSupplier entryBytes = () -> 0;
+    private long commandBytes;
 
     public TurnBudget(long stepsMax, LongSupplier nanoClock, long nanosMax) {
         this(stepsMax, nanoClock, nanosMax, true);
@@ -48,8 +55,39 @@ public final class TurnBudget {
         }, Long.MAX_VALUE, false);
     }
 
+    /// @param limit told the memory of all the work, and whether that may go on
+    public TurnBudget withMemory(LongPredicate limit) {
+        hasMemory = limit;
+        return this;
+    }
+
+    /// @param bytes returns the memory that the work holds beside its running command
+    public void countMemory(LongSupplier bytes) {
+        entryBytes = bytes;
+    }
+
+    /// Sets the memory of the running command.
+    public void setCommandBytes(long bytes) {
+        long growth = bytes - commandBytes;
+        commandBytes = bytes;
+        if (growth > UNCHECKED_BYTES_MAX) checkMemory(0);
+    }
+
+    /// Called before the work allocates so much more.
+    public void requireMemory(long moreBytes) {
+        if (moreBytes > UNCHECKED_BYTES_MAX) checkMemory(moreBytes);
+    }
+
+    /// @throws TurnOverException if the work holds too much
+    public void checkMemory(long moreBytes) {
+        if (nextCheck != Long.MAX_VALUE
+                && !hasMemory.test(entryBytes.getAsLong() + commandBytes + moreBytes))
+            throw new TurnOverException();
+    }
+
     /// Gives the next command the whole budget.
     public void renew() {
+        commandBytes = 0;
         steps = 0;
         isTiming = false;
         setStepsMax(stepsPerCommand);
@@ -85,6 +123,7 @@ public final class TurnBudget {
         if (!isTiming) startNanos = now;
         isTiming = true;
         if (steps > stepsMax || now - startNanos > nanosMax) throw new TurnOverException();
+        checkMemory(0);
         setStepsMax(stepsMax);
     }
 }

@@ -16,6 +16,7 @@ public final class Work {
     private final TurnBudget budget;
     private long steps;
     private long heldBytes;
+    private long blockBytes;
 
     public Work(long stepsMax) {
         this(stepsMax, Long.MAX_VALUE, TurnBudget.unlimited());
@@ -67,6 +68,23 @@ public final class Work {
         long all = heldBytes + bytes;
         if (all > heldBytesMax)
             throw new WorkLimitException("command", all, heldBytesMax, "bytes of memory");
+        budget.setCommandBytes(heldBytes + blockBytes);
+        budget.requireMemory(bytes);
+    }
+
+    /// Counts blocks or a long string. They draw on the node's memory, but are no part of the command's limit.
+    ///
+    /// @param bytes negative if some were dropped
+    public void holdBlocks(long bytes) {
+        blockBytes += bytes;
+        budget.setCommandBytes(heldBytes + blockBytes);
+    }
+
+    /// Called before a command's changes pass to its entry, which counts them from then on.
+    public void releaseAll() {
+        heldBytes = 0;
+        blockBytes = 0;
+        budget.setCommandBytes(0);
     }
 
     /// Counts an array as [held][#hold], and returns it.

@@ -47,6 +47,7 @@ public final class CallReply extends ReplyWriter {
         if (value.length > LONG_STRING_BYTES && !hasLongString) {
             // One element of any length must fit into a reply, on the smallest heap too.
             hasLongString = true;
+            work.holdBlocks(value.length);
             bytes = Arrays.copyOf(bytes, Math.max(bytes.length, length + value.length + 2));
         }
         append(value);

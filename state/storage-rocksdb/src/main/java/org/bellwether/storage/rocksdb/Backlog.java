@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.bellwether.api.Bytes;
+import org.bellwether.memory.MemoryBudget;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.PreparedChanges;
 import org.bellwether.storage.RowIndex;
@@ -17,13 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// *Threads.* The event loop, except for [#oldest] and [#removeOldest], which are called by one other thread at a time.
 final class Backlog {
     /// Above this size, commits are refused. A node that respects [Storage#isCongested] stays far below it.
-    static final long BYTES_MAX = bytesMax(Runtime.getRuntime().maxMemory());
-
-    /// The limit is constant for heaps of 1 GiB and more, although the garbage collector may reserve a part of them.
-    /// The minimum is enough for a memtable and for the entries that are being replicated.
-    static long bytesMax(long heapBytes) {
-        return Math.clamp(heapBytes / 7, 64 << 20, 128 << 20);
-    }
+    static final long BYTES_MAX = MemoryBudget.ofProcess().backlogBytes();
 
     private CommitBuffer filling = new CommitBuffer();
     /// Newest first.
@@ -33,10 +28,12 @@ final class Backlog {
     /// The changes of one commit, in a buffer of their own.
     static final class Buffered extends PreparedChanges {
         private final CommitBuffer buffer = new CommitBuffer();
+        final CommitSummary summary;
 
         Buffered(List<Change> changes) {
             super(changes);
             buffer.add(changes);
+            summary = CommitSummary.of(changes);
         }
     }
 

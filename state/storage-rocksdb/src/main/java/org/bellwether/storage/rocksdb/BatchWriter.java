@@ -9,7 +9,7 @@ import org.rocksdb.WriteBatch;
 
 /// Builds a [WriteBatch] directly in its binary format, because a native call for every row takes as long as the
 /// write itself. The format is a sequence number of 8 bytes, a count of 4 bytes, and the [BatchRecord]s.
-final class BatchWriter implements Batch {
+final class BatchWriter implements Batch.InMemory {
     private static final int COUNT_AT = 8;
     private static final int HEADER_BYTES = COUNT_AT + 4;
     private static final int FIRST_BYTES = 64 * 1024;

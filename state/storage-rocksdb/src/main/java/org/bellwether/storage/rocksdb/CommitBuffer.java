@@ -26,6 +26,7 @@ final class CommitBuffer {
 
     private boolean replacesAll;
     private final FlatRows rows = new FlatRows();
+    private final LongRows longRows = new LongRows();
     private final SortedMap<ExpiryRow, Boolean> expiries = new TreeMap<>();
     private CommitMetadata metadata = CommitMetadata.NONE;
     private long expiriesBytes;
@@ -36,6 +37,7 @@ final class CommitBuffer {
             var key = change.key();
             var value = change.value();
             rows.put(key, value);
+            longRows.add(change);
             long was = change.before() == null ? Versioned.NEVER : change.before().expires();
             long is = value == null ? Versioned.NEVER : value.expires();
             if (was == is) continue;
@@ -92,17 +94,19 @@ final class CommitBuffer {
     /// Writes all changes to a batch, in key order.
     void copy(Batch to) {
         // One tombstone covers all keys and expiry times.
-        if (replacesAll) to.deleteRange(Rows.key(Bytes.EMPTY), Rows.endOfExpiries());
+        if (replacesAll) to.deleteRange(Rows.key(Bytes.EMPTY), Rows.end());
         to.put(Rows.metadataKey(), Rows.metadata(metadata));
+        boolean splits = metadata.version() >= LongRows.RULES_VERSION;
         var order = rows.order();
         for (int rank = 0; rank < order.size(); rank++)
-            rows.copy(order.place(rank), to);
+            rows.copy(order.place(rank), to, splits);
         expiries.forEach((expiry, does) -> {
             if (does)
                 to.put(Rows.expiry(expiry), NOTHING);
             else
                 to.delete(Rows.expiry(expiry));
         });
+        if (splits) longRows.copyParts(to);
     }
 
     Merged.Source<Bytes, Versioned> rowsFrom(Bytes key) {

@@ -38,6 +38,9 @@ final class Database {
 
     /// A larger buffer goes to RocksDB as a [NativeBatch].
     private static final long HEAP_BATCH_BYTES_MAX = 24 << 20;
+    /// A buffer above this size and above two memtables goes to RocksDB as a [FileBatch].
+    private static final long FILE_BATCH_BYTES_MIN = 8 << 20;
+    private static final String FILE_BATCH = "commit.new";
     private static final byte[] NOTHING = {};
 
     final References references;
@@ -56,6 +59,7 @@ final class Database {
     /// Reads only memtables and the block cache.
     private final ReadOptions fromMemory = new ReadOptions()
             .setReadTier(ReadTier.BLOCK_CACHE_TIER);
+    private final ReadOptions ofParts = new ReadOptions().setFillCache(false);
     private final SlowDiskDetector slowDiskDetector;
     private final DatabaseHealth health;
     private final CompactionPace pace;
@@ -85,6 +89,7 @@ final class Database {
         RocksDB opened = null;
         try {
             opened = RocksDB.open(options, place.path().toString());
+            FileBatch.delete(place.path().resolve(FILE_BATCH));
             if (place.fresh())
                 opened.put(writing, Rows.metadataKey(), Rows.metadata(CommitMetadata.NONE));
             var row = opened.get(Rows.metadataKey());
@@ -117,6 +122,7 @@ final class Database {
         if (opened != null) opened.close();
         writing.close();
         fromMemory.close();
+        ofParts.close();
         options.close();
     }
 
@@ -165,7 +171,7 @@ final class Database {
             var row = db.get(Rows.key(key));
             long ended = System.nanoTime();
             slowDiskDetector.record(ended - begun, ended);
-            return row == null ? null : Rows.value(row);
+            return row == null ? null : LongRows.read(db, ofParts, () -> key, row);
         } catch (RocksDBException failed) {
             throw RocksFailures.translate("cannot read from the tables", failed);
         }
@@ -208,9 +214,10 @@ final class Database {
         if (Backlog.needsNewBuffer(changes, replaces)) freezeAll();
         backlog.commit(changes, next, replaces);
         freezeIfLarge();
-        durations.committed(changes);
-        dates.committed(changes);
-        reclaimer.committed(changes, replaces);
+        var summary = CommitSummary.of(changes);
+        durations.committed(summary.firstDuration());
+        dates.committed(summary.firstDate());
+        reclaimer.committed(summary, replaces);
         metadata = next;
     }
 
@@ -279,15 +286,44 @@ final class Database {
             db.setPerfLevel(PerfLevel.DISABLE);
             for (var next = backlog.oldest(); next != null
                     && !drain.isClosed(); next = backlog.oldest()) {
-                var changes = next.bytes() > HEAP_BATCH_BYTES_MAX
-                        ? new NativeBatch(next.bytes())
-                        : rows;
-                next.copy(changes);
-                try (var batch = changes.take()) {
-                    write(batch, next.metadata());
-                }
+                if (!writeAsFile(next)) writeAsBatch(next);
                 backlog.removeOldest();
             }
+        }
+    }
+
+    private void writeAsBatch(CommitBuffer commits) {
+        var changes = commits.bytes() > HEAP_BATCH_BYTES_MAX
+                ? new NativeBatch(commits.bytes())
+                : rows;
+        commits.copy(changes);
+        try (var batch = changes.take()) {
+            write(batch, commits.metadata());
+        }
+    }
+
+    /// The file and each memtable have the metadata's row. Because of this overlap, RocksDB flushes the
+    /// earlier commits first, so a crash leaves no gap.
+    ///
+    /// @return false if a file does not suit these commits, or the disk lacks the space
+    private boolean writeAsFile(CommitBuffer commits) {
+        if (commits.bytes() <= Math.max(FILE_BATCH_BYTES_MIN, 2 * config.memtableBytes())
+                || commits.replacesAll() || health.isInDoubt() || pace.lacksSpace())
+            return false;
+        var path = place.path().resolve(FILE_BATCH);
+        try (var move = new IngestExternalFileOptions().setMoveFiles(true)) {
+            if (!FileBatch.write(commits, path, options)) return false;
+            db.ingestExternalFile(List.of(path.toString()), move);
+            writtenMetadata = commits.metadata();
+            return true;
+        } catch (StorageException broken) {
+            health.failedUnexpectedly(broken);
+            throw broken;
+        } catch (RocksDBException failed) {
+            var reported = health.failed("cannot write entry " + commits.metadata().appliedIndex(),
+                    failed);
+            FileBatch.delete(path);
+            throw reported;
         }
     }
 
@@ -433,6 +469,7 @@ final class Database {
         db.close();
         writing.close();
         fromMemory.close();
+        ofParts.close();
         options.close();
         closed.run();
     }

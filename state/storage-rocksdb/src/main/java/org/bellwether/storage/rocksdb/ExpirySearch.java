@@ -3,10 +3,9 @@ package org.bellwether.storage.rocksdb;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.api.Bytes;
-import org.bellwether.api.Versioned;
-import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.StorageBehindException;
 import org.bellwether.storage.StorageException;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.Slice;
@@ -64,15 +63,9 @@ final class ExpirySearch {
         }
     }
 
-    void committed(List<Change> changes) {
-        for (var change : changes) {
-            var value = change.value();
-            if (value == null || value.expires() == Versioned.NEVER || !finds(value.expires())
-                    || Long.compareUnsigned(value.expires(), first.at()) > 0)
-                continue;
-            var added = new ExpiryRow(value.expires(), change.key());
-            if (added.compareTo(first) < 0) first = added;
-        }
+    /// @param added the earliest deadline of this kind in a commit
+    void committed(@Nullable ExpiryRow added) {
+        if (added != null && added.compareTo(first) < 0) first = added;
     }
 
     /// Returns the keys with this deadline or an earlier one, the earliest first.

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// data, and not with the number of writes.
 final class FlatCache {
     private final int chunkBytes;
-    private final int chunksMax;
+    private int chunksMax;
     /// Limit for the rows in one chunk.
     private final int rowsMax;
     private final RowRecords records = new RowRecords();
@@ -37,6 +37,28 @@ final class FlatCache {
                 : (int) Math.min(RowRecords.CHUNKS_MAX, bytesMax / 5 * 4 / chunkBytes);
         this.rowsMax = chunksMax == 0 ? 0 : (int) (bytesMax / 5 / RowIndex.ROW_BYTES / chunksMax);
         this.liveBytes = new int[chunksMax];
+    }
+
+    /// Evicts the last arrays until the cache fits, or lets it grow again to its first size.
+    void limitTo(long bytesMax) {
+        if (liveBytes.length == 0) return;
+        chunksMax = Math.clamp(bytesMax / 5 * 4 / chunkBytes, 1, liveBytes.length);
+        while (records.chunks() > chunksMax)
+            removeLastChunk();
+    }
+
+    private void removeLastChunk() {
+        int chunk = records.chunks() - 1;
+        for (int at = 0; at < records.filledBytes(chunk);) {
+            int place = RowRecords.place(chunk, at);
+            int slot = rows.at(place);
+            if (slot >= 0) rows.remove(slot);
+            at += records.length(place);
+        }
+        records.removeLastChunk();
+        liveBytes[chunk] = 0;
+        sparse.clear(chunk);
+        if (filling == chunk) filling = -1;
     }
 
     boolean accepts(Bytes key, Versioned row) {

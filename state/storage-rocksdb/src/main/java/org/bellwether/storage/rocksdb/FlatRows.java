@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.memory.HeapSizes;
 import org.bellwether.storage.RowIndex;
 import org.bellwether.storage.RowOrder;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +100,7 @@ final class FlatRows {
     }
 
     private static long heapBytes(Versioned kept) {
-        return KEPT_ROW_BYTES + (long) kept.value().length();
+        return KEPT_ROW_BYTES + HeapSizes.ofArray(kept.value().length());
     }
 
     private int sharedWith(int bytesMax) {
@@ -151,10 +152,13 @@ final class FlatRows {
         return copied != null || keptRows.isEmpty() ? copied : keptRows.get(place);
     }
 
-    void copy(int place, Batch to) {
+    /// @param splits whether one of the [LongRows] leaves only its head
+    void copy(int place, Batch to, boolean splits) {
         var row = keptRows.get(place);
         if (row == null) {
             records.copy(place, to);
+        } else if (splits && LongRows.isLong(row)) {
+            to.put(Rows.key(records.key(place)), LongRows.head(row));
         } else {
             to.putRow(records.key(place), row);
         }

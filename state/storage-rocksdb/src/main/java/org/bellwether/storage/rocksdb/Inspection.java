@@ -9,6 +9,7 @@ import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
 import org.bellwether.storage.TableChecksum;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -78,10 +79,11 @@ public record Inspection(CommitMetadata metadata, Bytes origin, List<String> fin
 
     private static TableChecksum totals(RocksDB db) throws RocksDBException {
         var sum = new TableChecksum.Sum();
-        try (RocksIterator rows = db.newIterator()) {
+        try (var reading = new ReadOptions(); RocksIterator rows = db.newIterator()) {
             for (rows.seek(Rows.key(Bytes.EMPTY)); rows.isValid() && Rows.isKey(rows.key()); rows
                     .next())
-                sum.add(Rows.key(rows.key()), Rows.value(rows.value()));
+                sum.add(Rows.key(rows.key()),
+                        LongRows.read(db, reading, () -> Rows.key(rows.key()), rows.value()));
             rows.status();
         }
         return sum.checksum();

@@ -1,7 +1,6 @@
 package org.bellwether.storage.rocksdb;
 
 import java.lang.foreign.Arena;
-import java.util.Arrays;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.rocksdb.RocksDBException;
@@ -9,7 +8,7 @@ import org.rocksdb.WriteBatch;
 
 /// Builds one large batch outside of the heap. It takes a native call for every row, but the heap
 /// need not hold a second copy of a commit that takes a good part of it.
-final class NativeBatch implements Batch {
+final class NativeBatch implements Batch.InMemory {
     /// A longer value is encoded outside of the heap, too.
     private static final int HEAP_VALUE_BYTES_MAX = 256 * 1024;
 
@@ -21,7 +20,7 @@ final class NativeBatch implements Batch {
     }
 
     @FunctionalInterface
-    private interface Addition {
+    interface Addition {
         void run() throws RocksDBException;
     }
 
@@ -63,18 +62,6 @@ final class NativeBatch implements Batch {
     @Override
     public void deleteRange(byte[] from, byte[] end) {
         add(() -> batch.deleteRange(from, end));
-    }
-
-    @Override
-    public void copy(byte[] from, int at, int length) {
-        int keyAt = BatchRecord.afterLength(from, at + 1);
-        int keyEnd = keyAt + BatchRecord.length(from, at + 1);
-        var key = Arrays.copyOfRange(from, keyAt, keyEnd);
-        if (from[at] == BatchRecord.DELETE) {
-            delete(key);
-        } else {
-            put(key, Arrays.copyOfRange(from, BatchRecord.afterLength(from, keyEnd), at + length));
-        }
     }
 
     @Override

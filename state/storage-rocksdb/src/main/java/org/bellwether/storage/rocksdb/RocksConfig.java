@@ -1,6 +1,7 @@
 package org.bellwether.storage.rocksdb;
 
 import java.time.Duration;
+import org.bellwether.memory.MemoryBudget;
 
 /// Limits for the resources of the tables. They use about `cacheBytes + memtableBytes × (memtablesMax + 1)` of native
 /// memory in addition to the heap, more while views are open, and `rowBytes` of the heap.
@@ -22,38 +23,19 @@ import java.time.Duration;
 public record RocksConfig(long rowBytes, long cacheBytes, long memtableBytes, int memtablesMax,
         int openFilesMax, boolean compressed, boolean compacts, Duration patience) {
     public static final int OPEN_FILES_MIN = 16;
-    private static final long MIB = 1 << 20;
     private static final long MEMTABLE_BYTES_MIN = 64 * 1024;
-    private static final long NATIVE_BYTES_MIN = 8 * MIB;
+    private static final int MEMTABLES_MAX = 3;
 
-    private static final long ROW_BYTES_MAX = 48 * MIB;
-    /// The row cache takes at most this fraction of the heap.
-    private static final int ROWS_SHARE = 20;
-    private static final long HEAP_WITHOUT_ROWS_BYTES = 512 * MIB;
+    /// For tools that work on a stopped node.
+    public static final RocksConfig DEFAULT = new RocksConfig(
+            MemoryBudget.embedded(0).rowCacheBytes(), 32 << 20, 32 << 20, MEMTABLES_MAX, 512, true,
+            true, Duration.ofMillis(10));
 
-    public static final RocksConfig DEFAULT = ofHeap(Runtime.getRuntime().maxMemory());
-
-    /// Returns the default limits; with a heap of less than 1 GiB, the row cache is smaller.
-    static RocksConfig ofHeap(long heapBytes) {
-        return new RocksConfig(Math.min(ROW_BYTES_MAX, heapBytes / ROWS_SHARE), 32 * MIB, 32 * MIB,
-                3, 512, true, true, Duration.ofMillis(10));
-    }
-
-    /// Returns limits with which the tables use this much memory outside of the heap: half of it, but at most
-    /// 128 MiB, for memtables, and the rest for the block cache. The row cache takes its part of the heap as in
-    /// [#DEFAULT].
-    ///
-    /// @param bytes at least 8 MiB
-    public static RocksConfig ofNativeMemory(long bytes) {
-        if (bytes < NATIVE_BYTES_MIN) {
-            throw new IllegalArgumentException("the tables need at least "
-                    + NATIVE_BYTES_MIN / MIB + " MiB outside of the heap");
-        }
-        long memtableBytes = Math.min(DEFAULT.memtableBytes,
-                bytes / 2 / (DEFAULT.memtablesMax + 1));
-        return new RocksConfig(DEFAULT.rowBytes,
-                bytes - memtableBytes * (DEFAULT.memtablesMax + 1), memtableBytes,
-                DEFAULT.memtablesMax, DEFAULT.openFilesMax, true, true, DEFAULT.patience);
+    /// @param budget of a node with tables on RocksDB
+    public static RocksConfig of(MemoryBudget budget) {
+        return new RocksConfig(budget.rowCacheBytes(), budget.blockCacheBytes(),
+                budget.memtableBytes() / (MEMTABLES_MAX + 1), MEMTABLES_MAX, DEFAULT.openFilesMax,
+                true, true, DEFAULT.patience);
     }
 
     public RocksConfig {
@@ -73,13 +55,6 @@ public record RocksConfig(long rowBytes, long cacheBytes, long memtableBytes, in
     public RocksConfig withCacheBytes(long bytes) {
         return new RocksConfig(rowBytes, bytes, memtableBytes, memtablesMax, openFilesMax,
                 compressed, compacts, patience);
-    }
-
-    /// Returns these limits with a larger row cache, for a node with a large heap: half of what exceeds 512 MiB, but at
-    /// most half as much as the block cache, because the heap may belong to a program around the node.
-    public RocksConfig withRowsInHeap(long heapBytes) {
-        long spare = Math.max(0, heapBytes - HEAP_WITHOUT_ROWS_BYTES);
-        return withRowBytes(rowBytes + Math.min(spare / 2, cacheBytes / 2));
     }
 
     public RocksConfig withOpenFilesMax(int files) {

@@ -8,6 +8,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.memory.MemoryAccount;
+import org.bellwether.memory.MemoryUse;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.Restore;
 import org.bellwether.storage.Storage;
@@ -167,6 +169,13 @@ public final class RocksStorage implements Storage {
     public void prefetch(List<Bytes> keys) {
         rows.warm(keys);
         database.warm(keys);
+    }
+
+    @Override
+    public void drawOn(MemoryAccount account) {
+        account.count(MemoryUse.STORAGE, () -> database.backlogBytes());
+        account.count(MemoryUse.CACHE, rows::bytes);
+        account.onUpdate(() -> rows.limitTo(account.freeBytes()));
     }
 
     @Override

@@ -2,6 +2,8 @@ package org.bellwether.storage.rocksdb;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
@@ -10,6 +12,7 @@ import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
@@ -54,7 +57,7 @@ final class RocksView implements View {
                 var rows = database.db().newIterator(reading)) {
             rows.seek(Rows.key(from));
             var seen = Database.merged(backlog, generation -> generation.rowsFrom(from),
-                    new Cursor<Bytes, Versioned>(rows, Rows::key, Rows::value));
+                    new Cursor<Bytes, Versioned>(rows, Rows::key, values(rows, reading)));
             while (seen.next() && seen.key().startsWith(prefix)) {
                 if (closed.get()) throw new IllegalStateException("the view is closed");
                 if (!visitor.visit(seen.key(), seen.value())) return View.after(seen.key());
@@ -76,7 +79,7 @@ final class RocksView implements View {
                 var rows = database.db().newIterator(reading)) {
             rows.seekToLast();
             var seen = Database.merged(backlog, generation -> generation.rowsBefore(to),
-                    new Cursor<Bytes, Versioned>(rows, Rows::key, Rows::value, true));
+                    new Cursor<Bytes, Versioned>(rows, Rows::key, values(rows, reading), true));
             while (seen.next() && range.contains(seen.key())) {
                 if (closed.get()) throw new IllegalStateException("the view is closed");
                 if (!visitor.visit(seen.key(), seen.value())) return;
@@ -93,7 +96,7 @@ final class RocksView implements View {
             for (var generation : backlog)
                 if (generation.determines(key)) return generation.get(key);
             var row = database.db().get(reading, Rows.key(key));
-            return row == null ? null : Rows.value(row);
+            return row == null ? null : LongRows.read(database.db(), reading, () -> key, row);
         } catch (RocksDBException failed) {
             throw RocksFailures.translate("cannot read from the tables", failed);
         } finally {
@@ -104,6 +107,11 @@ final class RocksView implements View {
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) references.release();
+    }
+
+    private Function<byte[], Versioned> values(RocksIterator rows, ReadOptions reading) {
+        Supplier<Bytes> key = () -> Rows.key(rows.key());
+        return row -> LongRows.read(database.db(), reading, key, row);
     }
 
     private void release() {

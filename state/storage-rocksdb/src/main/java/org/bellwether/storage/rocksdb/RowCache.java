@@ -4,6 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
+import org.bellwether.memory.HeapSizes;
+import org.bellwether.storage.PreparedChanges;
 import org.bellwether.storage.RowIndex;
 import org.bellwether.storage.RowStorage.Change;
 import org.jspecify.annotations.Nullable;
@@ -20,23 +22,25 @@ final class RowCache {
     /// A larger commit empties the cache. Its rows would take long to copy, and evict most others.
     private static final int CHANGES_MAX = 100_000;
 
-    private final long bytesMax;
+    private final long ceilingBytes;
+    private long bytesMax;
     private FlatCache shortRows;
     /// Least recently used first. Long rows may use the memory that short rows do not need.
     private final LinkedHashMap<Bytes, Versioned> longRows = new LinkedHashMap<>(16, 0.75f, true);
     private long longBytes;
 
     RowCache(long bytesMax) {
+        this.ceilingBytes = bytesMax;
         this.bytesMax = bytesMax;
         this.shortRows = empty();
     }
 
     private FlatCache empty() {
-        return new FlatCache(bytesMax / 4 * 3);
+        return new FlatCache(ceilingBytes / 4 * 3);
     }
 
     private static long bytesOf(Bytes key, Versioned row) {
-        return ROW_BYTES + key.length() + row.value().length();
+        return ROW_BYTES + key.length() + HeapSizes.ofArray(row.value().length());
     }
 
     @Nullable
@@ -62,6 +66,17 @@ final class RowCache {
             longRows.put(key, row);
             longBytes += bytesOf(key, row);
         }
+        evictLongRows();
+    }
+
+    /// Sets the memory that the rest of the node leaves to this cache.
+    void limitTo(long bytes) {
+        bytesMax = Math.clamp(bytes, 0, ceilingBytes);
+        shortRows.limitTo(bytesMax);
+        evictLongRows();
+    }
+
+    private void evictLongRows() {
         while (bytes() > bytesMax && !longRows.isEmpty()) {
             var oldest = longRows.pollFirstEntry();
             longBytes -= bytesOf(oldest.getKey(), oldest.getValue());
@@ -74,7 +89,7 @@ final class RowCache {
         if (before != null) longBytes -= bytesOf(key, before);
     }
 
-    /// Updates the cache after a commit.
+    /// Updates the cache after a commit. The rows of a large one would take too long to copy.
     void changed(List<Change> changes) {
         if (changes.size() > CHANGES_MAX) {
             clear();
@@ -82,7 +97,7 @@ final class RowCache {
         }
         for (var change : changes) {
             var value = change.value();
-            if (value == null) {
+            if (value == null || changes instanceof PreparedChanges) {
                 shortRows.remove(change.key());
                 removeLong(change.key());
             } else {

@@ -54,6 +54,11 @@ final class RowRecords implements FlatRecords {
         return number;
     }
 
+    void removeLastChunk() {
+        chunks.removeLast();
+        arrays[chunks.size()] = new byte[0];
+    }
+
     int freeBytes(int number) {
         return chunks.get(number).remaining();
     }

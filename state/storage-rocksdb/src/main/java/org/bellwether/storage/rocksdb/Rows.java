@@ -18,6 +18,7 @@ final class Rows {
     private static final byte OWN = 0;
     private static final byte KEY = 1;
     private static final byte EXPIRY = 2;
+    private static final byte PART = 3;
     /// Format of a value that does not expire.
     private static final byte VALUE_VERSION = 1;
     private static final byte EXPIRING_VERSION = 2;
@@ -71,9 +72,15 @@ final class Rows {
                 .put(key.array()).array();
     }
 
-    /// Returns the first possible row after all expiry times.
-    static byte[] endOfExpiries() {
-        return new byte[]{EXPIRY + 1};
+    /// Returns the start of the rows with the parts of a [long value][LongRows].
+    static Bytes partsOf(Bytes key) {
+        return Bytes.wrap(ByteBuffer.allocate(1 + Integer.BYTES + key.length()).put(PART)
+                .putInt(key.length()).put(key.array()).array());
+    }
+
+    /// Returns the first possible row after all keys, expiry times and parts.
+    static byte[] end() {
+        return new byte[]{PART + 1};
     }
 
     static ExpiryRow expiry(byte[] row) {

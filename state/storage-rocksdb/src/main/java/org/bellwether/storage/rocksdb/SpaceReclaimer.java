@@ -1,9 +1,6 @@
 package org.bellwether.storage.rocksdb;
 
 import java.time.Duration;
-import java.util.List;
-import org.bellwether.api.Versioned;
-import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
@@ -51,20 +48,11 @@ final class SpaceReclaimer {
     }
 
     /// @param replaces whether the commit has deleted all other rows
-    void committed(List<Change> changes, boolean replaces) {
-        long shrunk = replaces ? pace.fileBytes() : 0;
-        mayHaveOldRows |= replaces;
-        for (var change : changes) {
-            shrunk += bytes(change, change.before()) + change.omittedBytes()
-                    - bytes(change, change.value());
-            mayHaveOldRows |= change.before() != null;
-        }
+    void committed(CommitSummary commit, boolean replaces) {
+        long shrunk = commit.shrunkBytes() + (replaces ? pace.fileBytes() : 0);
+        mayHaveOldRows |= replaces || commit.replacesRows();
         shrunkSincePass = Math.max(0, shrunkSincePass + shrunk);
         shrunkSinceMerge = Math.max(0, shrunkSinceMerge + shrunk);
-    }
-
-    private static long bytes(Change change, @Nullable Versioned row) {
-        return row == null ? 0 : Rows.keyBytes(change.key()) + Rows.valueBytes(row);
     }
 
     /// Called regularly. Starts a pass if one is due.

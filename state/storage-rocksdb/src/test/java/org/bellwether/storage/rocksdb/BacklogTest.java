@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
+import org.bellwether.memory.MemoryBudget;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.TestCommits;
 import org.bellwether.storage.View;
@@ -33,13 +34,12 @@ class BacklogTest {
     @Test
     void backlogIsSmallerWithASmallHeap() {
         for (long heap : new long[]{990 * MIB, 1024 * MIB, 64 * 1024 * MIB}) {
-            assertEquals(128 * MIB, Backlog.bytesMax(heap));
-            assertEquals(48 * MIB, RocksConfig.ofHeap(heap).rowBytes());
+            assertEquals(128 * MIB, MemoryBudget.of(heap, 0).backlogBytes());
         }
-        assertTrue(Backlog.bytesMax(512 * MIB) < 80 * MIB);
-        assertTrue(RocksConfig.ofHeap(512 * MIB).rowBytes() < 32 * MIB);
+        assertTrue(MemoryBudget.of(512 * MIB, 0).backlogBytes() < 80 * MIB);
         // A node that respects congestion must not reach this limit.
-        assertTrue(Backlog.bytesMax(64 * MIB) >= 2 * RocksConfig.DEFAULT.memtableBytes());
+        assertTrue(MemoryBudget.of(64 * MIB, 0).backlogBytes() >= 2
+                * RocksConfig.DEFAULT.memtableBytes());
     }
 
     private static final int TURNS = 6_000;

@@ -114,7 +114,7 @@ class FlatRowsTest {
         fill(seed);
         var writer = new BatchWriter();
         for (int place : places())
-            rows.copy(place, writer);
+            rows.copy(place, writer, false);
         try (var theirs = new WriteBatch(); var ours = writer.take()) {
             for (var row : model.entrySet()) {
                 var value = row.getValue();

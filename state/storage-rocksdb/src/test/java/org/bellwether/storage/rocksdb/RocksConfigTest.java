@@ -1,9 +1,9 @@
 package org.bellwether.storage.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.bellwether.memory.MemoryBudget;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,26 +13,21 @@ class RocksConfigTest {
 
     @ParameterizedTest
     @ValueSource(longs = {8, 100, 160, 1_000, 100_000})
-    void nativeMemoryIsSharedOutCompletely(long mib) {
-        var config = RocksConfig.ofNativeMemory(mib * MIB);
-        assertEquals(mib * MIB,
+    void nativeMemoryIsSharedOut_exceptRoomToWork(long mib) {
+        var config = RocksConfig.of(MemoryBudget.embedded(mib * MIB));
+        assertEquals(mib * MIB - Math.min(128, mib / 4) * MIB,
                 config.cacheBytes() + config.memtableBytes() * (config.memtablesMax() + 1));
-        assertTrue(config.cacheBytes() >= mib * MIB / 2, config.toString());
+        assertTrue(config.cacheBytes() >= mib * MIB / 3, config.toString());
     }
 
     @Test
     void largeHeapHasALargerRowCache() {
-        var config = RocksConfig.ofNativeMemory(2_048 * MIB);
-        assertEquals(config, config.withRowsInHeap(512 * MIB));
-        assertEquals(config.rowBytes() + 512 * MIB,
-                config.withRowsInHeap(1_536 * MIB).rowBytes());
-        assertEquals(config.rowBytes() + config.cacheBytes() / 2,
-                config.withRowsInHeap(64_000 * MIB).rowBytes());
+        assertTrue(rowBytes(512) < 32 * MIB);
+        assertEquals((48 + 512) * MIB, rowBytes(1_536));
+        assertEquals((48 + 896) * MIB, rowBytes(64_000));
     }
 
-    @Test
-    void tooLittleMemoryIsRefused() {
-        assertThrows(IllegalArgumentException.class,
-                () -> RocksConfig.ofNativeMemory(8 * MIB - 1));
+    private static long rowBytes(long heapMib) {
+        return RocksConfig.of(MemoryBudget.of(heapMib * MIB, 2_048 * MIB)).rowBytes();
     }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.bellwether.api.Bytes;
@@ -167,5 +168,26 @@ class RowCacheTest {
         }
         known.forEach((key, row) -> assertEquals(row, cache.get(key)));
         assertTrue(cache.bytes() < 1 << 20, () -> cache.bytes() + " bytes");
+    }
+
+    @Test
+    void itShrinksAndGrowsAgain_andReturnsNoOldRow() {
+        var random = new Random(1);
+        var cache = new RowCache(2 << 20);
+        var newest = new HashMap<Bytes, Versioned>();
+        for (int limit : List.of(2 << 20, 200_000, 1 << 20, 100_000, 2 << 20)) {
+            cache.limitTo(limit);
+            assertTrue(cache.bytes() <= limit);
+            for (int i = 0; i < 10_000; i++) {
+                var key = Bytes.utf8("k" + random.nextInt(10_000));
+                var row = new Versioned(Bytes.wrap(new byte[random.nextInt(400)]), Revision.NONE,
+                        Revision.NONE, i, Versioned.NEVER);
+                var cached = cache.get(key);
+                if (cached != null) assertEquals(newest.get(key), cached);
+                cache.put(key, row);
+                newest.put(key, row);
+            }
+            assertTrue(cache.bytes() > limit / 2 && cache.bytes() <= limit);
+        }
     }
 }

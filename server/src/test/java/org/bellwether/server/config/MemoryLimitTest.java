@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class MemoryBudgetTest {
+class MemoryLimitTest {
     private static final long MIB = 1 << 20;
     private static final long GIB = 1024 * MIB;
 
@@ -20,7 +20,7 @@ class MemoryBudgetTest {
     @ValueSource(longs = {4, 24, 256})
     void nodeLeavesNearlyHalfOfTheMachineToOthers(long gigabytes) {
         long machine = gigabytes * GIB;
-        var budget = MemoryBudget.ofMachine(StorageKind.ROCKSDB, machine / 4, machine);
+        var budget = MemoryLimit.ofMachine(StorageKind.ROCKSDB, machine / 4, machine);
         assertEquals(machine / 4, budget.tablesBytes());
         assertTrue(budget.limitBytes() <= machine / 16 * 9, budget::toString);
     }
@@ -30,16 +30,16 @@ class MemoryBudgetTest {
     @ValueSource(longs = {512, 1024, 16 * 1024})
     void nodeStaysWithinItsContainer(long megabytes) {
         long container = megabytes * MIB;
-        var budget = MemoryBudget.ofMachine(StorageKind.ROCKSDB, container / 2, container);
+        var budget = MemoryLimit.ofMachine(StorageKind.ROCKSDB, container / 2, container);
         assertTrue(budget.limitBytes() < container, budget::toString);
     }
 
     @ParameterizedTest
     @EnumSource
     void everyLimitIsSharedOutCompletely(StorageKind kind) {
-        for (long limit = MemoryBudget.LIMIT_BYTES_MIN; limit < 64 * GIB; limit += 100 * MIB) {
-            long heap = MemoryBudget.heapBytes(limit, kind);
-            var budget = MemoryBudget.of(limit, kind, heap, 64 * GIB);
+        for (long limit = MemoryLimit.LIMIT_BYTES_MIN; limit < 64 * GIB; limit += 100 * MIB) {
+            long heap = MemoryLimit.heapBytes(limit, kind);
+            var budget = MemoryLimit.of(limit, kind, heap, 64 * GIB);
             assertEquals(limit, budget.limitBytes());
             assertTrue(kind == StorageKind.ROCKSDB
                     ? budget.tablesBytes() > limit / 16
@@ -52,15 +52,15 @@ class MemoryBudgetTest {
             "2048, 2000, -Xmx1024m"})
     void limitOutOfRangeIsRefused(long megabytes, long heapMegabytes, String expected) {
         var refused = assertThrows(IllegalArgumentException.class,
-                () -> MemoryBudget.of(megabytes * MIB, StorageKind.ROCKSDB, heapMegabytes * MIB,
+                () -> MemoryLimit.of(megabytes * MIB, StorageKind.ROCKSDB, heapMegabytes * MIB,
                         64 * GIB));
         assertTrue(String.valueOf(refused.getMessage()).contains(expected), refused::getMessage);
     }
 
     @Test
     void tablesInMemoryLeaveNothingForRocksDb() {
-        var budget = MemoryBudget.of(4 * GIB, StorageKind.MEMORY,
-                MemoryBudget.heapBytes(4 * GIB, StorageKind.MEMORY), 8 * GIB);
+        var budget = MemoryLimit.of(4 * GIB, StorageKind.MEMORY,
+                MemoryLimit.heapBytes(4 * GIB, StorageKind.MEMORY), 8 * GIB);
         assertEquals(0, budget.tablesBytes());
         assertEquals(List.of("limit", "heap"),
                 List.copyOf(budget.shares().keySet()));

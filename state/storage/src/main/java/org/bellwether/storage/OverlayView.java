@@ -1,4 +1,4 @@
-package org.bellwether.machine.keyspace;
+package org.bellwether.storage;
 
 import java.util.Comparator;
 import java.util.Iterator;
@@ -8,8 +8,8 @@ import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
-import org.bellwether.storage.CommitMetadata;
-import org.bellwether.storage.View;
+import org.bellwether.raft.Entry;
+import org.bellwether.redis.dump.RdbFileReader.Visitor;
 import org.jspecify.annotations.Nullable;
 
 /// A view with changed rows on top.

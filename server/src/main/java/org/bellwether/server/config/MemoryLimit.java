@@ -1,0 +1,72 @@
+package org.bellwether.server.config;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import org.bellwether.memory.MemoryBudget;
+
+/// Makes the [MemoryBudget] of a node from `--memory-limit`, or from the size of its machine. The JVM gets its heap
+/// before the program starts, so `build/jvm.sh` computes it from the same limit: [#heapBytes].
+public final class MemoryLimit {
+    private static final long MIB = 1 << 20;
+    static final long LIMIT_BYTES_MIN = 512 * MIB;
+
+    private MemoryLimit() {}
+
+    /// RocksDB gets as much as the heap, if the machine has that much left. By default the heap is a quarter of the
+    /// machine, so half of the machine is left to other programs.
+    public static MemoryBudget ofMachine(StorageKind kind) {
+        return ofMachine(kind, MemoryBudget.ofProcess().heapBytes(), machineBytes());
+    }
+
+    static MemoryBudget ofMachine(StorageKind kind, long heap, long machine) {
+        long used = heap + besideHeap(heap);
+        if (kind == StorageKind.MEMORY) return new MemoryBudget(used, heap, 0);
+        // The kernel and its page cache need some memory of a container, too.
+        long left = machine / 8 * 7 - used;
+        long tables = Math.max(MemoryBudget.TABLES_BYTES_MIN, Math.min(heap, left));
+        return new MemoryBudget(used + tables, heap, tables);
+    }
+
+    /// @param limit for the whole process
+    /// @throws IllegalArgumentException if the machine has less, or a node needs more
+    public static MemoryBudget of(long limit, StorageKind kind) {
+        return of(limit, kind, MemoryBudget.ofProcess().heapBytes(), machineBytes());
+    }
+
+    static MemoryBudget of(long limit, StorageKind kind, long heap, long machine) {
+        if (limit > machine) {
+            throw new IllegalArgumentException("--memory-limit is %d MB, but this machine or"
+                    .formatted(limit / MIB) + " container has only " + machine / MIB + " MB");
+        }
+        if (limit < LIMIT_BYTES_MIN) {
+            throw new IllegalArgumentException(
+                    "--memory-limit must be at least " + LIMIT_BYTES_MIN / MIB + " MB");
+        }
+        long tables = kind == StorageKind.MEMORY ? 0 : limit - heap - besideHeap(heap);
+        long least = heap + besideHeap(heap)
+                + (kind == StorageKind.MEMORY ? 0 : MemoryBudget.TABLES_BYTES_MIN);
+        if (limit < least) {
+            throw new IllegalArgumentException(("--memory-limit is %d MB, but with a heap of %d MB"
+                    + " the node needs %d MB; set a smaller heap with JDK_JAVA_OPTIONS=-Xmx%dm")
+                    .formatted(limit / MIB, heap / MIB, least / MIB,
+                            heapBytes(limit, kind) / MIB));
+        }
+        return new MemoryBudget(limit, heap, tables);
+    }
+
+    /// Returns the heap for a limit. The function `heap_flag` in `build/jvm.sh` computes the same.
+    public static long heapBytes(long limit, StorageKind kind) {
+        return kind == StorageKind.MEMORY ? limit - limit / 8 - 128 * MIB : limit / 2;
+    }
+
+    private static long besideHeap(long heap) {
+        return MemoryBudget.of(heap, 0).limitBytes() - heap;
+    }
+
+    /// Returns the memory of the container, if it has a limit, else that of the machine.
+    private static long machineBytes() {
+        return ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
+                .getTotalMemorySize();
+    }
+
+}

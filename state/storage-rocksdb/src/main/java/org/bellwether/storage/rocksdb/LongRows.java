@@ -1,0 +1,103 @@
+package org.bellwether.storage.rocksdb;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.bellwether.api.Bytes;
+import org.bellwether.api.Versioned;
+import org.bellwether.storage.RowStorage.Change;
+import org.bellwether.storage.StorageDamagedException;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/// Stores a long value in parts, each a row of RocksDB. Reads, scans and compactions load whole rows
+/// outside of the heap, one from each file, so rows of 32 MiB would exceed a node's memory.
+///
+/// An object collects the long rows of one [CommitBuffer].
+final class LongRows {
+    static final int WHOLE_BYTES_MAX = 2 << 20;
+    /// Earlier releases cannot read parts.
+    static final int RULES_VERSION = 6;
+    private static final int PART_BYTES = 256 << 10;
+    /// The first byte of a head, in place of the version of a value.
+    private static final byte HEAD = 3;
+
+    /// By [Rows#partsOf] their key, which is RocksDB's order.
+    private final SortedMap<Bytes, Changed> changed = new TreeMap<>();
+
+    /// @param partsBefore at most so many of earlier values exist
+    /// @param value       empty unless the new value is long
+    private record Changed(int partsBefore, Bytes value) {}
+
+    void add(Change change) {
+        var old = change.before();
+        int before = old == null ? 0 : parts(old.value().length() + change.omittedBytes());
+        var row = change.value();
+        boolean isLong = row != null && isLong(row);
+        if (before == 0 && !isLong) return;
+        changed.merge(Rows.partsOf(change.key()),
+                new Changed(before, row != null && isLong ? row.value() : Bytes.EMPTY),
+                (first, last) -> new Changed(first.partsBefore, last.value));
+    }
+
+    static boolean isLong(Versioned row) {
+        return row.value().length() > WHOLE_BYTES_MAX;
+    }
+
+    private static int parts(int bytes) {
+        return bytes > WHOLE_BYTES_MAX ? Math.ceilDiv(bytes, PART_BYTES) : 0;
+    }
+
+    /// Returns what the key's own row holds in place of a long value.
+    static byte[] head(Versioned row) {
+        var rest = Rows.value(withValue(row, Bytes.EMPTY));
+        return ByteBuffer.allocate(1 + Integer.BYTES + rest.length).put(HEAD)
+                .putInt(row.value().length()).put(rest).array();
+    }
+
+    /// Writes the new parts, and deletes the old ones behind them.
+    void copyParts(Batch to) {
+        changed.forEach((prefix, row) -> {
+            var value = row.value.array();
+            int number = 0;
+            for (int at = 0; at < value.length; at += PART_BYTES)
+                to.put(partKey(prefix, number++),
+                        Arrays.copyOfRange(value, at, Math.min(value.length, at + PART_BYTES)));
+            while (number < row.partsBefore)
+                to.delete(partKey(prefix, number++));
+        });
+    }
+
+    /// Decodes the row of a key, and reads its parts if it has any.
+    static Versioned read(RocksDB db, ReadOptions reading, Supplier<Bytes> key, byte[] row) {
+        if (row.length <= Integer.BYTES || row[0] != HEAD) return Rows.value(row);
+        var prefix = Rows.partsOf(key.get());
+        var value = new byte[ByteBuffer.wrap(row).getInt(1)];
+        // RocksDB would copy the whole array for each part.
+        var buffer = new byte[PART_BYTES];
+        try {
+            for (int at = 0; at < value.length; at += PART_BYTES) {
+                var part = partKey(prefix, at / PART_BYTES);
+                int length = Math.min(PART_BYTES, value.length - at);
+                if (db.get(reading, part, buffer) != length)
+                    throw new StorageDamagedException("a part of a long row is missing");
+                System.arraycopy(buffer, 0, value, at, length);
+            }
+        } catch (RocksDBException failed) {
+            throw RocksFailures.translate("cannot read from the tables", failed);
+        }
+        return withValue(Rows.value(row, 1 + Integer.BYTES, row.length), Bytes.wrap(value));
+    }
+
+    private static byte[] partKey(Bytes prefix, int number) {
+        return ByteBuffer.allocate(prefix.length() + Integer.BYTES).put(prefix.array())
+                .putInt(number).array();
+    }
+
+    private static Versioned withValue(Versioned row, Bytes value) {
+        return new Versioned(value, row.created(), row.modified(), row.version(), row.expires());
+    }
+}

@@ -1,0 +1,92 @@
+package org.bellwether.memory;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/// Keeps all uses of a node's heap together within [MemoryBudget#sharedBytes] (ADR 33).
+///
+/// Each part of the node counts its own bytes, and this class adds them up at each tick. So small
+/// requests pay nothing. When memory gets short:
+///
+/// 1. The row cache shrinks.
+/// 2. Large requests wait at a [MemoryGate], before they are received.
+/// 3. Work whose [MemoryClaim] cannot grow is dropped. It waits for memory, and runs once more.
+/// 4. If that fails too, its request is rejected.
+///
+/// *Threads.* The event loop; claims also grow on other threads.
+public final class MemoryAccount {
+    /// The longest wait for memory, whose holder may itself wait for the waiter.
+    static final long PATIENCE_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private final MemoryBudget budget;
+    private final List<Gauge> gauges = new ArrayList<>();
+    private final List<Runnable> listeners = new ArrayList<>();
+    /// The claims that have failed once, in order. Only the first one may run again.
+    final Deque<MemoryClaim> repeating = new ArrayDeque<>();
+    final AtomicLong claimedBytes = new AtomicLong();
+    /// Of all uses except claims and the cache.
+    private volatile long measuredBytes;
+    long waits;
+    long rejections;
+
+    private record Gauge(MemoryUse use, LongSupplier bytes) {}
+
+    public MemoryAccount(MemoryBudget budget) {
+        this.budget = budget;
+    }
+
+    public MemoryBudget budget() {
+        return budget;
+    }
+
+    /// Adds a part of the node.
+    ///
+    /// @param bytes called at each tick, so it must be quick
+    public void count(MemoryUse use, LongSupplier bytes) {
+        gauges.add(new Gauge(use, bytes));
+    }
+
+    /// @param listener adapts to the [#freeBytes] at each tick
+    public void onUpdate(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    /// Called at each tick.
+    public void update() {
+        measure();
+        listeners.forEach(Runnable::run);
+    }
+
+    void measure() {
+        long bytes = 0;
+        for (var gauge : gauges)
+            if (gauge.use != MemoryUse.CACHE) bytes += gauge.bytes.getAsLong();
+        measuredBytes = bytes;
+    }
+
+    /// Returns the memory that is unused or holds the cache; negative if the node uses too much.
+    public long freeBytes() {
+        return budget.sharedBytes() - measuredBytes - claimedBytes.get();
+    }
+
+    public long bytes(MemoryUse use) {
+        if (use == MemoryUse.COMMANDS) return claimedBytes.get();
+        return gauges.stream().filter(gauge -> gauge.use == use)
+                .mapToLong(gauge -> gauge.bytes.getAsLong()).sum();
+    }
+
+    /// Returns how often a request has waited for memory.
+    public long waits() {
+        return waits;
+    }
+
+    /// Returns how many requests were rejected for lack of memory.
+    public long rejections() {
+        return rejections;
+    }
+}

@@ -1,0 +1,129 @@
+package org.bellwether.memory;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.bellwether.api.Limits;
+
+/// Divides the memory of a node (ADR 33): between the heap, RocksDB and the JVM, and then among the
+/// uses of the heap. Each use has a ceiling here. The ceilings add up to more than the heap, because
+/// the [MemoryAccount] keeps their sum within [#sharedBytes].
+///
+/// @param limitBytes  for the whole process
+/// @param heapBytes   maximum of the Java heap
+/// @param tablesBytes for RocksDB, outside of the heap; 0 for tables in memory
+public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes) {
+    private static final long MIB = 1 << 20;
+    public static final long TABLES_BYTES_MIN = 32 * MIB;
+    public static final long EMBEDDED_TABLES_BYTES = 160 * MIB;
+    /// A command, a read or an entry may hold this much without asking the account.
+    public static final long SMALL_WORK_BYTES = 8 * MIB;
+    /// Classes, compiled code, threads, and buffers for the network.
+    private static final long JVM_BYTES = 160 * MIB;
+    /// The objects of an idle node, and small work.
+    private static final long BASE_BYTES = 24 * MIB;
+
+    /// Returns the budget with the heap of this process, whose size is fixed when the JVM starts.
+    public static MemoryBudget ofProcess() {
+        return embedded(EMBEDDED_TABLES_BYTES);
+    }
+
+    /// For a node in a program that has more to do, and that chooses the heap.
+    public static MemoryBudget embedded(long tablesBytes) {
+        return of(Runtime.getRuntime().maxMemory(), tablesBytes);
+    }
+
+    public static MemoryBudget of(long heapBytes, long tablesBytes) {
+        long collectorBytes = heapBytes / 32;
+        return new MemoryBudget(heapBytes + collectorBytes + JVM_BYTES + tablesBytes, heapBytes,
+                tablesBytes);
+    }
+
+    /// The heap for all uses together. The garbage collector needs the rest to work in.
+    public long sharedBytes() {
+        return Math.max(heapBytes / 2, heapBytes - heapBytes / 8 - BASE_BYTES);
+    }
+
+    /// Requests and unread replies on all ports.
+    public long clientBytes() {
+        return Math.max(Limits.RESP_REPLY_BYTES_MAX, heapBytes / 4);
+    }
+
+    /// The elements that one command collects, with its reply.
+    public long commandBytes() {
+        return heapBytes / 3;
+    }
+
+    /// The reply of one long read. On a small heap too, it can return what a write has stored.
+    public int replyBytes() {
+        return Math.clamp(heapBytes / 12, (int) Math.min(Limits.WRITE_BYTES_MIN, heapBytes / 6),
+                Limits.LONG_READ_BYTES_MAX);
+    }
+
+    /// The strings and tables of one script.
+    public long scriptValueBytes() {
+        return heapBytes / 5;
+    }
+
+    /// The texts of scripts that are not replicated, and again the compiled scripts.
+    public long scriptCacheBytes() {
+        return Math.min(heapBytes / 32, Limits.SCRIPT_CACHE_BYTES_MAX);
+    }
+
+    /// The keys that the clients of one port have cached.
+    public long trackedKeyBytes() {
+        return Math.min(heapBytes / 16, Limits.RESP_TRACKED_BYTES_MAX);
+    }
+
+    /// The channels and patterns of other nodes' subscribers.
+    public long remoteSubscriptionBytes() {
+        return heapBytes / 8;
+    }
+
+    /// The names of the changed keys that an export has yet to send.
+    public long exportedKeyBytes() {
+        return heapBytes / 64;
+    }
+
+    /// Each of the [MemoryUse#INDEXES].
+    public long indexBytes() {
+        return heapBytes / 32;
+    }
+
+    /// One part of a backup on its way to S3.
+    public int uploadPartBytes() {
+        return Math.clamp(heapBytes / 32, 8 << 20, 128 << 20);
+    }
+
+    /// Commits that wait for RocksDB: at least a memtable, and the entries that are being replicated.
+    public long backlogBytes() {
+        return Math.clamp(heapBytes / 7, 64 * MIB, 128 * MIB);
+    }
+
+    /// It also follows RocksDB's memory, because the heap may belong to a program around the node.
+    public long rowCacheBytes() {
+        return Math.min(48 * MIB, heapBytes / 20)
+                + Math.clamp(heapBytes - 512 * MIB, 0, blockCacheBytes()) / 2;
+    }
+
+    public long memtableBytes() {
+        return Math.min(128 * MIB, tablesBytes / 8 * 3);
+    }
+
+    /// RocksDB needs the rest for batches, and for the blocks that it reads and compacts.
+    public long blockCacheBytes() {
+        return tablesBytes - memtableBytes() - Math.min(128 * MIB, tablesBytes / 4);
+    }
+
+    /// Returns the limits in bytes, by their names in status reports. The row cache is a part of the heap.
+    public Map<String, Long> shares() {
+        var shares = new LinkedHashMap<String, Long>();
+        shares.put("limit", limitBytes);
+        shares.put("heap", heapBytes);
+        if (tablesBytes > 0) {
+            shares.put("row_cache", rowCacheBytes());
+            shares.put("block_cache", blockCacheBytes());
+            shares.put("memtables", memtableBytes());
+        }
+        return shares;
+    }
+}

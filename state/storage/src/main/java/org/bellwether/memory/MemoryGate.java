@@ -1,0 +1,29 @@
+package org.bellwether.memory;
+
+/// Holds back the first request of a queue until the [MemoryAccount] has room for it. Used on the
+/// event loop.
+public final class MemoryGate {
+    private final MemoryAccount account;
+    private boolean isClosed;
+    private long closedNanos;
+
+    public MemoryGate(MemoryAccount account) {
+        this.account = account;
+    }
+
+    /// Whether the request may be received now. Otherwise the caller asks again at the next tick.
+    ///
+    /// @param isAlone whether no earlier request of the queue holds memory. Then the wait has a limit
+    public boolean admits(long bytes, boolean isAlone, long nowNanos) {
+        account.measure();
+        boolean fits = account.repeating.isEmpty() && bytes <= account.freeBytes();
+        if (!fits && !isClosed) {
+            closedNanos = nowNanos;
+            account.waits++;
+        }
+        boolean isOverdue = isAlone && account.claimedBytes.get() == 0
+                && nowNanos - closedNanos >= MemoryAccount.PATIENCE_NANOS;
+        isClosed = !fits && !isOverdue;
+        return !isClosed;
+    }
+}

@@ -1,0 +1,28 @@
+package org.bellwether.memory;
+
+import java.util.Locale;
+
+/// A purpose for which a node uses its heap.
+public enum MemoryUse {
+    /// Tables in memory, scripts and functions. Only a user can free these.
+    DATA,
+    /// Commits that wait for RocksDB, and the old rows that views keep.
+    STORAGE,
+    /// Writes and log entries that are not applied yet, their notifications, and the newest entries.
+    LOG,
+    /// Requests and replies on their way between nodes, and uploads of backups.
+    TRANSFERS,
+    /// Requests, replies, subscriptions and tracked keys.
+    CLIENTS,
+    /// Running commands, scripts, reads and entries: the [MemoryClaim]s.
+    COMMANDS,
+    /// The uses of keys for eviction, and the keys of listed ranges.
+    INDEXES,
+    /// The row cache, which gets only what the other uses leave.
+    CACHE;
+
+    /// Returns the name in metrics and in `INFO`.
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,102 @@
+package org.bellwether.memory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// An account of 200 MiB.
+class MemoryAccountTest {
+    private static final long MIB = 1 << 20;
+
+    private final MemoryAccount account = new MemoryAccount(MemoryBudget.of(256 * MIB, 0));
+    private final MemoryGate gate = new MemoryGate(account);
+    private long clientBytes;
+
+    @BeforeEach
+    void countClients() {
+        account.count(MemoryUse.CLIENTS, () -> clientBytes);
+    }
+
+    private MemoryClaim failedOnce(long mib) {
+        var claim = new MemoryClaim(account);
+        assertFalse(claim.tryHold(mib * MIB));
+        assertNull(claim.rejection("write", 0));
+        return claim;
+    }
+
+    @Test
+    void theCacheGivesWayToAllOtherUses() {
+        account.count(MemoryUse.CACHE, () -> 200 * MIB);
+        clientBytes = 50 * MIB;
+        assertTrue(new MemoryClaim(account).tryHold(140 * MIB));
+        assertEquals(10 * MIB, account.freeBytes());
+    }
+
+    @Test
+    void aCommittedEntryTakesTheMemoryOfARead_whichRunsAgainAfterIt() {
+        var read = new MemoryClaim(account);
+        var entry = new MemoryClaim(account);
+        assertTrue(read.tryHold(80 * MIB));
+        entry.hold(150 * MIB);
+        assertFalse(read.tryHold(80 * MIB));
+        assertNull(read.rejection("read", 0));
+        assertFalse(read.mayStart(0));
+        entry.close();
+        assertFalse(gate.admits(MIB, true, 0));
+        assertTrue(read.mayStart(0) && read.tryHold(190 * MIB));
+        read.close();
+        assertTrue(gate.admits(200 * MIB, false, 0));
+    }
+
+    @Test
+    void secondTriesTakeTurns_andWaitOnlyForAWhile() {
+        clientBytes = 150 * MIB;
+        var first = failedOnce(60);
+        var second = failedOnce(60);
+        assertFalse(first.mayStart(0) || second.mayStart(0));
+        assertFalse(second.mayStart(MemoryAccount.PATIENCE_NANOS));
+        assertTrue(first.mayStart(MemoryAccount.PATIENCE_NANOS));
+        assertFalse(first.tryHold(60 * MIB));
+        assertInstanceOf(Outcome.Overloaded.class, first.rejection("write", 0));
+        first.close();
+        clientBytes = 0;
+        account.update();
+        assertTrue(second.mayStart(0));
+    }
+
+    @Test
+    void workThatCanNeverFitIsRefusedAtOnce_butSmallWorkAlwaysRuns() {
+        account.count(MemoryUse.DATA, () -> 199 * MIB);
+        var claim = new MemoryClaim(account);
+        assertTrue(claim.tryHold(8 * MIB));
+        assertFalse(claim.tryHold(9 * MIB));
+        assertEquals(
+                new Outcome.Refused(
+                        new Refusal.OverLimit("write", 9 * MIB, 8 * MIB, "bytes of memory")),
+                claim.rejection("write", 0));
+    }
+
+    @Test
+    void aGateLetsASingleRequestPassAfterAWhile() {
+        clientBytes = 199 * MIB;
+        assertFalse(gate.admits(2 * MIB, true, 0));
+        assertFalse(gate.admits(2 * MIB, false, MemoryAccount.PATIENCE_NANOS));
+        assertTrue(gate.admits(2 * MIB, true, MemoryAccount.PATIENCE_NANOS));
+        assertEquals(1, account.waits());
+    }
+
+    @Test
+    void cancelledWorkLeavesNothingBehind() {
+        var claim = new MemoryClaim(account);
+        claim.close();
+        claim.hold(MIB);
+        assertEquals(0, account.bytes(MemoryUse.COMMANDS));
+    }
+}

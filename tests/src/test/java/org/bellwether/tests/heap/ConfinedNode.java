@@ -1,0 +1,69 @@
+package org.bellwether.tests.heap;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.bellwether.api.Address;
+import org.bellwether.server.config.MemoryLimit;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.tests.harness.BellProcess;
+import org.bellwether.tests.harness.BellProgram;
+import org.bellwether.transport.Ports;
+import org.jspecify.annotations.Nullable;
+
+/// A node with the JVM flags of `./bell`, in a cgroup of exactly its `--memory-limit`.
+final class ConfinedNode implements AutoCloseable {
+    enum Port {
+        HTTP, RESP, ETCD, PEER
+    }
+
+    final BellProcess process;
+    private final MemoryGroup group;
+    private final Map<Port, Address> addresses = new EnumMap<>(Port.class);
+    private long peakBytes;
+
+    /// @param first null to create the cluster
+    ConfinedNode(Path dir, long limitBytes, StorageKind storage, @Nullable ConfinedNode first)
+            throws IOException {
+        group = MemoryGroup.create(dir.getFileName().toString(), limitBytes);
+        var command = new ArrayList<>(group.prefix());
+        command.addAll(List.of(BellProgram.JAVA, "@../build/node.flags",
+                "--enable-native-access=ALL-UNNAMED",
+                "-Xmx" + MemoryLimit.heapBytes(limitBytes, storage), "-cp",
+                System.getProperty("java.class.path"), BellProgram.MAIN_CLASS));
+        var arguments = new ArrayList<>(List.of("serve", "--dir", dir.toString(), "--memory-limit",
+                (limitBytes >> 20) + "m", "--storage", storage.label(), "--resp-flush",
+                "--script-time", "30s"));
+        arguments.addAll(first == null
+                ? List.of("--new")
+                : List.of("--join", first.address(Port.HTTP).toString()));
+        int number = Ports.row(Port.values().length);
+        for (var port : Port.values()) {
+            addresses.put(port, new Address("127.0.0.1", number++));
+            arguments.addAll(
+                    List.of("--" + port.name().toLowerCase(Locale.ROOT), address(port).toString()));
+        }
+        process = BellProcess.startAs(command, arguments.toArray(String[]::new));
+    }
+
+    Address address(Port port) {
+        return Objects.requireNonNull(addresses.get(port));
+    }
+
+    /// Returns the most memory that a call of this method has seen.
+    long peakBytes() throws IOException {
+        peakBytes = Math.max(peakBytes, group.anonymousBytes());
+        return peakBytes;
+    }
+
+    @Override
+    public void close() throws IOException {
+        process.close();
+        group.close();
+    }
+}

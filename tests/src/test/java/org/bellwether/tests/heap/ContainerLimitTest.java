@@ -1,0 +1,168 @@
+package org.bellwether.tests.heap;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import org.bellwether.api.Limits;
+import org.bellwether.server.config.MemoryLimit;
+import org.bellwether.server.config.StorageKind;
+import org.bellwether.tests.harness.Await;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
+
+/// Three nodes in cgroups of exactly their `--memory-limit` take the largest requests of every kind,
+/// while one replica is paused now and then. `-Dbellwether.memory.seconds` sets the time of each case.
+@Tag("long")
+class ContainerLimitTest {
+    private static final long SEED = Long.getLong("bellwether.fuzz.seed", 1);
+    private static final Duration TIME = Duration
+            .ofSeconds(Long.getLong("bellwether.memory.seconds", 600));
+    private static final int CLIENTS = 50;
+    /// Without it, the quickest requests would take all CPU from the others.
+    private static final Duration THINK_TIME = Duration.ofSeconds(8);
+    private static final int PAUSE_EVERY_SECONDS = 120;
+    private static final int PAUSE_SECONDS = 10;
+
+    private final List<ConfinedNode> nodes = new ArrayList<>();
+    private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
+    private volatile boolean isSecondHalf;
+    @TempDir(factory = OnDisk.class)
+    private Path dir;
+
+    /// Files in a memory file system would count for the cgroup.
+    static final class OnDisk implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context)
+                throws IOException {
+            return Files.createTempDirectory(
+                    Files.createDirectories(Path.of("target")).toAbsolutePath(), "confined");
+        }
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        clients.shutdownNow();
+        for (var node : nodes)
+            node.close();
+    }
+
+    @Test
+    void smallNodesOnRocksDb() throws Exception {
+        run(512L << 20, StorageKind.ROCKSDB);
+    }
+
+    @Test
+    void smallNodesInMemory() throws Exception {
+        run(512L << 20, StorageKind.MEMORY);
+    }
+
+    @Test
+    void largeNodesOnRocksDb() throws Exception {
+        run(2L << 30, StorageKind.ROCKSDB);
+    }
+
+    @Test
+    void largeNodesInMemory() throws Exception {
+        run(2L << 30, StorageKind.MEMORY);
+    }
+
+    private void run(long limitBytes, StorageKind storage) throws Exception {
+        System.out.println("ContainerLimitTest: -Dbellwether.fuzz.seed=" + SEED);
+        var random = new Random(SEED);
+        for (int number = 1; number <= 3; number++) {
+            nodes.add(new ConfinedNode(dir.resolve("n" + number), limitBytes, storage,
+                    nodes.isEmpty() ? null : nodes.getFirst()));
+            nodes.getLast().process
+                    .awaitLine(number == 1 ? "serving" : "n" + number + " has caught up");
+        }
+        var requests = new LargestRequests(
+                Limits.DEFAULT.forHeapOf(MemoryLimit.heapBytes(limitBytes, storage)), random);
+        var setUp = requests.setUp();
+        Await.until("the keys for reads", () -> setUp.exchange(nodes.getFirst()) == null);
+        var tally = new RequestTally(requests.all());
+        var leaders = leaders();
+        for (var node : nodes)
+            requests.listeners().forEach(listener -> clients.execute(() -> listen(listener, node)));
+        random.longs(CLIENTS).forEach(seed -> clients.execute(() -> send(tally, new Random(seed))));
+        try {
+            watchNodes();
+        } finally {
+            for (var node : nodes)
+                System.out.println(
+                        node.process.text() + "\npeak: " + (node.peakBytes() >> 20) + " MiB");
+            System.out.println(tally);
+        }
+        assertAll(() -> assertEquals(leaders, leaders()),
+                () -> assertEquals(List.of(), tally.withoutLateSuccess(),
+                        "never succeeded in the second half"));
+    }
+
+    /// Returns the log lines about new leaders.
+    private List<String> leaders() {
+        var lines = nodes.stream().flatMap(node -> node.process.lines().stream())
+                .filter(line -> line.contains(" leads ")).toList();
+        assertNotEquals(List.of(), lines);
+        return lines;
+    }
+
+    private void watchNodes() throws IOException, InterruptedException {
+        long began = System.nanoTime();
+        boolean isPaused = false;
+        for (long seconds = 0; seconds < TIME.toSeconds(); seconds = (System.nanoTime() - began)
+                / 1_000_000_000) {
+            isSecondHalf = 2 * seconds >= TIME.toSeconds();
+            for (var node : nodes) {
+                assertTrue(node.process.isAlive(), () -> "n" + (nodes.indexOf(node) + 1)
+                        + " has exited with code " + node.process.awaitExit());
+                node.peakBytes();
+            }
+            if (isPaused != (seconds + PAUSE_EVERY_SECONDS / 2)
+                    % PAUSE_EVERY_SECONDS < PAUSE_SECONDS) {
+                isPaused = !isPaused;
+                nodes.getLast().process.signal(isPaused ? "STOP" : "CONT");
+            }
+            Thread.sleep(100);
+        }
+    }
+
+    private void send(RequestTally tally, Random random) {
+        while (!clients.isShutdown()) {
+            var kind = tally.begin();
+            var error = kind.requests.exchange(nodes.get(random.nextInt(nodes.size())));
+            LockSupport.parkNanos(random.nextLong(2 * THINK_TIME.toNanos()));
+            tally.end(kind, error, isSecondHalf);
+        }
+    }
+
+    private void listen(EncodedRequests listener, ConfinedNode node) {
+        var address = node.address(listener.port);
+        while (!clients.isShutdown()) {
+            try (var socket = new Socket(address.host(), address.port())) {
+                listener.writeTo(socket.getOutputStream());
+                socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+            } catch (IOException closed) {
+                // A node may disconnect a listener that is behind.
+            }
+            LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+        }
+    }
+}
