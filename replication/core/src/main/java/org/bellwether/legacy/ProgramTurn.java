@@ -86,7 +86,8 @@ final class ProgramTurn {
                 || transaction.steps().size() < 2)
             return null;
         var description = RequestDescription.of(transaction);
-        boolean isUnbounded = description.returnedValuesMax() > VALUES_IN_ANSWER
+        boolean isUnbounded = RequestDescription
+                .returnedValuesMax(description.request()) > VALUES_IN_ANSWER
                 || CallUse.of(description, machine.calls()).stream().map(CallUse::cost)
                         .anyMatch(cost -> !cost.isBounded() || cost.multiplies()
                                 || cost.growth() instanceof Growth.Extends);

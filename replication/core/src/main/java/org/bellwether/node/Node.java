@@ -47,6 +47,7 @@ import org.bellwether.node.watches.Watches;
 import org.bellwether.node.writes.GracefulShutdown;
 import org.bellwether.node.writes.LeaderReads;
 import org.bellwether.node.writes.LongValueWrites;
+import org.bellwether.node.writes.ManyPartWrites;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Event;
@@ -176,7 +177,8 @@ public final class Node {
         local.machine().onMessage(broadcast::deliver);
         var views = new NodeViews(settings, loop, local, cluster, reads, time, events,
                 () -> driver == null ? null : driver.core(), this::whyNotReady);
-        this.store = new NodeStore(context, deadlines, local, writes, longValues, shutdown, reads,
+        this.store = new NodeStore(context, deadlines, local, writes, longValues,
+                new ManyPartWrites(platform, context, local.machine(), writes), shutdown, reads,
                 waits,
                 broadcast, maintenance, views, delays);
     }

@@ -45,6 +45,7 @@ import org.bellwether.node.state.StateMaintenance;
 import org.bellwether.node.waits.Waits;
 import org.bellwether.node.writes.GracefulShutdown;
 import org.bellwether.node.writes.LongValueWrites;
+import org.bellwether.node.writes.ManyPartWrites;
 import org.bellwether.node.writes.Writes;
 import org.bellwether.raft.Raft;
 import org.bellwether.request.RulesVersion;
@@ -62,6 +63,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final Storage storage;
     private final Writes writes;
     private final LongValueWrites longValues;
+    private final ManyPartWrites manyParts;
     private final GracefulShutdown shutdown;
     private final Reads reads;
     private final Waits waits;
@@ -71,8 +73,8 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     private final WriteDelays delays;
 
     NodeStore(NodeContext context, Deadlines deadlines, LocalState state, Writes writes,
-            LongValueWrites longValues,
-            GracefulShutdown shutdown, Reads reads, Waits waits, Broadcast broadcast,
+            LongValueWrites longValues, ManyPartWrites manyParts, GracefulShutdown shutdown,
+            Reads reads, Waits waits, Broadcast broadcast,
             StateMaintenance maintenance, NodeViews views, WriteDelays delays) {
         this.context = context;
         this.limits = deadlines.limits();
@@ -81,6 +83,7 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
         this.storage = state.storage();
         this.writes = writes;
         this.longValues = longValues;
+        this.manyParts = manyParts;
         this.shutdown = shutdown;
         this.reads = reads;
         this.waits = waits;
@@ -101,6 +104,10 @@ public final class NodeStore implements KeyValueStore, Messages, ChangeFeed {
     @Override
     public void write(Command command, Ack ack, Duration timeout,
             Consumer<? super Outcome> reply) {
+        if (isRunning() && !shutdown.refusesWrites() && manyParts.takes(command, reply)) {
+            manyParts.add(command, ack, deadlines.nanosAfter(timeout), reply);
+            return;
+        }
         boolean mayBeLong = longValues.handles(command);
         var refusal = mayBeLong ? longValues.refusal(command, ack) : writes.refusal(command, ack);
         if (refusal != null) {

@@ -501,4 +501,8 @@ public final class CommandCodec {
         }
         throw new IllegalArgumentException("no expire condition has code " + code);
     }
+
+    public static boolean isProgram(byte[] encoded) {
+        return encoded[0] == PROGRAM;
+    }
 }

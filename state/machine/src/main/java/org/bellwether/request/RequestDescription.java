@@ -81,17 +81,19 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
     /// Returns how many stored values the result of a write may contain. The value in a failed
     /// condition counts only in a transaction; otherwise clients do not get it. Most calls and
     /// programs return a number, and the leader limits their outputs of one turn together.
-    public long returnedValuesMax() {
+    public static long returnedValuesMax(StoreRequest request) {
+        if (request instanceof Once once) return returnedValuesMax(once.command());
+        if (request instanceof Command.InDatabase it) return returnedValuesMax(it.command());
         long values = 0;
         if (request instanceof Command.Transaction transaction) {
             for (var step : transaction.steps())
                 values += step.valuesMax();
-        } else if (parts.size() == 1 && parts.getFirst().request() instanceof Txn txn) {
+        } else if (request instanceof Txn txn) {
             long[] returning = {0};
             txn.forEach(_ -> {
             }, op -> returning[0] += RequestPart.returnsItems(op) ? 1 : 0);
             values = returning[0];
-        } else if (parts.size() == 1 && parts.getFirst().returnsValue()) {
+        } else if (new RequestPart(0, request).returnsValue()) {
             values = 1;
         }
         return values;

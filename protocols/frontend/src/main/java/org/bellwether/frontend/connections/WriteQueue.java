@@ -111,7 +111,7 @@ public final class WriteQueue {
     /// result exceeds the limit.
     private long valuesBytesMax(Command command) {
         long valueBytesMax = store.limits().valueBytesMax();
-        return Math.min(RequestDescription.of(command).returnedValuesMax() * valueBytesMax,
+        return Math.min(RequestDescription.returnedValuesMax(command) * valueBytesMax,
                 Limits.ANSWER_BYTES_MAX + valueBytesMax);
     }
 

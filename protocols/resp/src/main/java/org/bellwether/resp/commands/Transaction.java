@@ -3,6 +3,7 @@ package org.bellwether.resp.commands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Command;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Limits;
@@ -55,6 +56,7 @@ final class Transaction implements ReplyFormat {
             + Limits.RESP_REPLY_BYTES_MAX + " bytes; nothing was done";
     /// They are all compiled in one turn of the loop.
     private static final int LOADED_SCRIPT_BYTES_MAX = 256 * 1024;
+    private static final int TURN_COMMANDS_MAX = 4_096;
 
     private final Session session;
     private final List<Part> parts = new ArrayList<>();
@@ -62,27 +64,57 @@ final class Transaction implements ReplyFormat {
     /// Null unless a command needs it.
     private final @Nullable ClientProgram program;
     /// Whether this node publishes messages when it writes the reply.
-    private final boolean publishes;
+    private boolean publishes;
     private long loadedScriptBytes;
+    /// For the next command that is planned.
+    private int database;
 
     private Transaction(Session session, List<RespRequest> queued, NodeScripts scripts) {
         this.session = session;
         this.program = needsProgram(queued, session.server().store())
                 ? new ClientProgram(session, scripts)
                 : null;
-        // `SELECT` counts for the plans after it, but for the connection only when its reply is written.
-        int database = session.database();
-        try {
-            for (var request : queued)
-                parts.add(part(request));
-        } finally {
-            session.select(database);
-        }
-        this.publishes = parts.stream().anyMatch(part -> part instanceof Part.Immediate immediate
-                && ClientProgram.publishes(immediate.arguments));
+        this.database = session.database();
     }
 
-    private static boolean needsProgram(List<RespRequest> queued, KeyValueStore store) {
+    /// Plans the next commands, and starts the transaction after the last one. A long one takes several
+    /// turns of the loop.
+    private void plan(List<RespRequest> queued, RespRequest exec, List<WatchedKey> watches) {
+        var node = session.server().node();
+        // `SELECT` counts for the plans after it, but for the connection only when its reply is written.
+        int selected = session.database();
+        session.select(database);
+        try {
+            for (int i = 0; i < TURN_COMMANDS_MAX && parts.size() < queued.size(); i++) {
+                var next = queued.get(parts.size());
+                // The time counts for `EXEC`.
+                node.statistics().commands().onAnswered(next.name(), 1, false);
+                parts.add(part(next));
+                publishes |= parts.getLast() instanceof Part.Immediate
+                        && ClientProgram.publishes(next.arguments());
+            }
+        } finally {
+            database = session.database();
+            session.select(selected);
+        }
+        if (parts.size() == queued.size()) {
+            start(exec, watches);
+            return;
+        }
+        var _ = node.loop().schedule(() -> {
+            try {
+                plan(queued, exec, watches);
+            } catch (CommandError refused) {
+                exec.refuse(refused);
+            } catch (RuntimeException broken) {
+                session.connection().fail(broken);
+            }
+        }, 0, TimeUnit.NANOSECONDS);
+    }
+
+    private static boolean needsProgram(List<RespRequest> all, KeyValueStore store) {
+        var queued = all.stream().filter(each -> !(each.action() instanceof Action.Writes))
+                .toList();
         if (queued.stream().anyMatch(each -> each.action() instanceof Action.RunsScript))
             return true;
         return Capability.LOGGED_MESSAGES.isIn(store) && publishesInLog(queued)
@@ -109,10 +141,7 @@ final class Transaction implements ReplyFormat {
         if (!multi.isOpen()) throw new CommandError("ERR EXEC without MULTI");
         var watches = multi.watches();
         var queued = multi.take();
-        // The time counts for `EXEC`.
-        var statistics = session.server().node().statistics().commands();
-        queued.forEach(each -> statistics.onAnswered(each.name(), 1, false));
-        new Transaction(session, queued, scripts).start(request, watches);
+        new Transaction(session, queued, scripts).plan(queued, request, watches);
     }
 
     private Part part(RespRequest queued) {

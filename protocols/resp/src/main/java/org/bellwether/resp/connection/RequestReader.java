@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// requests are possible.
 final class RequestReader {
     static final int TOGETHER_MAX = 32;
+    /// Of a large request, whose arguments take some milliseconds to parse.
+    private static final int TURN_BYTES_MAX = 512 * 1024;
 
     private final RespPortState server;
     private final RespConnection connection;
@@ -34,6 +36,7 @@ final class RequestReader {
     /// while [GetBatches] has the first of them.
     private final Deque<ReceivedBytes> unparsed = new ArrayDeque<>(1);
     private boolean isBatched;
+    private int largeBytesInTurn;
 
     /// For the request that has arrived in part, if it is large or has a long value.
     private @Nullable Reservation reservation;
@@ -90,8 +93,17 @@ final class RequestReader {
     void read(ReceivedBytes received) {
         var large = server.largeRequests();
         if (large != null) parser.setLargeRequests(large);
+        if (isReceivingLargeRequest()) largeBytesInTurn += received.bytes().readableBytes();
         unparsed.addLast(received);
         readOn();
+    }
+
+    boolean hasUsedUpTurn() {
+        return largeBytesInTurn >= TURN_BYTES_MAX;
+    }
+
+    void endTurn() {
+        largeBytesInTurn = 0;
     }
 
     /// Continues with the received bytes, if the password is checked.

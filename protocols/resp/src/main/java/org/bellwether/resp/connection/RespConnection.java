@@ -314,6 +314,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     /// Called when all received requests of this turn are parsed and all results of this turn have arrived.
     void endTurn() {
+        reader.endTurn();
         if (isRetiring) busyNanos = System.nanoTime();
         if (!closed) {
             try {
@@ -405,7 +406,7 @@ public final class RespConnection extends ChannelInboundHandlerAdapter
 
     /// Whether nothing more is read from the socket for the moment.
     private boolean isFull() {
-        if (writes.stopsReading() || reader.hasUnparsed()) return true;
+        if (writes.stopsReading() || reader.hasUnparsed() || reader.hasUsedUpTurn()) return true;
         var bounds = server.bounds();
         boolean authenticated = session().isAuthenticated();
         // Only a connection that reads notices that its client is gone.

@@ -1,7 +1,10 @@
 package org.bellwether.node.requests;
 
 import java.util.Objects;
+import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
+import org.bellwether.api.Limits;
+import org.bellwether.api.Refusal;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.request.RequestDescription;
@@ -26,6 +29,8 @@ public final class Write {
     /// Whether the command can only make the tables smaller. Such writes may use the reserved disk
     /// space.
     public final boolean onlyRemoves;
+    /// Whether the command is decoded and checked only when it is executed, off the loop.
+    public final boolean isUndecoded;
     private final byte @Nullable [] encoded;
     private final @Nullable Command decoded;
 
@@ -44,12 +49,46 @@ public final class Write {
         this.onlyRemoves = command.onlyRemoves();
         this.encoded = bytes <= ENCODED_BYTES_MAX ? encoded : null;
         this.decoded = bytes <= KEPT_BYTES_MAX || this.encoded == null ? command : null;
+        this.isUndecoded = false;
         requireKnownCalls(command, table);
+    }
+
+    private Write(byte[] encoded) {
+        this.bytes = encoded.length;
+        this.change = null;
+        this.isProgram = false;
+        this.version = RulesVersion.V5;
+        // Its execution shows whether it needs space.
+        this.onlyRemoves = true;
+        this.isUndecoded = true;
+        this.encoded = encoded;
+        this.decoded = null;
+    }
+
+    /// @param encoded a large command that is no program and no [Command.Change]
+    public static Write undecoded(byte[] encoded) {
+        return new Write(encoded);
+    }
+
+    /// Returns null if the command is valid. On any thread.
+    public static @Nullable Refusal refusalOf(Command command, Ack ack, Limits limits,
+            CallTable table) {
+        try {
+            requireKnownCalls(command, table);
+        } catch (IllegalArgumentException unknown) {
+            return notACommand(unknown);
+        }
+        var refusal = limits.check(command);
+        return refusal == null ? ack.check(command) : refusal;
+    }
+
+    public static Refusal notACommand(IllegalArgumentException why) {
+        return new Refusal.Malformed("not a command: " + why.getMessage());
     }
 
     private static void requireKnownCalls(Command command, CallTable table) {
         // The most frequent writes have no call, and save the list of parts.
-        if (command instanceof Command.Single) return;
+        if (command instanceof Command.Single || command instanceof Command.Batch) return;
         for (var part : RequestDescription.of(command).parts()) {
             var call = part.call();
             if (call != null) table.definitionOf(call);

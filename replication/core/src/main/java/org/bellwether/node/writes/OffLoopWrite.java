@@ -1,18 +1,24 @@
 package org.bellwether.node.writes;
 
 import java.time.Duration;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.bellwether.api.Command;
+import org.bellwether.api.Limits;
 import org.bellwether.api.Outcome;
-import org.bellwether.api.ProgramRunner;
 import org.bellwether.machine.Layers;
+import org.bellwether.machine.Machine;
 import org.bellwether.machine.OpenEntry;
 import org.bellwether.machine.WriteHost;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.machine.tree.TurnBudget;
 import org.bellwether.memory.MemoryClaim;
 import org.bellwether.node.config.Slicing;
+import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.requests.Write;
 import org.bellwether.node.state.LongWork;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowReader;
 import org.bellwether.storage.View;
 import org.jspecify.annotations.Nullable;
@@ -36,24 +42,43 @@ final class OffLoopWrite implements WriteHost {
         this.write = write;
         this.layers = layers;
         this.thread = new LongWork<>(layers, slicing);
-        this.budget = thread.budget().withMemory(memory::tryHold);
+        long decodedBytes = write.command.isUndecoded ? write.command.bytes : 0;
+        this.budget = thread.budget().withMemory(bytes -> memory.tryHold(decodedBytes + bytes));
         this.memory = memory;
     }
 
     /// @param open makes the entry, with this object as its host
-    void start(Supplier<OpenEntry> open, CallTable calls, ProgramRunner runner, long nowNanos) {
+    void start(Supplier<OpenEntry> open, CallTable calls, NodeContext context, long nowNanos) {
+        var runner = context.programRunner();
+        var limits = context.writeLimits();
         hasStarted = true;
         beganNanos = nowNanos;
         thread.start(() -> {
             try {
                 var entry = open.get();
-                var outcome = entry.perform(write.command.decode(calls), runner);
+                var outcome = perform(command -> entry.perform(command, runner), calls, limits);
                 entry.prepare();
                 return new Done(entry, outcome);
             } finally {
                 if (view != null) view.close();
             }
         });
+    }
+
+    private Outcome perform(Function<Command, Outcome> entry, CallTable calls, Limits limits) {
+        Command command;
+        try {
+            command = write.command.decode(calls);
+        } catch (IllegalArgumentException malformed) {
+            return new Outcome.Refused(Write.notACommand(malformed));
+        }
+        if (!write.command.isUndecoded) return entry.apply(command);
+        int needed = RulesVersion.neededBy(command);
+        int version = thread.metadata().version();
+        var refusal = needed > version
+                ? Machine.needsNewerRules(needed, version)
+                : Write.refusalOf(command, write.ack, limits, calls);
+        return refusal == null ? entry.apply(command) : new Outcome.Refused(refusal);
     }
 
     boolean hasStarted() {

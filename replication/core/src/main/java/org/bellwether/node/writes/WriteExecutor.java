@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteExecutor implements EntryMaker {
     private static final long TURN_NANOS = Limits.TURN_CALL_TIME.toNanos();
     /// Decoding a larger command takes too long for the loop.
-    private static final int LOOP_COMMAND_BYTES_MAX = 2 * 1024 * 1024;
+    static final int LOOP_COMMAND_BYTES_MAX = 2 * 1024 * 1024;
     private static final int TURN_PIECES_MAX = 4;
     private static final Outcome KILLED = new Outcome.Refused(
             new Refusal.Rejected("ERR Script killed by user with SCRIPT KILL..."));
@@ -188,7 +188,8 @@ final class WriteExecutor implements EntryMaker {
     }
 
     private boolean isLong(PendingWrite write) {
-        return write.isLong || write.command.bytes > LOOP_COMMAND_BYTES_MAX
+        return write.isLong || write.command.isUndecoded
+                || write.command.bytes > LOOP_COMMAND_BYTES_MAX
                 || expectsLong && write.command.isProgram;
     }
 
@@ -428,7 +429,7 @@ final class WriteExecutor implements EntryMaker {
     private void startThread(OffLoopWrite execution) {
         if (!execution.memory.mayStart(loop.nanoTime())) return;
         execution.start(machine.open(log.layers(), leading.stamp(), limits(), execution),
-                machine.calls(), context.programRunner(), loop.nanoTime());
+                machine.calls(), context, loop.nanoTime());
         rest();
     }
 

@@ -179,7 +179,11 @@ public final class Writes {
             reply.accept(notACommand(malformed));
             return;
         }
-        enqueue(new PendingWrite(id, write, ack, hops, deadlineNanos, reply));
+        add(new PendingWrite(id, write, ack, hops, deadlineNanos, reply));
+    }
+
+    void add(PendingWrite write) {
+        enqueue(write);
         context.scheduleTurn();
     }
 
@@ -240,6 +244,12 @@ public final class Writes {
     private void addForwarded(RequestId.Forwarded id, Forward forward, long deadline,
             Consumer<Outcome> reply) {
         var encoded = forward.commands().get(id.index());
+        if (executor != null && encoded.length > WriteExecutor.LOOP_COMMAND_BYTES_MAX
+                && !CommandCodec.isProgram(encoded)) {
+            enqueue(new PendingWrite(id, Write.undecoded(encoded), forward.ack(), forward.hops(),
+                    deadline, reply));
+            return;
+        }
         try {
             var command = CommandCodec.decode(encoded, machine.calls());
             var refusal = refusal(command, forward.ack());
@@ -261,7 +271,7 @@ public final class Writes {
     }
 
     private static Outcome notACommand(IllegalArgumentException why) {
-        return new Outcome.Refused(new Refusal.Malformed("not a command: " + why.getMessage()));
+        return new Outcome.Refused(Write.notACommand(why));
     }
 
     /// Returns null if the command is valid.

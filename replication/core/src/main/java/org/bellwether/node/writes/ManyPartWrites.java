@@ -1,0 +1,77 @@
+package org.bellwether.node.writes;
+
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.bellwether.api.Ack;
+import org.bellwether.api.Command;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.WriteCaller;
+import org.bellwether.machine.CommandCodec;
+import org.bellwether.machine.Machine;
+import org.bellwether.node.context.NodeContext;
+import org.bellwether.node.context.Platform;
+import org.bellwether.node.requests.PendingWrite;
+import org.bellwether.node.requests.RequestId;
+import org.bellwether.node.requests.Write;
+import org.bellwether.request.RulesVersion;
+
+/// Checks and encodes a write with very many keys or commands in the background. For a million keys,
+/// that would hold the loop for longer than an election timeout.
+public final class ManyPartWrites {
+    private static final int LOOP_PARTS_MAX = 64 * 1024;
+
+    private final Platform platform;
+    private final NodeContext context;
+    private final Machine machine;
+    private final Writes writes;
+
+    public ManyPartWrites(Platform platform, NodeContext context, Machine machine, Writes writes) {
+        this.platform = platform;
+        this.context = context;
+        this.machine = machine;
+        this.writes = writes;
+    }
+
+    /// Whether this class takes the write. Its caller then holds back later ones, which would overtake it.
+    public boolean takes(Command command, Consumer<? super Outcome> reply) {
+        return !(command instanceof Command.Single) && parts(command) > LOOP_PARTS_MAX
+                && machine.version() >= RulesVersion.V5
+                && reply instanceof WriteCaller caller && caller.holdLaterWrites();
+    }
+
+    private static long parts(Command command) {
+        return switch (command) {
+            case Command.InDatabase it -> parts(it.command());
+            case Command.Batch batch -> batch.commands().size();
+            case Command.AnyCall call -> call.storeCall().arguments().size();
+            case Command.Transaction it when it.steps().size() > LOOP_PARTS_MAX ->
+                it.steps().size();
+            case Command.Transaction it -> it.steps().stream()
+                    .mapToLong(step -> step instanceof Command part ? parts(part) : 1).sum();
+            default -> 1;
+        };
+    }
+
+    public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
+        var limits = context.writeLimits();
+        boolean isForwarded = !Objects.requireNonNull(context.core()).leads();
+        platform.background().execute(() -> {
+            var refusal = Write.refusalOf(command, ack, limits, machine.calls());
+            if (refusal != null) {
+                platform.loop().execute(() -> reply.accept(new Outcome.Refused(refusal)));
+                return;
+            }
+            var write = isForwarded
+                    ? Write.undecoded(CommandCodec.encode(command))
+                    : new Write(command, machine.calls());
+            platform.loop().execute(() -> {
+                if (context.core() == null) {
+                    reply.accept(context.notReady());
+                } else {
+                    writes.add(new PendingWrite(RequestId.Local.WRITE, write, ack, 0, deadlineNanos,
+                            reply));
+                }
+            });
+        });
+    }
+}
