@@ -225,7 +225,7 @@ public final class Node {
         cluster.start(recovered);
         heaps.update(core);
         redelivery.start();
-        countMemory(core);
+        countMemory();
         // Term 0 is older than any term in which this process may lead.
         time.tablesReplaced(0);
         logWriter.start(space, driver);
@@ -237,10 +237,10 @@ public final class Node {
         started.run();
     }
 
-    private void countMemory(Raft core) {
+    private void countMemory() {
         storage.drawOn(memory);
         memory.count(MemoryUse.LOG,
-                () -> core.windowBytes() + writes.heapBytes() + applier.heapBytes());
+                () -> driver().heapBytes() + writes.heapBytes());
         memory.count(MemoryUse.TRANSFERS, () -> sender.heapBytes() + assembler.heapBytes());
     }
 

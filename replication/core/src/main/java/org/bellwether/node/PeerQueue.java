@@ -107,9 +107,10 @@ final class PeerQueue {
         return replyBytes;
     }
 
+    /// Leaves out forwards, whose writes are counted until they are answered.
     long heapBytes() {
         return replyBytes + publishedBytes
-                + (transfer == null ? 0 : transfer.frame.bytes() - transfer.replyBytes);
+                + (transfer != null && transfer.isPublished ? transfer.frame.bytes() : 0);
     }
 
     boolean sendsPieces() {

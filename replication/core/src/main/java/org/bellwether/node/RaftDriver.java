@@ -208,6 +208,15 @@ final class RaftDriver implements LogWriter.Owner {
         if (!mustDrop) handle(new Event.Received(from, message));
     }
 
+    /// Returns the size of the entries in memory.
+    long heapBytes() {
+        long bytes = core.windowBytes() + applier.heapBytes();
+        for (var each : postponed)
+            if (each.append instanceof Message.Append append)
+                bytes += LogWriter.bytesOf(append.entries());
+        return bytes;
+    }
+
     private void processPostponed() {
         while (!postponed.isEmpty() && !applier.isBehind() && context.core() != null) {
             var next = postponed.removeFirst();

@@ -6,6 +6,7 @@ import org.bellwether.api.Adopt;
 import org.bellwether.api.Command;
 import org.bellwether.api.KeepHistory;
 import org.bellwether.api.LeaseEdit;
+import org.bellwether.api.Limits;
 import org.bellwether.api.NoteEdit;
 import org.bellwether.api.Once;
 import org.bellwether.api.Read;
@@ -97,5 +98,20 @@ public record RequestDescription(StoreRequest request, List<RequestPart> parts) 
             values = 1;
         }
         return values;
+    }
+
+    /// Returns about how many keys, commands or arguments a write has, without a pass over very many.
+    public static long partCount(Command command) {
+        if (command instanceof Command.Single) return 1;
+        return switch (command) {
+            case Command.InDatabase it -> partCount(it.command());
+            case Command.Batch batch -> batch.commands().size();
+            case Command.AnyCall call -> call.storeCall().arguments().size();
+            case Command.Transaction it when it.steps().size() > Limits.RESP_ARGUMENTS_MAX ->
+                it.steps().size();
+            case Command.Transaction it -> it.steps().stream()
+                    .mapToLong(step -> step instanceof Command part ? partCount(part) : 1).sum();
+            default -> 1;
+        };
     }
 }

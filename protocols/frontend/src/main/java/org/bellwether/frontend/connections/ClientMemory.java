@@ -58,6 +58,11 @@ public final class ClientMemory {
         shared.add(more);
     }
 
+    /// Counts memory for the node's account, but not for the limit of clients.
+    void addCommandObjects(long more) {
+        shared.commandBytes += more;
+    }
+
     public long bytes() {
         return bytes;
     }

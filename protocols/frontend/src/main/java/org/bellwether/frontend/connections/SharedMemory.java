@@ -14,6 +14,8 @@ public final class SharedMemory {
     private final List<ClientMemory> ports = new ArrayList<>();
     private final LongValueMemory longValues = new LongValueMemory();
     private long bytes;
+    /// The objects into which large requests were translated.
+    long commandBytes;
     /// Limit of the values that the running writes return.
     private long expectedBytes;
 
@@ -25,7 +27,8 @@ public final class SharedMemory {
     public static SharedMemory of(MemoryAccount account) {
         var memory = new SharedMemory(account.budget().clientBytes());
         memory.longValues.waitAt(new MemoryGate(account));
-        account.count(MemoryUse.CLIENTS, () -> Math.max(memory.bytes, memory.longValues.bytes()));
+        account.count(MemoryUse.CLIENTS,
+                () -> memory.commandBytes + Math.max(memory.bytes, memory.longValues.bytes()));
         account.onUpdate(memory.longValues::grantWaiting);
         return memory;
     }

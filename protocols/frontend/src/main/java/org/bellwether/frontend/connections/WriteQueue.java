@@ -35,6 +35,8 @@ public final class WriteQueue {
     private static final int SMALL_BYTES_MAX = 16 * 1024;
     /// Memory of a write beside its bytes.
     private static final int OVERHEAD_BYTES = 256;
+    /// Memory of the objects for one key or argument in a command.
+    private static final int PART_BYTES = 80;
     /// Each lane may fill a sixteenth of the store's own queue. So all ports of a node together
     /// leave half of that queue to the writes of other nodes.
     private static final int LANE_SHARE_DIVISOR = 16;
@@ -97,6 +99,7 @@ public final class WriteQueue {
         var write = new QueuedWrite(lane, client, bytes, valuesBytes, reply);
         if (isPatient) write.patienceNanos = timeoutMax.toNanos() - limited.toNanos();
         client.submitted(write);
+        if (lane == large) write.holdObjects(PART_BYTES * RequestDescription.partCount(command));
         if (lane == inPieces) client.holdBehind(write);
         if (lane.waiting.isEmpty() && lane.mayStart(write)) {
             lane.start(write, command, ack, timeout);
@@ -147,6 +150,7 @@ public final class WriteQueue {
 
         void answered(QueuedWrite write, Outcome outcome) {
             bytes -= write.bytes;
+            write.holdObjects(0);
             expect(write, -write.valuesBytes);
             write.reply.accept(outcome);
             write.client.answered(write);
@@ -191,6 +195,7 @@ public final class WriteQueue {
         final Consumer<? super Outcome> reply;
         private final long beganNanos = isPatient ? 0 : System.nanoTime();
         long patienceNanos;
+        private long objectBytes;
 
         QueuedWrite(Lane lane, ClientWrites client, long bytes, long valuesBytes,
                 Consumer<? super Outcome> reply) {
@@ -199,6 +204,11 @@ public final class WriteQueue {
             this.bytes = bytes;
             this.valuesBytes = valuesBytes;
             this.reply = reply;
+        }
+
+        void holdObjects(long nowBytes) {
+            memory.addCommandObjects(nowBytes - objectBytes);
+            objectBytes = nowBytes;
         }
 
         @Override
@@ -296,6 +306,7 @@ public final class WriteQueue {
     }
 
     private void drop(QueuedWrite write) {
+        write.holdObjects(0);
         write.reply.accept(whyDropped(write));
         write.client.answered(write);
         write.client.release();

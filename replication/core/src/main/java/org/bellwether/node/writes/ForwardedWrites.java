@@ -39,6 +39,10 @@ final class ForwardedWrites {
         this.send = send;
     }
 
+    long unansweredBytes() {
+        return unansweredBytes;
+    }
+
     int unansweredWrites() {
         return unansweredWrites;
     }

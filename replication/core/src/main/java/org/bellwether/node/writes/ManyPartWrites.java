@@ -13,6 +13,7 @@ import org.bellwether.node.context.Platform;
 import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.node.requests.RequestId;
 import org.bellwether.node.requests.Write;
+import org.bellwether.request.RequestDescription;
 import org.bellwether.request.RulesVersion;
 
 /// Checks and encodes a write with very many keys or commands in the background. For a million keys,
@@ -34,22 +35,9 @@ public final class ManyPartWrites {
 
     /// Whether this class takes the write. Its caller then holds back later ones, which would overtake it.
     public boolean takes(Command command, Consumer<? super Outcome> reply) {
-        return !(command instanceof Command.Single) && parts(command) > LOOP_PARTS_MAX
+        return RequestDescription.partCount(command) > LOOP_PARTS_MAX
                 && machine.version() >= RulesVersion.V5
                 && reply instanceof WriteCaller caller && caller.holdLaterWrites();
-    }
-
-    private static long parts(Command command) {
-        return switch (command) {
-            case Command.InDatabase it -> parts(it.command());
-            case Command.Batch batch -> batch.commands().size();
-            case Command.AnyCall call -> call.storeCall().arguments().size();
-            case Command.Transaction it when it.steps().size() > LOOP_PARTS_MAX ->
-                it.steps().size();
-            case Command.Transaction it -> it.steps().stream()
-                    .mapToLong(step -> step instanceof Command part ? parts(part) : 1).sum();
-            default -> 1;
-        };
     }
 
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {

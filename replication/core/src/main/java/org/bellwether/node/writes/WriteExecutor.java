@@ -51,6 +51,8 @@ final class WriteExecutor implements EntryMaker {
     /// Decoding a larger command takes too long for the loop.
     static final int LOOP_COMMAND_BYTES_MAX = 2 * 1024 * 1024;
     private static final int TURN_PIECES_MAX = 4;
+    /// For so long after a large write, congested storage counts as a part of that write.
+    private static final long STORING_NANOS = Duration.ofSeconds(5).toNanos();
     private static final Outcome KILLED = new Outcome.Refused(
             new Refusal.Rejected("ERR Script killed by user with SCRIPT KILL..."));
     private static final Outcome LEASE_LASTS = new Outcome.Refused(
@@ -78,6 +80,7 @@ final class WriteExecutor implements EntryMaker {
     private boolean waitsForEviction;
     private long busyNanos;
     private long busySinceNanos;
+    private long storingUntilNanos;
 
     /// What outlives a term.
     record Parts(NodeSettings settings, Slicing slicing, Loop loop, LocalState state,
@@ -98,6 +101,7 @@ final class WriteExecutor implements EntryMaker {
                 parts.safeguards);
         this.receipts = new ReceiptWriter(parts.settings.limits());
         this.busySinceNanos = loop.nanoTime();
+        this.storingUntilNanos = busySinceNanos;
     }
 
     LeaseTimers leases() {
@@ -577,7 +581,10 @@ final class WriteExecutor implements EntryMaker {
         // A last piece, or a write with a large reply, must be applied before the next write.
         boolean holdsBack = !isReady() || waitsForEviction
                 || pendingBytes() >= parts.settings.limits().uncommittedBytesMax();
-        if (holdsBack && !storage.isCongested()) busyNanos += now - busySinceNanos;
+        boolean isCongested = (holdsBack || now - storingUntilNanos < 0) && storage.isCongested();
+        if (holdsBack && !isCongested) storingUntilNanos = now + STORING_NANOS;
+        if (isCongested ? now - storingUntilNanos < 0 : holdsBack)
+            busyNanos += now - busySinceNanos;
         busySinceNanos = now;
     }
 

@@ -131,7 +131,8 @@ public final class Writes {
 
     /// Estimates the memory of the waiting and the executed writes.
     public long heapBytes() {
-        return inbox.encodedBytes() + appended.work() + unchanged.bytes()
+        return inbox.encodedBytes() + forwarded.unansweredBytes() + appended.work()
+                + unchanged.bytes()
                 + (executor == null ? 0 : executor.pieceBytes());
     }
 

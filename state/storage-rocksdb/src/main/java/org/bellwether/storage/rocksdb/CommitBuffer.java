@@ -1,10 +1,12 @@
 package org.bellwether.storage.rocksdb;
 
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.CommitMetadata;
@@ -30,6 +32,8 @@ final class CommitBuffer {
     private final SortedMap<ExpiryRow, Boolean> expiries = new TreeMap<>();
     private CommitMetadata metadata = CommitMetadata.NONE;
     private long expiriesBytes;
+    private final List<Consumer<Database>> listeners = new ArrayList<>(0);
+    private @Nullable Database writtenTo;
 
     void add(List<Change> changes) {
         rows.beginCommit();
@@ -62,6 +66,21 @@ final class CommitBuffer {
     private void expires(long at, Bytes key, boolean does) {
         expiries.put(new ExpiryRow(at, key), does);
         expiriesBytes += EXPIRY_BYTES + key.length();
+    }
+
+    /// @param listener called when RocksDB has this buffer, which must be the newest, and no later one
+    synchronized void whenWritten(Consumer<Database> listener) {
+        if (writtenTo == null) {
+            listeners.add(listener);
+        } else {
+            listener.accept(writtenTo);
+        }
+    }
+
+    synchronized void onWritten(Database database) {
+        writtenTo = database;
+        listeners.forEach(listener -> listener.accept(database));
+        listeners.clear();
     }
 
     boolean replacesAll() {

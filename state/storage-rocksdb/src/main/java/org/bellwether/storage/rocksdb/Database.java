@@ -287,6 +287,7 @@ final class Database {
             for (var next = backlog.oldest(); next != null
                     && !drain.isClosed(); next = backlog.oldest()) {
                 if (!writeAsFile(next)) writeAsBatch(next);
+                next.onWritten(this);
                 backlog.removeOldest();
             }
         }

@@ -19,20 +19,37 @@ import org.rocksdb.Snapshot;
 /// A RocksDB snapshot, together with the commits that RocksDB did not have yet.
 final class RocksView implements View {
     private final Database database;
-    /// Commits that were perhaps not in RocksDB when the snapshot was taken. If they were, both contain the same
-    /// rows.
-    private final List<CommitBuffer> backlog;
-    private final Snapshot snapshot;
+    /// A running read may still use it after [#dropBacklog].
+    private final Snapshot first;
+    private volatile State current;
     private final CommitMetadata metadata;
     private final References references = new References(this::release);
     private final AtomicBoolean closed = new AtomicBoolean();
+
+    /// @param backlog commits that were perhaps not in RocksDB when the snapshot was taken. If they were,
+    ///                both contain the same rows
+    private record State(List<CommitBuffer> backlog, Snapshot snapshot) {}
 
     RocksView(Database database) {
         database.references.acquire("the storage");
         this.database = database;
         this.metadata = database.metadata();
-        this.backlog = database.freeze();
-        this.snapshot = database.db().getSnapshot();
+        var backlog = database.freeze();
+        this.first = database.db().getSnapshot();
+        this.current = new State(backlog, first);
+        if (!backlog.isEmpty()) backlog.getFirst().whenWritten(this::dropBacklog);
+    }
+
+    /// Called while RocksDB has exactly the rows of this view, so that these need no more heap.
+    private void dropBacklog(Database written) {
+        if (!written.equals(database)) return;
+        try {
+            references.acquire("the view");
+        } catch (IllegalStateException closedMeanwhile) {
+            return;
+        }
+        current = new State(List.of(), database.db().getSnapshot());
+        references.release();
     }
 
     @Override
@@ -49,14 +66,15 @@ final class RocksView implements View {
     @Override
     public @Nullable Bytes scanPrefix(Bytes prefix, Bytes from, Visitor visitor) {
         references.acquire("the view");
+        var state = current;
         var to = KeyRange.withPrefix(prefix).to();
         // A scan must not evict rows from the block cache that reads need.
         try (var end = new Slice(to == null ? Rows.endOfKeys() : Rows.key(to));
-                var reading = new ReadOptions().setSnapshot(snapshot).setFillCache(false)
+                var reading = new ReadOptions().setSnapshot(state.snapshot).setFillCache(false)
                         .setIterateUpperBound(end);
                 var rows = database.db().newIterator(reading)) {
             rows.seek(Rows.key(from));
-            var seen = Database.merged(backlog, generation -> generation.rowsFrom(from),
+            var seen = Database.merged(state.backlog, generation -> generation.rowsFrom(from),
                     new Cursor<Bytes, Versioned>(rows, Rows::key, values(rows, reading)));
             while (seen.next() && seen.key().startsWith(prefix)) {
                 if (closed.get()) throw new IllegalStateException("the view is closed");
@@ -71,14 +89,15 @@ final class RocksView implements View {
     @Override
     public void scanBack(KeyRange range, Visitor visitor) {
         references.acquire("the view");
+        var state = current;
         var to = range.to();
         try (var first = new Slice(Rows.key(range.from()));
                 var end = new Slice(to == null ? Rows.endOfKeys() : Rows.key(to));
-                var reading = new ReadOptions().setSnapshot(snapshot).setFillCache(false)
+                var reading = new ReadOptions().setSnapshot(state.snapshot).setFillCache(false)
                         .setIterateLowerBound(first).setIterateUpperBound(end);
                 var rows = database.db().newIterator(reading)) {
             rows.seekToLast();
-            var seen = Database.merged(backlog, generation -> generation.rowsBefore(to),
+            var seen = Database.merged(state.backlog, generation -> generation.rowsBefore(to),
                     new Cursor<Bytes, Versioned>(rows, Rows::key, values(rows, reading), true));
             while (seen.next() && range.contains(seen.key())) {
                 if (closed.get()) throw new IllegalStateException("the view is closed");
@@ -92,8 +111,9 @@ final class RocksView implements View {
     @Override
     public @Nullable Versioned get(Bytes key) {
         references.acquire("the view");
-        try (var reading = new ReadOptions().setSnapshot(snapshot)) {
-            for (var generation : backlog)
+        var state = current;
+        try (var reading = new ReadOptions().setSnapshot(state.snapshot)) {
+            for (var generation : state.backlog)
                 if (generation.determines(key)) return generation.get(key);
             var row = database.db().get(reading, Rows.key(key));
             return row == null ? null : LongRows.read(database.db(), reading, () -> key, row);
@@ -115,8 +135,13 @@ final class RocksView implements View {
     }
 
     private void release() {
-        database.db().releaseSnapshot(snapshot);
-        snapshot.close();
+        for (var snapshot : first.equals(current.snapshot)
+                ? List.of(first)
+                : List.of(first, current.snapshot)) {
+            database.db().releaseSnapshot(snapshot);
+            snapshot.close();
+        }
+        current = new State(List.of(), first);
         database.references.release();
     }
 }
