@@ -14,9 +14,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.bellwether.api.Limits;
 import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.StorageKind;
@@ -30,15 +32,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /// Three nodes in cgroups of exactly their `--memory-limit` take the largest requests of every kind,
-/// while one replica is paused now and then. `-Dbellwether.memory.seconds` sets the time of each case.
+/// while one replica is paused now and then. In each round, all clients begin at once, and each repeats
+/// its request until that succeeds. `-Dbellwether.memory.seconds` sets the time of each case.
 @Tag("long")
 class ContainerLimitTest {
     private static final long SEED = Long.getLong("bellwether.fuzz.seed", 1);
     private static final Duration TIME = Duration
             .ofSeconds(Long.getLong("bellwether.memory.seconds", 600));
     private static final int CLIENTS = 50;
-    /// Without it, the quickest requests would take all CPU from the others.
-    private static final Duration THINK_TIME = Duration.ofSeconds(8);
+    private static final Duration RETRY_MAX = Duration.ofSeconds(10);
     private static final int PAUSE_EVERY_SECONDS = 120;
     private static final int PAUSE_SECONDS = 10;
 
@@ -102,7 +104,7 @@ class ContainerLimitTest {
         var leaders = leaders();
         for (var node : nodes)
             requests.listeners().forEach(listener -> clients.execute(() -> listen(listener, node)));
-        random.longs(CLIENTS).forEach(seed -> clients.execute(() -> send(tally, new Random(seed))));
+        clients.execute(() -> runRounds(tally, random));
         try {
             watchNodes();
         } finally {
@@ -144,12 +146,23 @@ class ContainerLimitTest {
         }
     }
 
-    private void send(RequestTally tally, Random random) {
+    private void runRounds(RequestTally tally, Random random) {
+        for (int first = 0; !clients.isShutdown(); first += CLIENTS) {
+            var round = IntStream.range(first, first + CLIENTS).mapToObj(number -> {
+                var own = new Random(random.nextLong());
+                return CompletableFuture.runAsync(() -> send(tally, tally.kindOf(number), own),
+                        clients);
+            }).toList();
+            round.forEach(CompletableFuture::join);
+        }
+    }
+
+    private void send(RequestTally tally, RequestTally.Kind kind, Random random) {
         while (!clients.isShutdown()) {
-            var kind = tally.begin();
             var error = kind.requests.exchange(nodes.get(random.nextInt(nodes.size())));
-            LockSupport.parkNanos(random.nextLong(2 * THINK_TIME.toNanos()));
             tally.end(kind, error, isSecondHalf);
+            if (error == null) return;
+            LockSupport.parkNanos(random.nextLong(RETRY_MAX.toNanos()));
         }
     }
 

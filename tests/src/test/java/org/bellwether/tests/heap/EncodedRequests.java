@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Requests that are encoded once, and then sent on many connections. Long arguments share their arrays.
 final class EncodedRequests {
-    private static final int TIMEOUT_MILLIS = 180_000;
+    private static final int TIMEOUT_MILLIS = 400_000;
     private static final int COPIED_BYTES_MAX = 4_096;
 
     final String name;

@@ -46,6 +46,7 @@ final class LargestRequests {
     EncodedRequests setUp() {
         var field = bytes(64);
         return redis("setup").command("SET", "long", longest).command("SET", "page", page)
+                .command("SET", "w/page", page)
                 .commandWith("HSET hash", fields, i -> List.of(i, field))
                 .commandWith("SADD set", fields, List::of);
     }

@@ -1,20 +1,17 @@
 package org.bellwether.tests.heap;
 
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the next kind of request for each client, and counts how the requests end.
+/// Counts how the requests of each kind end.
 final class RequestTally {
     private final List<Kind> kinds;
     private final Map<String, Integer> errors = new TreeMap<>();
 
     static final class Kind {
         final EncodedRequests requests;
-        int running;
         int succeeded;
         int rejected;
         int succeededLate;
@@ -28,15 +25,11 @@ final class RequestTally {
         kinds = all.stream().map(Kind::new).toList();
     }
 
-    /// All kinds have about the same number of clients, however long their requests take.
-    synchronized Kind begin() {
-        var next = Collections.min(kinds, Comparator.comparingInt(kind -> kind.running));
-        next.running++;
-        return next;
+    Kind kindOf(int number) {
+        return kinds.get(number % kinds.size());
     }
 
     synchronized void end(Kind kind, @Nullable String error, boolean isLate) {
-        kind.running--;
         if (error == null) {
             kind.succeeded++;
             if (isLate) kind.succeededLate++;
