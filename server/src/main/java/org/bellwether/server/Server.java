@@ -58,6 +58,7 @@ import org.bellwether.resp.RespServer;
 import org.bellwether.resp.connection.RespNode;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.UncountedHeap;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.FolderCluster;
 import org.bellwether.server.folder.NodeFolder;
@@ -131,6 +132,7 @@ public final class Server implements AutoCloseable {
                 LegacyRules.ALL, ReplaceableParts.standard()));
         this.store = node.store();
         this.backups = new BackupService(store, store.committedLog(), loop);
+        UncountedHeap.countIn(node.memory());
         backups.drawOn(node.memory());
         node.onSecurity(security::apply);
         this.securityTasks = new SecurityTasks(security, tls, folder);

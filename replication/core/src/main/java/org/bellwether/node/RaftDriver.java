@@ -193,7 +193,7 @@ final class RaftDriver implements LogWriter.Owner {
                 && !append.entries().isEmpty();
         if (!hasEntries || postponed.isEmpty() && !applier.isBehind()) {
             process(from, message);
-        } else if (postponed.size() < appendsInFlightMax) {
+        } else if (postponed.size() < appendsInFlightMax && context.memory().freeBytes() > 0) {
             postponed.addLast(new ReceivedAppend(from, message));
         }
     }

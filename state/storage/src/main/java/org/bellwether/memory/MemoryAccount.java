@@ -74,6 +74,14 @@ public final class MemoryAccount {
         return budget.sharedBytes() - measuredBytes - claimedBytes.get();
     }
 
+    /// Whether committed writes have taken so much that the heap is in danger. The reservation of a second
+    /// try is only a promise, and does not count.
+    public boolean isExhausted() {
+        var first = repeating.peekFirst();
+        return freeBytes() + (first == null ? 0 : first.bytes()) < -2
+                * MemoryBudget.SMALL_WORK_BYTES;
+    }
+
     public long bytes(MemoryUse use) {
         if (use == MemoryUse.COMMANDS) return claimedBytes.get();
         return gauges.stream().filter(gauge -> gauge.use == use)

@@ -20,7 +20,7 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes) {
     /// Classes, compiled code, threads, and buffers for the network.
     private static final long JVM_BYTES = 160 * MIB;
     /// The objects of an idle node, and small work.
-    private static final long BASE_BYTES = 24 * MIB;
+    public static final long BASE_BYTES = 24 * MIB;
 
     /// Returns the budget with the heap of this process, whose size is fixed when the JVM starts.
     public static MemoryBudget ofProcess() {

@@ -45,6 +45,10 @@ public final class MemoryClaim {
         bytes = next;
     }
 
+    synchronized long bytes() {
+        return bytes;
+    }
+
     /// Whether [#tryHold] has failed in this try.
     public synchronized boolean hasFailed() {
         return refusedBytes > 0;

@@ -16,7 +16,9 @@ public final class MemoryGate {
     /// @param isAlone whether no earlier request of the queue holds memory. Then the wait has a limit
     public boolean admits(long bytes, boolean isAlone, long nowNanos) {
         account.measure();
-        boolean fits = account.repeating.isEmpty() && bytes <= account.freeBytes();
+        // Further requests leave room for the first one to be executed and applied.
+        long needed = isAlone ? bytes : bytes + account.budget().commandBytes();
+        boolean fits = account.repeating.isEmpty() && needed <= account.freeBytes();
         if (!fits && !isClosed) {
             closedNanos = nowNanos;
             account.waits++;

@@ -18,6 +18,8 @@ public enum MemoryUse {
     COMMANDS,
     /// The uses of keys for eviction, and the keys of listed ranges.
     INDEXES,
+    /// Live objects beyond all estimates, as a recent full garbage collection has found them.
+    OTHER,
     /// The row cache, which gets only what the other uses leave.
     CACHE;
 

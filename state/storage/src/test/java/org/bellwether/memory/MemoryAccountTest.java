@@ -52,7 +52,8 @@ class MemoryAccountTest {
         assertFalse(gate.admits(MIB, true, 0));
         assertTrue(read.mayStart(0) && read.tryHold(190 * MIB));
         read.close();
-        assertTrue(gate.admits(200 * MIB, false, 0));
+        assertFalse(gate.admits(150 * MIB, false, 0));
+        assertTrue(gate.admits(200 * MIB, true, 0));
     }
 
     @Test

@@ -143,7 +143,7 @@ class ArchitectureTest {
                     .uses("node.state", "node.log", "node.requests", "node.context", "node.config",
                             "node.loop", "transport", "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.watches")
+            module("node.watches").uses("memory")
                     .uses("node.requests", "node.context", "node.loop", "machine",
                             "machine.keyspace", "api")
                     .outside(JDK),

@@ -14,11 +14,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
 import org.bellwether.api.Limits;
 import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.StorageKind;
@@ -32,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /// Three nodes in cgroups of exactly their `--memory-limit` take the largest requests of every kind,
-/// while one replica is paused now and then. In each round, all clients begin at once, and each repeats
+/// while one replica is paused now and then. At the start of each round, all idle clients begin at once. Each repeats
 /// its request until that succeeds. `-Dbellwether.memory.seconds` sets the time of each case.
 @Tag("long")
 class ContainerLimitTest {
@@ -40,6 +38,7 @@ class ContainerLimitTest {
     private static final Duration TIME = Duration
             .ofSeconds(Long.getLong("bellwether.memory.seconds", 600));
     private static final int CLIENTS = 50;
+    private static final int ROUNDS = 4;
     private static final Duration RETRY_MAX = Duration.ofSeconds(10);
     private static final int PAUSE_EVERY_SECONDS = 120;
     private static final int PAUSE_SECONDS = 10;
@@ -104,7 +103,12 @@ class ContainerLimitTest {
         var leaders = leaders();
         for (var node : nodes)
             requests.listeners().forEach(listener -> clients.execute(() -> listen(listener, node)));
-        clients.execute(() -> runRounds(tally, random));
+        long began = System.nanoTime();
+        for (int number = 0; number < CLIENTS; number++) {
+            var kind = tally.kindOf(number);
+            var own = new Random(random.nextLong());
+            clients.execute(() -> send(tally, kind, own, began));
+        }
         try {
             watchNodes();
         } finally {
@@ -146,23 +150,14 @@ class ContainerLimitTest {
         }
     }
 
-    private void runRounds(RequestTally tally, Random random) {
-        for (int first = 0; !clients.isShutdown(); first += CLIENTS) {
-            var round = IntStream.range(first, first + CLIENTS).mapToObj(number -> {
-                var own = new Random(random.nextLong());
-                return CompletableFuture.runAsync(() -> send(tally, tally.kindOf(number), own),
-                        clients);
-            }).toList();
-            round.forEach(CompletableFuture::join);
-        }
-    }
-
-    private void send(RequestTally tally, RequestTally.Kind kind, Random random) {
+    private void send(RequestTally tally, RequestTally.Kind kind, Random random, long began) {
+        long roundNanos = TIME.toNanos() / ROUNDS;
         while (!clients.isShutdown()) {
             var error = kind.requests.exchange(nodes.get(random.nextInt(nodes.size())));
             tally.end(kind, error, isSecondHalf);
-            if (error == null) return;
-            LockSupport.parkNanos(random.nextLong(RETRY_MAX.toNanos()));
+            LockSupport.parkNanos(error == null
+                    ? roundNanos - (System.nanoTime() - began) % roundNanos
+                    : random.nextLong(RETRY_MAX.toNanos()));
         }
     }
 

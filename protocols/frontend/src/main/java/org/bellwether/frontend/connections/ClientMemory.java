@@ -86,6 +86,7 @@ public final class ClientMemory {
 
     /// Explains which limit is exceeded.
     String excess(String clientsOfPort) {
+        if (fits(0)) return "other requests need the memory";
         return isOver()
                 ? "all " + clientsOfPort + " together exceed the limit of " + bytesMax + " bytes"
                 : "the clients of all ports together exceed the limit of " + shared.bytesMax()

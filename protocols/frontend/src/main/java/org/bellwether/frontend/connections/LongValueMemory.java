@@ -29,8 +29,9 @@ final class LongValueMemory {
         gate = ofNode;
     }
 
-    long bytes() {
-        return bytes;
+    /// Returns the granted memory that its connections do not use yet.
+    long promisedBytes() {
+        return granted.isEmpty() ? 0 : granted.stream().mapToLong(Reservation::unusedBytes).sum();
     }
 
     /// @return whether the reservation is granted at once

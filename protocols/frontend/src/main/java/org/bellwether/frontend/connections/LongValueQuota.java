@@ -121,6 +121,10 @@ public final class LongValueQuota {
             bytes = 0;
         }
 
+        long unusedBytes() {
+            return Math.max(0, bytes - connection.recount());
+        }
+
         long totalBytesMax() {
             return memory.longValueBytesMax();
         }

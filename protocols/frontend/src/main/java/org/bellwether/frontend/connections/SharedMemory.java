@@ -10,12 +10,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Limits the memory that the clients of all ports of a node use together. Each port also has a [limit of its own][ClientMemory].
 public final class SharedMemory {
+    /// Running commands give their memory back within this time, and so do closed connections.
+    private static final int EXHAUSTED_TICKS_MAX = 5;
+    private static final long EVICTED_BYTES_MIN = 2 << 20;
+
     private final long bytesMax;
     private final List<ClientMemory> ports = new ArrayList<>();
     private final LongValueMemory longValues = new LongValueMemory();
     private long bytes;
     /// The objects into which large requests were translated.
     long commandBytes;
+    private int exhaustedTicks;
     /// Limit of the values that the running writes return.
     private long expectedBytes;
 
@@ -28,9 +33,19 @@ public final class SharedMemory {
         var memory = new SharedMemory(account.budget().clientBytes());
         memory.longValues.waitAt(new MemoryGate(account));
         account.count(MemoryUse.CLIENTS,
-                () -> memory.commandBytes + Math.max(memory.bytes, memory.longValues.bytes()));
+                () -> memory.longValues.promisedBytes() + memory.commandBytes + memory.bytes);
         account.onUpdate(memory.longValues::grantWaiting);
+        account.onUpdate(() -> memory.evictIfExhausted(account));
         return memory;
+    }
+
+    private void evictIfExhausted(MemoryAccount account) {
+        exhaustedTicks = account.isExhausted() ? exhaustedTicks + 1 : 0;
+        if (exhaustedTicks < EXHAUSTED_TICKS_MAX) return;
+        exhaustedTicks = 0;
+        var largest = largest(false);
+        if (largest != null && largest.recount() >= EVICTED_BYTES_MIN)
+            largest.evict(largest.recount());
     }
 
     void join(ClientMemory port) {

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ChangesRead;
 import org.bellwether.api.Consistency;
@@ -35,6 +36,8 @@ public final class WatchRoute {
     /// Tells nginx to pass each event on at once.
     private static final AsciiString BUFFERING = AsciiString.cached("X-Accel-Buffering");
     private static final int SHARED_TEXTS_MAX = 8;
+    /// A text can have many megabytes, so it is kept only while its watchers are being answered.
+    private static final int SHARED_MILLIS = 100;
 
     private final KeyValueStore store;
     private final EventLoop loop;
@@ -156,6 +159,9 @@ public final class WatchRoute {
     private byte[] textOf(Result.Changes changes, WatchFormat format) {
         for (var each : texts)
             if (each.changes == changes && each.format.equals(format)) return each.text;
+        if (texts.isEmpty()) {
+            var _ = loop.schedule(texts::clear, SHARED_MILLIS, TimeUnit.MILLISECONDS);
+        }
         if (texts.size() == SHARED_TEXTS_MAX) texts.removeLast();
         texts.addFirst(new SharedText(changes, format, format.changes(changes)));
         return texts.getFirst().text;

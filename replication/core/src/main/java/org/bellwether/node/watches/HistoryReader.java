@@ -110,4 +110,13 @@ final class HistoryReader implements HistoryCursor.PageSource {
         }
         return new Result.Changes(found, after.max(HistoryPosition.after(machine.revision())));
     }
+
+    /// Frees the results that watchers have shared.
+    void dropResults() {
+        results.clear();
+    }
+
+    long cachedBytes() {
+        return cachedBytes;
+    }
 }

@@ -26,6 +26,7 @@ import org.bellwether.machine.Machine;
 import org.bellwether.machine.keyspace.Histories;
 import org.bellwether.machine.keyspace.HistoryExtent;
 import org.bellwether.machine.keyspace.KeySelector;
+import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingRead;
@@ -89,6 +90,7 @@ public final class Watches {
         this.context = context;
         this.host = host;
         this.history = new HistoryReader(machine);
+        context.memory().count(MemoryUse.LOG, history::cachedBytes);
     }
 
     public void add(ChangesRead read, PendingRead caller) {
@@ -245,6 +247,7 @@ public final class Watches {
     }
 
     public void onHeartbeat(long nowNanos) {
+        history.dropResults();
         watched.clear();
         waiting.takeIf(watcher -> {
             watched.addAll(watcher.sources);
