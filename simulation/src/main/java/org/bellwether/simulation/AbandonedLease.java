@@ -36,6 +36,8 @@ record AbandonedLease(World world, Chance chance, List<SimulatedNode> nodes) {
                 Duration.ofNanos(TTL))) instanceof Outcome.Applied(Result.Leased lease, var _)))
             return;
         long latest = world.now() + TTL + LATENESS_MAX;
+        // The next leader should find the lease in its tables.
+        world.runUntil(world.now() + STALL);
         while (world.violation() == null) {
             long plannedTerm = term() + (handsOver ? 1 : 0);
             disturb(handsOver, stall);
