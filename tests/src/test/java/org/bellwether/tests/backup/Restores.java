@@ -28,7 +28,7 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
 /// Restores moments of an archive, and runs each as a node in the process of the test.
-final class Restores {
+public final class Restores {
     /// The cluster's date follows the wall clock only within so many milliseconds.
     private static final long CLOCK_MILLIS = 110;
 
@@ -37,7 +37,7 @@ final class Restores {
     private final List<String> options;
     private int count;
 
-    Restores(Path dir, String from, String... options) {
+    public Restores(Path dir, String from, String... options) {
         this.dir = dir;
         this.from = from;
         this.options = List.of(options);
@@ -50,7 +50,7 @@ final class Restores {
         return Instant.ofEpochMilli(millis);
     }
 
-    ArchiveListing listing() {
+    public ArchiveListing listing() {
         try (var store = ArchiveLocation.parse(from).open()) {
             var clusters = ClusterArchive.clustersIn(store);
             assertEquals(1, clusters.size(), clusters::toString);
@@ -66,7 +66,7 @@ final class Restores {
     }
 
     /// Restores into both kinds of storage in turn, and gives a client of the new node to the check.
-    void check(Consumer<Jedis> check, String... more) throws StartException {
+    public void check(Consumer<Jedis> check, String... more) throws StartException {
         int port = Ports.row(3);
         var folder = dir.resolve("restored" + ++count);
         var storage = count % 2 == 0 ? StorageKind.ROCKSDB : StorageKind.MEMORY;

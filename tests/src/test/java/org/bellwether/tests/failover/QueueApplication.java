@@ -12,7 +12,7 @@ import org.bellwether.tests.redis.QueueLibrary;
 
 /// A producer and a worker of one library. The worker is restarted if it exits, as a service
 /// manager would do. `JobQueuesTest` describes what the programs read and print. Thread-safe.
-final class QueueApplication implements AutoCloseable {
+public final class QueueApplication implements AutoCloseable {
     private static final Pattern SUCCESS = Pattern.compile("ready|(added|done) .*");
 
     private final String name;
@@ -24,7 +24,8 @@ final class QueueApplication implements AutoCloseable {
     private final List<BellProcess> workers = new ArrayList<>();
     private int requests;
 
-    QueueApplication(String name, QueueLibrary library, List<String> program, Path settings) {
+    public QueueApplication(String name, QueueLibrary library, List<String> program,
+            Path settings) {
         this.name = name;
         this.library = library;
         this.program = program;
@@ -41,12 +42,12 @@ final class QueueApplication implements AutoCloseable {
         return name;
     }
 
-    synchronized void awaitReady() {
+    public synchronized void awaitReady() {
         producer.awaitLine("ready");
         workers.getLast().awaitLine("ready");
     }
 
-    synchronized void supervise() {
+    public synchronized void supervise() {
         if (!workers.getLast().isAlive()) startWorker();
     }
 
@@ -55,12 +56,12 @@ final class QueueApplication implements AutoCloseable {
     }
 
     /// @param id begins with the name of the phase
-    synchronized void requestJob(String id) {
+    public synchronized void requestJob(String id) {
         producer.type(id);
         requests++;
     }
 
-    synchronized int runs() {
+    public synchronized int runs() {
         return (int) ApplicationCluster.reported(workers, "done").count();
     }
 
@@ -82,7 +83,7 @@ final class QueueApplication implements AutoCloseable {
         return reported(workers, "done", phase);
     }
 
-    List<String> missing(String phase) {
+    public List<String> missing(String phase) {
         var done = new HashSet<>(done(phase));
         return added(phase).stream().filter(id -> !done.contains(id)).toList();
     }

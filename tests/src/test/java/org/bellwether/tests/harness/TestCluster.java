@@ -20,8 +20,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bellwether.api.Address;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.cli.Typed;
@@ -31,8 +34,10 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.frontend.tls.ClientTls;
 import org.bellwether.frontend.tls.InitialSecurity;
+import org.bellwether.server.config.MemoryLimit;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
+import org.bellwether.server.config.StorageKind;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
 import org.bellwether.transport.Ports;
@@ -58,7 +63,9 @@ public final class TestCluster implements AutoCloseable {
     private final boolean etcd;
     /// The nodes that clients use.
     private volatile List<Integer> nodes;
-    private final Map<Integer, BellProcess> running = new TreeMap<>();
+    private final Map<Integer, BellProcess> running = new ConcurrentSkipListMap<>();
+    /// Maps the peer address of a node to the one that the others dial.
+    private final UnaryOperator<Address> peerRoutes;
     /// Whether the cluster requires TLS and a login.
     private final boolean secure;
     private final HttpClient http;
@@ -70,13 +77,18 @@ public final class TestCluster implements AutoCloseable {
 
     /// How the JVMs of the nodes run.
     private enum Mode {
-        USUAL, DEBUGGABLE, STEADY, LARGE;
+        USUAL, DEBUGGABLE, STEADY, LARGE, ONE_GIGABYTE;
 
         List<String> jvmOptions() {
             return switch (this) {
                 case USUAL -> List.of();
                 case DEBUGGABLE -> List.of(Debugger.agent(false));
                 case STEADY -> List.of(STEADY_OPTION);
+                case ONE_GIGABYTE -> List.of("-XX:-UseSerialGC", "-XX:+UseG1GC", "-Xms64m",
+                        "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=4",
+                        "-XX:CompileCommand=quiet",
+                        "-XX:CompilerDirectivesFile=src/test/resources/compile-ciphers.json",
+                        "-Xmx" + MemoryLimit.heapBytes(1L << 30, StorageKind.ROCKSDB));
                 case LARGE -> List.of("-Xmx2g", "-XX:TieredStopAtLevel=4");
             };
         }
@@ -141,8 +153,24 @@ public final class TestCluster implements AutoCloseable {
                 List.of(options));
     }
 
+    /// Starts three secure nodes of 1 GB, with all protocols and the timing of production.
+    ///
+    /// @param peerRoutes maps the peer address of a node to the one that the others dial
+    public static TestCluster secureBehind(UnaryOperator<Address> peerRoutes, Path dir,
+            String... options) throws StartException {
+        return new TestCluster(dir, 3, 3, Mode.ONE_GIGABYTE, Service.SECURE_ETCD,
+                Stream.concat(Stream.of("--memory-limit", "1g"), Stream.of(options)).toList(),
+                peerRoutes);
+    }
+
     private TestCluster(Path dir, int founding, int room, Mode mode, Service service,
             List<String> options) throws StartException {
+        this(dir, founding, room, mode, service, options, UnaryOperator.identity());
+    }
+
+    private TestCluster(Path dir, int founding, int room, Mode mode, Service service,
+            List<String> options, UnaryOperator<Address> peerRoutes) throws StartException {
+        this.peerRoutes = peerRoutes;
         this.dir = dir;
         this.mode = mode;
         this.redis = service != Service.HTTP;
@@ -154,10 +182,11 @@ public final class TestCluster implements AutoCloseable {
         this.nodes = IntStream.rangeClosed(1, founding).boxed().toList();
         var founders = new ArrayList<Founder>();
         for (int node : nodes()) {
-            founders.add(new Founder(folder(node), "n" + node, http(node), peer(node),
-                    redis
-                            ? new RespAddresses(resp(node), respCluster(node))
-                            : RespAddresses.NONE));
+            founders.add(
+                    new Founder(folder(node), "n" + node, http(node), peerRoutes.apply(peer(node)),
+                            redis
+                                    ? new RespAddresses(resp(node), respCluster(node))
+                                    : RespAddresses.NONE));
         }
         var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(PATIENCE);
@@ -245,14 +274,19 @@ public final class TestCluster implements AutoCloseable {
         }
         if (etcd) args.addAll(List.of("--etcd", etcd(node).toString()));
         args.addAll(more);
+        var dialed = peerRoutes.apply(peer(node));
+        if (!dialed.equals(peer(node))) {
+            args.addAll(List.of("--advertise-peer", dialed.toString()));
+            if (!more.contains("--peer")) args.addAll(List.of("--peer", peer(node).toString()));
+        }
         var process = BellProcess.startWith(jvm, args.toArray(String[]::new));
         running.put(node, process);
         return process;
     }
 
     /// Starts a new node that joins the others.
-    public BellProcess join(int node, String name) {
-        return run(node, joining(node, name));
+    public BellProcess join(int node, String name, String... more) {
+        return run(node, Stream.concat(joining(node, name).stream(), Stream.of(more)).toList());
     }
 
     /// Like [#startArmed], for a new node.
@@ -328,6 +362,11 @@ public final class TestCluster implements AutoCloseable {
 
     private BellProcess process(int node) {
         return Objects.requireNonNull(running.get(node), "n" + node + " does not run");
+    }
+
+    /// Returns the processes that were started and not stopped, by node. Any thread may call this.
+    public Map<Integer, BellProcess> processes() {
+        return new TreeMap<>(Map.copyOf(running));
     }
 
     public boolean isRunning(int node) {

@@ -44,6 +44,7 @@ public final class Traffic implements AutoCloseable {
 
     private final TestCluster cluster;
     private final long seed;
+    private final Duration pace;
     private final Supplier<? extends Door> doors;
     private final AtomicIntegerArray acknowledged = new AtomicIntegerArray(ROOM);
     private final AtomicInteger operations = new AtomicInteger();
@@ -58,18 +59,24 @@ public final class Traffic implements AutoCloseable {
     }
 
     public Traffic(TestCluster cluster, long seed, int count) {
-        this(cluster, seed, count, () -> new HttpDoor(cluster));
+        this(cluster, seed, count, PACE);
+    }
+
+    public Traffic(TestCluster cluster, long seed, int count, Duration pace) {
+        this(cluster, seed, count, pace, () -> new HttpDoor(cluster));
     }
 
     /// Uses the port for Redis clients.
     public static Traffic overRedis(TestCluster cluster, long seed) {
-        return new Traffic(cluster, seed, CLIENTS, () -> new RedisDoor(cluster));
+        return new Traffic(cluster, seed, CLIENTS, PACE, () -> new RedisDoor(cluster));
     }
 
-    private Traffic(TestCluster cluster, long seed, int count, Supplier<? extends Door> doors) {
+    private Traffic(TestCluster cluster, long seed, int count, Duration pace,
+            Supplier<? extends Door> doors) {
         if (cluster.room() >= ROOM) throw new IllegalArgumentException("too many nodes");
         this.cluster = cluster;
         this.seed = seed;
+        this.pace = pace;
         this.doors = doors;
         var random = new SplittableRandom(seed);
         for (int i = 0; i < count; i++) {
@@ -96,7 +103,7 @@ public final class Traffic implements AutoCloseable {
             int node = nodes.get(dice.nextInt(nodes.size()));
             // Like a real client: pause after a node did not answer.
             if (System.nanoTime() - silentUntil[node] < 0) {
-                LockSupport.parkNanos(PACE.toNanos());
+                LockSupport.parkNanos(pace.toNanos());
                 continue;
             }
             int generation = operations.getAndIncrement() / (KEYS * OPERATIONS_PER_KEY);
@@ -111,7 +118,7 @@ public final class Traffic implements AutoCloseable {
                 // The outcome is already recorded.
                 silentUntil[node] = System.nanoTime() + SILENCE.toNanos();
             }
-            LockSupport.parkNanos(PACE.toNanos());
+            LockSupport.parkNanos(pace.toNanos());
         }
     }
 

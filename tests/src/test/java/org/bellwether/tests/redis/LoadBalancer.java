@@ -17,7 +17,7 @@ import org.bellwether.api.Address;
 /// One plain address that passes each connection on, byte for byte, to the first node that accepts it.
 ///
 /// It counts the pops that got no reply, or `UNKNOWN`. That needs clients that send a pop by itself, outside a pipeline.
-final class LoadBalancer implements AutoCloseable {
+public final class LoadBalancer implements AutoCloseable {
     /// Sidekiq pops its scheduled jobs with a script. A pop of Celery ends with a transaction that notes the job as taken.
     private static final Pattern POP = Pattern
             .compile("(?i)\r\n(brpop|evalsha|zadd\r\n\\$13\r\nunacked_index)\r\n");
@@ -26,7 +26,7 @@ final class LoadBalancer implements AutoCloseable {
     private final List<Address> nodes;
     private final AtomicInteger unansweredPops = new AtomicInteger();
 
-    LoadBalancer(List<Address> nodes) {
+    public LoadBalancer(List<Address> nodes) {
         this.nodes = nodes;
         try {
             this.listener = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
@@ -36,7 +36,7 @@ final class LoadBalancer implements AutoCloseable {
         Thread.startVirtualThread(this::accept);
     }
 
-    String port() {
+    public String port() {
         return Integer.toString(listener.getLocalPort());
     }
 
