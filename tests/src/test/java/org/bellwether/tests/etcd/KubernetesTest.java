@@ -36,12 +36,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A real API server of Kubernetes keeps its objects in the cluster, while the leader dies.
+/// A real API server of Kubernetes keeps its objects in the cluster, while Redis clients keep it busy and
+/// the leader dies.
 @Tag("long")
 @Timeout(1_200)
 class KubernetesTest {
     private static final String MAPS = "/api/v1/namespaces/default/configmaps";
-    private static final int OBJECTS = 10_000;
+    private static final int OBJECTS = Integer.getInteger("bellwether.kubernetes.objects", 10_000);
     private static final int WRITERS = 8;
 
     @TempDir
@@ -55,12 +56,17 @@ class KubernetesTest {
         assumeTrue(program != null, "TEST_KUBE_APISERVER does not name a kube-apiserver,"
                 + " such as that of conda-forge's kubernetes-server");
         try (var cluster = TestCluster.largeWithEtcd(dir.resolve("cluster"));
-                var _ = startApiServer(program, cluster)) {
+                var api = startApiServer(program, cluster);
+                var neighbours = new RedisNeighbours(dir, cluster)) {
             var start = versionOf(json(call("GET", MAPS, "")));
             var events = new ConcurrentHashMap<String, Integer>();
             var watcher = Thread.ofVirtual().start(() -> watch(start, events));
 
+            var fillings = cacheFillings();
+            neighbours.awaitMoreJobs();
+            neighbours.fillAndDropCache();
             inParallel(0, OBJECTS / 2, this::create);
+            assertEquals(fillings, cacheFillings(), api::text);
             cluster.kill(cluster.awaitLeader(cluster.nodes()));
             inParallel(OBJECTS / 2, OBJECTS, this::create);
             assertEquals(OBJECTS, listInPages().size());
@@ -73,6 +79,7 @@ class KubernetesTest {
             var expected = Map.of("ADDED", OBJECTS, "MODIFIED", 500, "DELETED", 500);
             Await.until(events::toString, () -> events.equals(expected));
             watcher.interrupt();
+            neighbours.awaitMoreJobs();
             // A consistent list comes from the cache only if progress requests are answered.
             var reads = call("GET", "/metrics", "").lines()
                     .filter(line -> line.startsWith("apiserver_watch_cache_consistent_read_total{")
@@ -83,6 +90,14 @@ class KubernetesTest {
         } finally {
             http.shutdownNow();
         }
+    }
+
+    /// The API server fills a cache again whenever it loses its watch.
+    private String cacheFillings() {
+        return call("GET", "/metrics", "").lines()
+                .filter(line -> line.startsWith("apiserver_watch_cache_initializations_total{")
+                        && line.contains("configmaps"))
+                .findFirst().orElseThrow();
     }
 
     private BellProcess startApiServer(String program, TestCluster cluster) throws Exception {
