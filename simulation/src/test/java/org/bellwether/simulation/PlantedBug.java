@@ -229,7 +229,7 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return true;
                             }
                         })),
-                new PlantedBug("first outcome forgotten", 47, "is not linearizable|has a gap",
+                new PlantedBug("first outcome forgotten", 7, "is not linearizable|has a gap",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(MisreadingStorage::ofOutcomes))
                                 .withBlindInvariants()),
                 new PlantedBug("page of the history skipped", 2,
