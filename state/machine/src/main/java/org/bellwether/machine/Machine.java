@@ -414,11 +414,10 @@ public final class Machine implements ChangeFeed {
     /// Prepares a read from a view, with more work and a longer reply than the event loop can afford. The result may block, and
     /// can run on any thread.
     ///
-    /// @param read     a [Read.Plain] or a [RangeRead]
+    /// @param read     a [Read.Plain]
     /// @param stepsMax see [Limits#CALL_STEPS_MAX]
     public Supplier<Outcome> prepareRead(View view, Read read, long stepsMax, int replyBytesMax,
             TurnBudget budget) {
-        if (read instanceof RangeRead range) return () -> RangePage.of(view, range);
         var runner = new CallRunner(calls, limits, stepsMax, replyBytesMax, budget);
         runner.setHeldBytesMax(heldBytesMax);
         return () -> new KeyReader(new ViewKeyspace(view), runner, true,

@@ -32,27 +32,6 @@ class PatroniFailoverTest {
     /// Where Debian installs each version.
     private static final Path POSTGRESQL = Path.of("/usr/lib/postgresql");
     private static final Duration PATIENCE = Duration.ofMinutes(3);
-    private static final String CONFIG = """
-            scope: shop
-            name: %s
-            etcd3: {hosts: '%s'}
-            restapi: {listen: '127.0.0.1:%d', connect_address: '127.0.0.1:%3$d'}
-            watchdog: {mode: 'off'}
-            bootstrap:
-              dcs: {ttl: 60, loop_wait: 2, retry_timeout: 20}
-              initdb: [no-sync, auth: trust]
-            postgresql:
-              listen: 127.0.0.1:%d
-              connect_address: 127.0.0.1:%4$d
-              data_dir: %s/data
-              pgpass: %5$s/pgpass
-              bin_dir: %s
-              basebackup: {checkpoint: fast}
-              parameters: {unix_socket_directories: '', shared_buffers: 16MB}
-              authentication:
-                superuser: {username: postgres}
-                replication: {username: replicator}
-            """;
 
     @TempDir
     Path dir;
@@ -101,7 +80,27 @@ class PatroniFailoverTest {
         var hosts = cluster.nodes().stream().map(node -> cluster.etcd(node).toString())
                 .collect(Collectors.joining(","));
         var config = Files.writeString(home.resolve("patroni.yml"),
-                CONFIG.formatted(name, hosts, port + 1, port, home, programs()));
+                """
+                        scope: shop
+                        name: %s
+                        etcd3: {hosts: '%s'}
+                        restapi: {listen: '127.0.0.1:%d', connect_address: '127.0.0.1:%3$d'}
+                        watchdog: {mode: 'off'}
+                        bootstrap:
+                          dcs: {ttl: 60, loop_wait: 2, retry_timeout: 20}
+                          initdb: [no-sync, auth: trust]
+                        postgresql:
+                          listen: 127.0.0.1:%d
+                          connect_address: 127.0.0.1:%4$d
+                          data_dir: %s/data
+                          pgpass: %5$s/pgpass
+                          bin_dir: %s
+                          basebackup: {checkpoint: fast}
+                          parameters: {unix_socket_directories: '', shared_buffers: 16MB}
+                          authentication:
+                            superuser: {username: postgres}
+                            replication: {username: replicator}
+                        """.formatted(name, hosts, port + 1, port, home, programs()));
         var command = new ArrayList<>(List.of("env", "-C", home.toString(), "HOME=" + home));
         // PostgreSQL does not run as root.
         if (System.getProperty("user.name").equals("root")) {

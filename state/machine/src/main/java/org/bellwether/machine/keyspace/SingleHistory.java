@@ -1,9 +1,9 @@
 package org.bellwether.machine.keyspace;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
@@ -25,7 +25,8 @@ final class SingleHistory {
     static Histories of(HistoryRoutes routes, HistoryExtent extent) {
         return routes.isEmpty() && extent.equals(HistoryExtent.NONE)
                 ? Histories.NONE
-                : new Histories(routes, new TreeMap<>(Map.of(Histories.SINGLE, extent)), null, 0);
+                : new Histories(routes,
+                        new TreeMap<>(Collections.singletonMap(Histories.SINGLE, extent)), null, 0);
     }
 
     private static Route route(Bytes prefix, Revision since) {
