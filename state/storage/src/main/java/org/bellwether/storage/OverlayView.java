@@ -8,8 +8,6 @@ import java.util.Objects;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Versioned;
-import org.bellwether.raft.Entry;
-import org.bellwether.redis.dump.RdbFileReader.Visitor;
 import org.jspecify.annotations.Nullable;
 
 /// A view with changed rows on top.
