@@ -14,6 +14,7 @@ public sealed interface Upload extends Command {
     Refusal.Conflict INCOMPLETE = new Refusal.Conflict("earlier pieces of the value are missing");
 
     /// Stores a part of a value that no key has yet. It can be repeated, and takes no revision. The response is [Result.Done].
+    /// From version 6 of the rules on, an empty piece deletes all pieces of its value.
     ///
     /// @param id     the same for all pieces of one value
     /// @param offset all bytes before it must be stored
@@ -26,6 +27,11 @@ public sealed interface Upload extends Command {
         @Override
         public long bytes() {
             return content.length();
+        }
+
+        @Override
+        public boolean onlyRemoves() {
+            return content.isEmpty();
         }
 
         @Override

@@ -144,6 +144,11 @@ public final class CommandExecutor {
 
     public Outcome upload(Upload upload) {
         return switch (upload) {
+            case Upload.Piece piece when piece.onlyRemoves()
+                    && keyspace.rulesVersion() >= RulesVersion.V6 -> {
+                keys.apply(new Mutation.DropUpload(piece.id()));
+                yield reader.applied(Result.Done.DONE);
+            }
             case Upload.Piece piece -> keys.apply(new Mutation.AddToUpload(piece))
                     ? reader.applied(Result.Done.DONE)
                     : new Outcome.Refused(Upload.INCOMPLETE);

@@ -5,6 +5,7 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
 import org.bellwether.api.Limits;
 import org.bellwether.api.Refusal;
+import org.bellwether.api.Upload;
 import org.bellwether.machine.CommandCodec;
 import org.bellwether.machine.call.CallTable;
 import org.bellwether.request.RequestDescription;
@@ -24,6 +25,7 @@ public final class Write {
     /// The command if it changes the membership or the leader; null if it changes the tables.
     public final Command.@Nullable Change change;
     public final boolean isProgram;
+    public final boolean isPiece;
     /// The first version of the state machine that supports the command.
     public final int version;
     /// Whether the command can only make the tables smaller. Such writes may use the reserved disk
@@ -50,6 +52,7 @@ public final class Write {
         this.encoded = bytes <= ENCODED_BYTES_MAX ? encoded : null;
         this.decoded = bytes <= KEPT_BYTES_MAX || this.encoded == null ? command : null;
         this.isUndecoded = false;
+        this.isPiece = command instanceof Upload.Piece;
         requireKnownCalls(command, table);
     }
 
@@ -57,6 +60,7 @@ public final class Write {
         this.bytes = encoded.length;
         this.change = null;
         this.isProgram = false;
+        this.isPiece = false;
         this.version = RulesVersion.V5;
         // Its execution shows whether it needs space.
         this.onlyRemoves = true;

@@ -25,6 +25,7 @@ import org.bellwether.node.loop.Loop;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.raft.RandomSource;
 import org.bellwether.request.RequestPart;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
@@ -188,6 +189,7 @@ public final class LongValueWrites {
         /// Whether the pieces behind [#stored] must be sent again, once all are answered.
         private boolean hasFailed;
         private Outcome whyLate = TIMEOUT;
+        private boolean mayHaveFinished;
 
         ValueUpload(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
             super(deadlineNanos, reply);
@@ -255,6 +257,7 @@ public final class LongValueWrites {
         }
 
         private void finished(Outcome outcome) {
+            mayHaveFinished = !(outcome instanceof Outcome.Refused) && !outcome.isSafeToRetry();
             unanswered--;
             if (isIncomplete(outcome)) {
                 stored = 0;
@@ -266,6 +269,10 @@ public final class LongValueWrites {
 
         @Override
         public void answered() {
+            // Until they expire, the pieces of a failed write would keep full tables full.
+            if (sent > 0 && !mayHaveFinished && machine.version() >= RulesVersion.V6)
+                store.get().write(new Upload.Piece(finish.id(), 0, Bytes.EMPTY),
+                        Duration.ofMillis(limits.timeoutMillisMax()), _ -> {});
             running.remove(this);
             startWaiting();
         }

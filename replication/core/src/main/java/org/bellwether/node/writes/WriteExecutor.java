@@ -70,6 +70,7 @@ final class WriteExecutor implements EntryMaker {
     private final SpaceCheck space;
     private final LeaseTimers leases;
     private final ReceiptWriter receipts;
+    private final UploadTurn uploads;
     private final DeferredEntries deferred = new DeferredEntries();
     private @Nullable OffLoopWrite running;
     private @Nullable PiecedEntry pieces;
@@ -99,6 +100,7 @@ final class WriteExecutor implements EntryMaker {
         this.space = new SpaceCheck(context, storage);
         this.leases = new LeaseTimers(machine, new LeaseClock(loop::nanoTime, parts.wallMillis),
                 parts.safeguards);
+        this.uploads = new UploadTurn(parts.inbox, this::rest);
         this.receipts = new ReceiptWriter(parts.settings.limits());
         this.busySinceNanos = loop.nanoTime();
         this.storingUntilNanos = busySinceNanos;
@@ -146,6 +148,8 @@ final class WriteExecutor implements EntryMaker {
         if (answerUnrun(taken.getFirst())) {
             taken.removeFirst();
         } else if (isLong(taken.getFirst())) {
+            if (!onlyForwarded && !taken.getFirst().command.isPiece && uploads.delays(taken, began))
+                return false;
             start(taken.removeFirst(), new MemoryClaim(context.memory()));
             parts.inbox.putFirst(taken);
             return true;
