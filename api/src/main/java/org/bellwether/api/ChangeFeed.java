@@ -37,6 +37,8 @@ public interface ChangeFeed {
 
         /// Whether this follower uses [#changed]. If none does, the node need not keep each value
         /// until it is reported. The answer must stay the same.
+        ///
+        /// The events of a large write can arrive after its reply. A follower that reads no values then gets [#jumped] at once too.
         default boolean readsValues() {
             return true;
         }

@@ -122,6 +122,7 @@ public final class Server implements AutoCloseable {
                 new NodeSettings(folder.identity(), folder.joinRecord(), config.cluster(),
                         config.maintenance(), config.limits()),
                 new Platform(new NettyLoop(loop), folder.disk(), folder.background(),
+                        folder.urgent(),
                         random::nextInt, System::currentTimeMillis, Bootstrap::newId),
                 folder.log(),
                 new LocalState(new Machine(folder.storage(), RedisCommands.ALL, LegacyRules.ALL,

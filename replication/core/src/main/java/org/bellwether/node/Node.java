@@ -171,14 +171,16 @@ public final class Node {
                 local.machine(), replaceable.redelivery(), this::store,
                 (command, reply) -> writes.add(command, Ack.QUORUM,
                         deadlines.nanosAfter(Limits.WAIT_LEADER_TIMEOUT), reply)));
+        var manyParts = new ManyPartWrites(platform, context, local.machine(), writes);
         this.shutdown = new GracefulShutdown(self, loop, settings.cluster().tick(), context, writes,
-                () -> sender.hasWaitingMessages() || redelivery.hasUnconfirmed());
+                () -> sender.hasWaitingMessages() || redelivery.hasUnconfirmed()
+                        || manyParts.isBusy());
         this.broadcast = new Broadcast(self, limits, context, transport, local.machine());
         local.machine().onMessage(broadcast::deliver);
         var views = new NodeViews(settings, loop, local, cluster, reads, time, events,
                 () -> driver == null ? null : driver.core(), this::whyNotReady);
         this.store = new NodeStore(context, deadlines, local, writes, longValues,
-                new ManyPartWrites(platform, context, local.machine(), writes), shutdown, reads,
+                manyParts, shutdown, reads,
                 waits,
                 broadcast, maintenance, views, delays);
     }
@@ -288,8 +290,9 @@ public final class Node {
             stop("the node is closing");
         } finally {
             // Running background tasks may still use the loop and the log.
-            parts.platform().background()
-                    .execute(() -> loop.execute(() -> logWriter.close(closed)));
+            var platform = parts.platform();
+            platform.urgent().execute(() -> platform.background()
+                    .execute(() -> loop.execute(() -> logWriter.close(closed))));
         }
     }
 

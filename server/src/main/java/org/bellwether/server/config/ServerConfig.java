@@ -184,13 +184,13 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
         return with(kind, cluster, maintenance.withFlushBytes(kind.flushBytes()));
     }
 
-    /// Sets the memory that the node uses. By default it is small, for a node that shares its process with others.
     public RocksConfig rocksDb() {
         var config = memory.tablesBytes() == 0 ? RocksConfig.DEFAULT : RocksConfig.of(memory);
         return config.withOpenFilesMax(
                 Math.max(RocksConfig.OPEN_FILES_MIN, ClientDescriptors.tablesMax()));
     }
 
+    /// Sets the memory that the node uses. By default it is small, for a node that shares its process with others.
     public ServerConfig withMemory(MemoryBudget budget) {
         return new ServerConfig(dir, endpoints, security, storage, budget, cluster, maintenance,
                 limits);

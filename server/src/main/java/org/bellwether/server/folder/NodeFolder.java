@@ -47,6 +47,7 @@ public final class NodeFolder implements AutoCloseable {
     private final SegmentedLog log;
     private final Tables tables;
     private final ExecutorService background;
+    private final ExecutorService urgent = newThread("urgent");
     private final Address http;
     private final Address peer;
     private final JoinRecord joinRecord;
@@ -308,6 +309,10 @@ public final class NodeFolder implements AutoCloseable {
         return background;
     }
 
+    public ExecutorService urgent() {
+        return urgent;
+    }
+
     public Storage storage() {
         return tables.storage();
     }
@@ -350,6 +355,7 @@ public final class NodeFolder implements AutoCloseable {
         if (!disk.isShutdown()) disk.execute(this::closeReopenedLog);
         disk.shutdown();
         background.shutdown();
+        urgent.shutdown();
         try {
             if (disk.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS)) DataFolder.close(folder);
             if (background.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS)) tables.close();

@@ -220,6 +220,7 @@ public final class BackupRestore {
         var head = source.head();
         long[] count = {0};
         try (var rows = storage.restore()) {
+            rows.setRulesVersion(head.metadata().version());
             source.readRows((key, row) -> {
                 rows.put(key, row);
                 if (++count[0] % PROGRESS_ROWS == 0) progress.accept(count[0]);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// Reports the changes and messages of committed entries, those of a large one in slices.
 final class ChangeReporter {
     /// An entry of ordinary writes has fewer.
-    private static final int FIRST_SLICE = 8 * 1024;
+    private static final int FIRST_SLICE = 32 * 1024;
     private static final int LATER_SLICE = 512;
 
     /// Replaced at each change, because a follower may leave while it is called.
@@ -56,10 +56,14 @@ final class ChangeReporter {
         if (all.stream().anyMatch(ChangeFeed.Follower::readsValues)) interest = Interest.VALUES;
     }
 
-    void committed(ChangeNotifier changes, Messages.Listener listener) {
+    void committed(ChangeNotifier changes, Revision at, Messages.Listener listener) {
         send(Integer.MAX_VALUE);
         report = new Report(changes, followers, listener);
         send(FIRST_SLICE);
+        if (report == null) return;
+        // A client that caches keys must drop its copies before it gets the reply.
+        for (var follower : followers)
+            if (!follower.readsValues()) follower.jumped(at);
     }
 
     boolean isReporting() {

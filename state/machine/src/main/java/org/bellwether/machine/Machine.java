@@ -83,6 +83,7 @@ public final class Machine implements ChangeFeed {
     };
     private LongConsumer leaseListener = _ -> {
     };
+    private Consumer<FinishedEntry> replayListener = _ -> {};
     private final ChangeReporter reporter = new ChangeReporter();
 
     public Machine(RowStorage storage, CallTable calls, LegacyEntries legacy) {
@@ -173,6 +174,7 @@ public final class Machine implements ChangeFeed {
     /// Puts the changes of a finished entry, which is not [outdated][#isOutdated], into the tables, and returns its outcomes.
     public List<Outcome> commit(RunningEntry entry) {
         commit(entry.finished());
+        replayListener.accept(entry.finished());
         return entry.outcomes();
     }
 
@@ -200,7 +202,7 @@ public final class Machine implements ChangeFeed {
         // A repair can install older tables, and apply entries a second time.
         isReplaying = storage.appliedIndex() <= publishedThrough;
         if (!isReplaying) publishedThrough = storage.appliedIndex();
-        reporter.committed(entry.notifier(), isReplaying ? (_, _) -> {} : subscriber);
+        reporter.committed(entry.notifier(), revision(), isReplaying ? (_, _) -> {} : subscriber);
         reportSettings(entry.catalog().settings());
         entry.notifier().changedLeases().forEach(leaseListener::accept);
     }
@@ -234,6 +236,11 @@ public final class Machine implements ChangeFeed {
     /// The entries from this index on were never applied, and new ones replace them.
     public void logTruncated(long fromIndex) {
         publishedThrough = Math.min(publishedThrough, fromIndex - 1);
+    }
+
+    /// Sets the receiver of each entry that is applied from its payload, and not by a layer.
+    public void onReplay(Consumer<FinishedEntry> listener) {
+        replayListener = listener;
     }
 
     /// Sets the receiver of the messages in applied entries.

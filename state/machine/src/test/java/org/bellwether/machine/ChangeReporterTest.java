@@ -21,6 +21,7 @@ class ChangeReporterTest {
     private static final class Counter implements ChangeFeed.Follower {
         final boolean readsValues;
         int events;
+        boolean hasJumped;
 
         Counter(boolean readsValues) {
             this.readsValues = readsValues;
@@ -43,7 +44,9 @@ class ChangeReporterTest {
         public void cleared(Revision at) {}
 
         @Override
-        public void jumped(Revision to) {}
+        public void jumped(Revision to) {
+            hasJumped = true;
+        }
     }
 
     private Counter follow(boolean readsValues) {
@@ -74,12 +77,13 @@ class ChangeReporterTest {
     void aLargeEntryIsReportedInSlices_toTheFollowersOfItsCommit() {
         var staying = follow(false);
         var leaving = follow(false);
-        reporter.committed(edits(50_000, 1), (_, _) -> {});
+        reporter.committed(edits(50_000, 1), Revision.NONE, (_, _) -> {});
+        assertTrue(staying.hasJumped);
         reporter.unfollow(leaving);
         var late = follow(false);
         while (reporter.isReporting())
             reporter.sendSlice();
-        assertEquals(List.of(50_000, 8_192, 0),
+        assertEquals(List.of(50_000, 32_768, 0),
                 List.of(staying.events, leaving.events, late.events));
     }
 }

@@ -115,6 +115,37 @@ class LargeResultsTest {
     }
 
     @Test
+    void aFullNodeAcceptsADeleteThatNeedsPieces() throws Exception {
+        restart(80 << 20);
+        var keys = IntStream.range(0, 400).mapToObj(i -> Bytes.utf8(i + "k".repeat(8_000)))
+                .toList();
+        write(keys.stream().<Command>map(key -> new Command.Put(key, Bytes.EMPTY)).toList())
+                .forEach(Outcome::orThrow);
+        int pages = 0;
+        while (put("page" + pages, 400_000) instanceof Outcome.Applied)
+            pages++;
+
+        write(List.of(
+                new Command.Batch(keys.stream().<Command.Single>map(Command.Delete::new).toList())))
+                .getFirst().orThrow();
+        LocalCluster.await("room", () -> put("more", 1) instanceof Outcome.Applied);
+    }
+
+    @Test
+    void aLongValueThatDoesNotFitLeavesNoPieces() {
+        assertInstanceOf(Outcome.Refused.class, put("long", 20 << 20));
+        // A full node accepts this, and answers after the write that drops the pieces.
+        write(List.of(new Command.Delete(Bytes.utf8("long")))).getFirst().orThrow();
+        assertEquals(List.of(), CompletableFuture
+                .supplyAsync(() -> node.storage.expiredKeys(Long.MAX_VALUE, 1), node.loop).join());
+    }
+
+    private Outcome put(String key, int bytes) {
+        return write(List.of(new Command.Put(Bytes.utf8(key), Bytes.wrap(new byte[bytes]))))
+                .getFirst();
+    }
+
+    @Test
     void anOpenViewLowersTheMemoryForAWrite() throws Exception {
         restart(80 << 20);
         var element = "e".repeat(1_000_000);

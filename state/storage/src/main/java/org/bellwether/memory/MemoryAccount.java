@@ -26,7 +26,7 @@ public final class MemoryAccount {
     private final MemoryBudget budget;
     private final List<Gauge> gauges = new ArrayList<>();
     private final List<Runnable> listeners = new ArrayList<>();
-    /// The claims that have failed once, in order. Only the first one may run again.
+    /// The claims that have failed once, in order. Only the first one reserves memory.
     final Deque<MemoryClaim> repeating = new ArrayDeque<>();
     final AtomicLong claimedBytes = new AtomicLong();
     /// Of all uses except claims and the cache.

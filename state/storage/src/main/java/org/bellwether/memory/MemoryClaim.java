@@ -14,7 +14,7 @@ public final class MemoryClaim {
     private long neededBytes;
     /// Held from the start of the wait for the second try, so that other work gives way.
     private long reservedBytes;
-    private long reservedNanos;
+    private @Nullable Long waitsSinceNanos;
     private long refusedBytes;
     private long availableBytes;
     private boolean isClosed;
@@ -84,13 +84,12 @@ public final class MemoryClaim {
     /// Whether the work may start. A second try waits for its turn, and for its memory.
     public synchronized boolean mayStart(long nowNanos) {
         if (neededBytes == 0) return true;
+        if (waitsSinceNanos == null) waitsSinceNanos = nowNanos;
+        if (nowNanos - waitsSinceNanos >= MemoryAccount.PATIENCE_NANOS) return true;
         if (!equals(account.repeating.peekFirst())) return false;
-        if (reservedBytes == 0) {
-            reservedBytes = neededBytes;
-            reservedNanos = nowNanos;
-            hold(0);
-        }
-        return account.freeBytes() >= 0 || nowNanos - reservedNanos >= MemoryAccount.PATIENCE_NANOS;
+        reservedBytes = neededBytes;
+        hold(0);
+        return account.freeBytes() >= 0;
     }
 
     /// Releases the memory. Work that is still running cannot take it again.

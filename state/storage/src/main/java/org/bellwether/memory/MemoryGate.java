@@ -3,6 +3,9 @@ package org.bellwether.memory;
 /// Holds back the first request of a queue until the [MemoryAccount] has room for it. Used on the
 /// event loop.
 public final class MemoryGate {
+    /// While work is running, which will free its memory.
+    private static final long BUSY_PATIENCE_NANOS = 3 * MemoryAccount.PATIENCE_NANOS;
+
     private final MemoryAccount account;
     private boolean isClosed;
     private long closedNanos;
@@ -23,8 +26,9 @@ public final class MemoryGate {
             closedNanos = nowNanos;
             account.waits++;
         }
-        boolean isOverdue = isAlone && account.claimedBytes.get() == 0
-                && nowNanos - closedNanos >= MemoryAccount.PATIENCE_NANOS;
+        boolean isOverdue = isAlone && nowNanos - closedNanos >= (account.claimedBytes.get() == 0
+                ? MemoryAccount.PATIENCE_NANOS
+                : BUSY_PATIENCE_NANOS);
         isClosed = !fits && !isOverdue;
         return !isClosed;
     }

@@ -10,6 +10,10 @@ import org.bellwether.api.Versioned;
 /// *Durability.* A crash before the installation removes it.
 /// *Failure.* After a method has thrown, only [#close] may be called.
 public interface Restore extends AutoCloseable {
+    /// Names the version of the rules in the new state, before the first row. Without it, rows are stored
+    /// in a form that every release reads.
+    default void setRulesVersion(int version) {}
+
     /// @throws IllegalArgumentException if the key is not greater than the previous one
     /// @throws StorageFullException     if the disk is full
     void put(Bytes key, Versioned value);

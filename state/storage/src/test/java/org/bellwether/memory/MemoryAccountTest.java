@@ -62,7 +62,7 @@ class MemoryAccountTest {
         var first = failedOnce(60);
         var second = failedOnce(60);
         assertFalse(first.mayStart(0) || second.mayStart(0));
-        assertFalse(second.mayStart(MemoryAccount.PATIENCE_NANOS));
+        assertEquals(120 * MIB, account.bytes(MemoryUse.COMMANDS));
         assertTrue(first.mayStart(MemoryAccount.PATIENCE_NANOS));
         assertFalse(first.tryHold(60 * MIB));
         assertInstanceOf(Outcome.Overloaded.class, first.rejection("write", 0));

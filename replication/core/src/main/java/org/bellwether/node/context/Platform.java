@@ -13,12 +13,20 @@ import org.bellwether.raft.RandomSource;
 /// @param disk       runs calls of the log one after the other, outside the loop
 /// @param background runs long tasks one after the other, outside the loop: reading and writing
 ///                   whole tables
+/// @param urgent     the same for the tasks that writes wait for
 /// @param wallMillis the wall clock in milliseconds since 1970
 /// @param ids        creates IDs for joining nodes: unique, and sortable by time
-public record Platform(Loop loop, Executor disk, Executor background, RandomSource random,
+public record Platform(Loop loop, Executor disk, Executor background, Executor urgent,
+        RandomSource random,
         LongSupplier wallMillis, Supplier<NodeId> ids) {
+    /// Creates a platform with one executor for all long tasks.
+    public Platform(Loop loop, Executor disk, Executor background, RandomSource random,
+            LongSupplier wallMillis, Supplier<NodeId> ids) {
+        this(loop, disk, background, background, random, wallMillis, ids);
+    }
+
     public Platform withLoop(Loop other) {
-        return new Platform(other, disk, background, random, wallMillis, ids);
+        return new Platform(other, disk, background, urgent, random, wallMillis, ids);
     }
 
     /// Returns a random start for a series of request IDs, so that a late reply to a request from

@@ -86,7 +86,7 @@ public final class Write {
         return refusal == null ? ack.check(command) : refusal;
     }
 
-    public static Refusal notACommand(IllegalArgumentException why) {
+    public static Refusal notACommand(RuntimeException why) {
         return new Refusal.Malformed("not a command: " + why.getMessage());
     }
 

@@ -90,6 +90,10 @@ public final class Eviction {
         this.uses = new UseTracker(state, context);
         this.searchParts = new VictimSearch.Parts(uses, background, loop, context::scheduleTurn);
         this.stalledTicksMax = settings.cluster().ticks(STALL_MAX);
+        state.machine().onReplay(entry -> {
+            var core = context.core();
+            if (core != null && core.leads()) appended(entry);
+        });
     }
 
     public UseTracker uses() {
@@ -195,7 +199,7 @@ public final class Eviction {
         return true;
     }
 
-    /// The leader has added an entry to its layers.
+    /// The leader has added an entry to its layers, or has applied one that has none.
     ///
     /// @param layer null if the entry has none
     public void appended(@Nullable FinishedEntry layer) {

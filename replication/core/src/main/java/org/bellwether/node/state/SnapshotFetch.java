@@ -196,7 +196,9 @@ final class SnapshotFetch {
         now.window = new SliceWindow(begin.head());
         now.head = begin.head();
         background.run(() -> {
-            now.restore = storage.restore();
+            var restore = storage.restore();
+            restore.setRulesVersion(begin.head().metadata().version());
+            now.restore = restore;
             return now;
         }, _ -> next(now), failed -> failed(now, failed));
     }

@@ -75,6 +75,7 @@ public final class StateMaintenance {
         this.installed = installed;
         var loop = platform.loop();
         var background = new BackgroundThread(platform.background(), loop, context);
+        var urgent = new BackgroundThread(platform.urgent(), loop, context);
         this.source = new SnapshotSource(storage, loop, background, context, settings.maintenance(),
                 found -> divergence().suspectDamage(found));
         this.backups = new Backups(background);
@@ -84,11 +85,9 @@ public final class StateMaintenance {
         this.listings = new Listings(this::keyView, state.storage()::isCongested, background, loop);
         this.rangeScans = new RangeScans(state, background, context, new RangeIndexer(
                 machine.rangeIndex(), this::keyView, background, loop, context.memory()));
-        this.flushedKeys = new FlushedKeys(this::keyView, state.storage(), background,
-                loop);
+        this.flushedKeys = new FlushedKeys(this::keyView, state.storage(), urgent, loop);
         this.census = new RowCensus(state, background, loop);
-        this.eviction = new Eviction(state, settings, context, census, flushedKeys,
-                background, loop);
+        this.eviction = new Eviction(state, settings, context, census, flushedKeys, urgent, loop);
         this.statistics = new NodeStatistics(machine, context, census, this::keyView, background,
                 loop);
         this.fetch = new SnapshotFetch(storage, loop, background, context, new FetchOwner(),

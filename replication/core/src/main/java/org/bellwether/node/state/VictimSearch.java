@@ -32,6 +32,8 @@ final class VictimSearch {
     /// The walk pauses while the candidates take this much memory.
     private static final int CANDIDATES_BYTES_MAX = 1024 * 1024;
     private static final int CANDIDATE_BYTES = 160;
+    /// Of one entry, because the loop looks at each.
+    private static final int SAMPLED_ROWS_MAX = 32 * 1024;
     /// A count of uses outranks any revision.
     private static final int COUNT_SHIFT = 48;
 
@@ -158,7 +160,9 @@ final class VictimSearch {
     private void update(KeySample keys, @Nullable FinishedEntry layer, boolean hasGap) {
         if (hasGap) keys.markGap();
         if (layer == null) return;
-        for (var change : layer.rows().changes()) {
+        var changes = layer.rows().changes();
+        if (changes.size() > SAMPLED_ROWS_MAX) keys.markGap();
+        for (var change : changes.subList(0, Math.min(changes.size(), SAMPLED_ROWS_MAX))) {
             if (keys.covers(change.key()))
                 keys.set(change.key(), allowed(StoredKey.ofRow(catalog, layers, change.key())));
         }

@@ -25,6 +25,7 @@ public final class ManyPartWrites {
     private final NodeContext context;
     private final Machine machine;
     private final Writes writes;
+    private int preparing;
 
     public ManyPartWrites(Platform platform, NodeContext context, Machine machine, Writes writes) {
         this.platform = platform;
@@ -43,23 +44,37 @@ public final class ManyPartWrites {
     public void add(Command command, Ack ack, long deadlineNanos, Consumer<? super Outcome> reply) {
         var limits = context.writeLimits();
         boolean isForwarded = !Objects.requireNonNull(context.core()).leads();
-        platform.background().execute(() -> {
-            var refusal = Write.refusalOf(command, ack, limits, machine.calls());
-            if (refusal != null) {
-                platform.loop().execute(() -> reply.accept(new Outcome.Refused(refusal)));
-                return;
-            }
-            var write = isForwarded
-                    ? Write.undecoded(CommandCodec.encode(command))
-                    : new Write(command, machine.calls());
-            platform.loop().execute(() -> {
-                if (context.core() == null) {
-                    reply.accept(context.notReady());
-                } else {
-                    writes.add(new PendingWrite(RequestId.Local.WRITE, write, ack, 0, deadlineNanos,
-                            reply));
+        preparing++;
+        platform.urgent().execute(() -> {
+            try {
+                var refusal = Write.refusalOf(command, ack, limits, machine.calls());
+                if (refusal != null) {
+                    end(reply, () -> reply.accept(new Outcome.Refused(refusal)));
+                    return;
                 }
-            });
+                var write = isForwarded
+                        ? Write.undecoded(CommandCodec.encode(command))
+                        : new Write(command, machine.calls());
+                end(reply, () -> writes.add(new PendingWrite(RequestId.Local.WRITE, write, ack, 0,
+                        deadlineNanos, reply)));
+            } catch (RuntimeException failed) {
+                end(reply, () -> reply.accept(new Outcome.Refused(Write.notACommand(failed))));
+            }
         });
+    }
+
+    private void end(Consumer<? super Outcome> reply, Runnable next) {
+        platform.loop().execute(() -> {
+            preparing--;
+            if (context.core() == null) {
+                reply.accept(context.notReady());
+            } else {
+                next.run();
+            }
+        });
+    }
+
+    public boolean isBusy() {
+        return preparing > 0;
     }
 }

@@ -10,12 +10,15 @@ import org.bellwether.storage.Stamp;
 /// appended they have no effect, so their writes can be executed again.
 final class PiecedEntry {
     final ExecutedWrites writes;
+    /// Whether the last write, which is the large one, only removes data.
+    final boolean onlyRemoves;
     private final Stamp stamp;
     private final long bytes;
     private final Deque<byte[]> left;
     private int appended;
 
-    PiecedEntry(OpenEntry.Executed executed, ExecutedWrites writes) {
+    PiecedEntry(OpenEntry.Executed executed, ExecutedWrites writes, boolean onlyRemoves) {
+        this.onlyRemoves = onlyRemoves;
         this.writes = writes;
         this.stamp = executed.stamp();
         this.bytes = executed.bytes();

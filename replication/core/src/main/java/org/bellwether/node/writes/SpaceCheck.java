@@ -48,10 +48,9 @@ final class SpaceCheck {
         return context.logHasRoom() && storage.hasRoom();
     }
 
-    /// Whether the next piece may be appended. Those that remove expired data have no callers, and
-    /// may use the reserved space.
+    /// Whether the next piece may be appended. Those that only remove data may use the reserved space.
     boolean hasRoomFor(PiecedEntry entry) {
-        return hasRoom() || entry.writes.isEmpty() && fitsIntoLog(entry.nextBytes());
+        return hasRoom() || entry.onlyRemoves && fitsIntoLog(entry.nextBytes());
     }
 
     boolean fitsIntoLog(long mutationBytes) {
@@ -73,7 +72,8 @@ final class SpaceCheck {
     Outcome refusal(OpenEntry entry, PendingWrite write, boolean hasRoom, long receiptBytes) {
         if (!hasRoom) {
             if (entry.hasChanged() && !entry.hasOnlyRemoved()) return ReservedSpace.NO_DATA;
-            if (entry.needsPieces()) return NO_PIECES;
+            if (entry.needsPieces() && (storage.isFull() || !fitsIntoLog(entry.bytes())))
+                return NO_PIECES;
             if ((entry.isNeeded() || write.ack != Ack.QUORUM)
                     && !fitsIntoLog(entry.bytes() + receiptBytes))
                 return ReservedSpace.NO_LOG;

@@ -297,7 +297,7 @@ final class WriteExecutor implements EntryMaker {
     private void appendNeeded(Raft core, OpenEntry entry, ExecutedWrites executed) {
         var finished = entry.finish();
         if (entry.needsPieces() || !receipts.fitBeside(finished.bytes(), executed)) {
-            pieces = new PiecedEntry(finished, executed);
+            pieces = new PiecedEntry(finished, executed, entry.hasOnlyRemoved());
             busySinceNanos = loop.nanoTime();
             rest();
             return;

@@ -188,4 +188,19 @@ class EvictionTest {
         awaitRoom();
         assertEquals(150, present(keys("second:", 150)));
     }
+
+    @Test
+    void thePagesOfALargeWriteGoBeforeSessions() {
+        var sessions = keys("session:", 6_300);
+        set(Setting.MAXMEMORY_POLICY, "volatile-ttl");
+        set(Setting.MAXMEMORY, "7200000");
+        for (int from = 0; from < sessions.size(); from += 900)
+            put(0, sessions.subList(from, from + 900), Expiry.after(Duration.ofDays(2)));
+        write(new Command.Batch(keys("page:", 3_000)
+                .stream().<Command.Single>map(
+                        key -> new Command.Put(key, VALUE, Expiry.after(Duration.ofHours(1))))
+                .toList())).orThrow();
+        LocalCluster.await("the keys fit", () -> count(0, new Read.Size()) <= 7_200);
+        assertTrue(present(sessions) > 5_600);
+    }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
@@ -13,6 +14,7 @@ import org.bellwether.storage.RowIndex;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.StorageDamagedException;
 import org.bellwether.storage.StorageException;
+import org.bellwether.storage.StorageFullException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IngestExternalFileOptions;
@@ -311,20 +313,16 @@ final class Database {
         if (commits.bytes() <= Math.max(FILE_BATCH_BYTES_MIN, 2 * config.memtableBytes())
                 || commits.replacesAll() || health.isInDoubt() || pace.lacksSpace())
             return false;
-        var path = place.path().resolve(FILE_BATCH);
-        try (var move = new IngestExternalFileOptions().setMoveFiles(true)) {
-            if (!FileBatch.write(commits, path, options)) return false;
-            db.ingestExternalFile(List.of(path.toString()), move);
+        try {
+            if (!ingestFile(commits::copy)) return false;
             writtenMetadata = commits.metadata();
             return true;
         } catch (StorageException broken) {
             health.failedUnexpectedly(broken);
             throw broken;
         } catch (RocksDBException failed) {
-            var reported = health.failed("cannot write entry " + commits.metadata().appliedIndex(),
+            throw health.failed("cannot write entry " + commits.metadata().appliedIndex(),
                     failed);
-            FileBatch.delete(path);
-            throw reported;
         }
     }
 
@@ -374,6 +372,26 @@ final class Database {
     /// Adds an expiry time, for a restore, which writes only keys in order.
     void putExpiry(ExpiryRow expiry) throws RocksDBException {
         db.put(writing, Rows.expiry(expiry), NOTHING);
+    }
+
+    /// Adds the parts of a long row, for a restore.
+    void putParts(Bytes key, Versioned row) throws RocksDBException {
+        var parts = new LongRows();
+        parts.add(new Change(key, null, row));
+        if (!ingestFile(parts::copyParts))
+            throw new StorageFullException("cannot restore a long value: no space left");
+    }
+
+    /// @return false if the disk has no space for the file
+    private boolean ingestFile(Consumer<Batch> sortedRows) throws RocksDBException {
+        var path = place.path().resolve(FILE_BATCH);
+        try (var move = new IngestExternalFileOptions().setMoveFiles(true)) {
+            if (!FileBatch.write(sortedRows, path, options)) return false;
+            db.ingestExternalFile(List.of(path.toString()), move);
+            return true;
+        } finally {
+            FileBatch.delete(path);
+        }
     }
 
     boolean isCongested() {

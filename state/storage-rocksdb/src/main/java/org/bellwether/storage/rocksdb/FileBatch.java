@@ -3,6 +3,7 @@ package org.bellwether.storage.rocksdb;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Versioned;
 import org.bellwether.storage.StorageFullException;
@@ -20,18 +21,16 @@ final class FileBatch implements Batch {
         this.file = file;
     }
 
-    /// @param commits must not [replace all rows][CommitBuffer#replacesAll]
     /// @return false if the disk has no space for the file
-    static boolean write(CommitBuffer commits, Path path, Options options) {
+    static boolean write(Consumer<Batch> sortedRows, Path path, Options options) {
         delete(path);
         try (var environment = new EnvOptions();
                 var file = new SstFileWriter(environment, options)) {
             run(() -> file.open(path.toString()));
-            commits.copy(new FileBatch(file));
+            sortedRows.accept(new FileBatch(file));
             run(file::finish);
             return true;
         } catch (StorageFullException full) {
-            delete(path);
             return false;
         }
     }

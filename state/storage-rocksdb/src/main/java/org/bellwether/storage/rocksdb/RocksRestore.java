@@ -34,6 +34,7 @@ final class RocksRestore implements Restore {
     private long partBytes;
     private @Nullable Bytes last;
     private @Nullable Database database;
+    private boolean splitsLongRows;
     private boolean finishing;
     private boolean finished;
     private boolean ended;
@@ -52,6 +53,11 @@ final class RocksRestore implements Restore {
     }
 
     @Override
+    public synchronized void setRulesVersion(int version) {
+        splitsLongRows = version >= LongRows.RULES_VERSION;
+    }
+
+    @Override
     public synchronized void put(Bytes key, Versioned value) {
         requireFilling();
         if (last != null && key.compareTo(last) <= 0) {
@@ -60,7 +66,9 @@ final class RocksRestore implements Restore {
         try {
             var into = part;
             if (into == null || partBytes >= PART_BYTES) into = nextPart();
-            var row = Rows.value(value);
+            boolean isSplit = splitsLongRows && LongRows.isLong(value);
+            if (isSplit) database().putParts(key, value);
+            var row = isSplit ? LongRows.head(value) : Rows.value(value);
             into.put(Rows.key(key), row);
             partBytes += key.length() + row.length;
             if (value.expires() != Versioned.NEVER)

@@ -105,4 +105,23 @@ class LongRowsTest {
             assertLikeModel(storage, 36);
         }
     }
+
+    @Test
+    void aRestoreStoresLongRowsInParts() {
+        var source = new MemoryStorage();
+        commit(source, "aa", 3 * MIB);
+        commit(source, "b", 3 * MIB);
+        try (var storage = RocksStorage.open(dir, CONFIG);
+                var restore = storage.restore();
+                var view = source.view()) {
+            restore.setRulesVersion(version);
+            view.scan(Bytes.EMPTY, (key, row) -> {
+                restore.put(key, row);
+                return true;
+            });
+            restore.finish(view.metadata(), Bytes.EMPTY);
+            storage.install(restore);
+            assertLikeModel(storage, 24);
+        }
+    }
 }
