@@ -116,6 +116,24 @@ class LockServiceTest {
     }
 
     @Test
+    void aCancelledRepetitionLeavesNoKey_althoughTheWaiterBeforeItIsGone() throws Exception {
+        try (var cluster = new EtcdCluster(dir, 3)) {
+            grant(cluster, 3);
+            for (int lease = 1; lease <= 3; lease++)
+                cluster.write(Txn.of(new Txn.Put(Bytes.utf8(NAME + "/" + lease), Bytes.EMPTY,
+                        Traits.ofLease(lease))));
+            var lagging = cluster.nodes.replica();
+            var repeated = lock(cluster.gatewayOf(lagging), 3);
+            lagging.transport.dropsReceived = message -> message instanceof PeerMessage.Consensus(Message.Append _);
+            revoke(cluster, 2);
+
+            repeated.cancel(true);
+
+            LocalCluster.await("the clean-up", () -> versionOf(cluster.gateway(), 3) == 0);
+        }
+    }
+
+    @Test
     void theEndOfAnEarlierCallDoesNotTakeTheLockFromItsRepetition() throws Exception {
         try (var cluster = new EtcdCluster(dir, 3)) {
             grant(cluster, 2);

@@ -38,6 +38,7 @@ record CandidateQueue(EtcdNode node, Rpc rpc, ByteString name,
         Map<ByteString, LockWaiters> waiting) {
     /// The time to live of the lease for a client that brings none.
     private static final long OWN_LEASE_MILLIS = 60_000;
+    private static final Bytes UNUSED_VALUE = Bytes.utf8("\0no candidate");
 
     KeyRange range() {
         return KeyRange.withPrefix(EtcdTerms.bytesOf(prefix()));
@@ -80,7 +81,7 @@ record CandidateQueue(EtcdNode node, Rpc rpc, ByteString name,
                 _ -> new LockWaiters(node, range(), () -> waiting.remove(name)));
         var hasWon = new AtomicBoolean();
         rpc.onEnd(() -> {
-            if (!hasWon.get()) withdraw(own, waiters);
+            if (!hasWon.get()) withdraw(own);
         });
         waiters.add(rpc, own.value().created(), () -> requireStillThere(own, () -> {
             hasWon.set(true);
@@ -90,23 +91,23 @@ record CandidateQueue(EtcdNode node, Rpc rpc, ByteString name,
 
     /// Deletes the key of a call that has ended, unless another call may have won with it: a later one
     /// that has written it, or an earlier one if no older key is left.
-    private void withdraw(Item own, LockWaiters waiters) {
+    private void withdraw(Item own) {
+        var created = own.value().created();
         var conditions = new ArrayList<Txn.Compare>();
-        conditions.add(hasRevision(own.key(), Txn.Target.MODIFIED, own.value().modified()));
-        if (!own.value().created().equals(own.value().modified())) {
-            var older = waiters.keyBefore(own.value().created());
-            if (older == null) return;
-            conditions.add(hasRevision(older.key(), Txn.Target.CREATED, older.created()));
+        conditions.add(new Txn.Compare(KeyRange.of(own.key()), Txn.Target.MODIFIED,
+                Txn.Relation.EQUAL, own.value().modified().number(), Bytes.EMPTY));
+        Txn.Op delete = new Txn.Delete(KeyRange.of(own.key()), false);
+        if (!created.equals(own.value().modified())) {
+            // A collection would count as an older key, but is no candidate. It fails this comparison.
+            conditions.add(new Txn.Compare(range(), Txn.Target.VALUE, Txn.Relation.NOT_EQUAL, 0,
+                    UNUSED_VALUE));
+            var isOldest = new Txn.Compare(range(), Txn.Target.CREATED, Txn.Relation.GREATER,
+                    created.number() - 1, Bytes.EMPTY);
+            delete = new Txn.Nested(new Txn(List.of(isOldest), List.of(), List.of(delete)));
         }
-        var removal = new Txn(conditions, List.of(new Txn.Delete(KeyRange.of(own.key()), false)),
-                List.of());
+        var removal = new Txn(conditions, List.of(delete), List.of());
         rpc.store().write(removal, EtcdNode.TIMEOUT, _ -> {
         });
-    }
-
-    private static Txn.Compare hasRevision(Bytes key, Txn.Target target, Revision revision) {
-        return new Txn.Compare(KeyRange.of(key), target, Txn.Relation.EQUAL, revision.number(),
-                Bytes.EMPTY);
     }
 
     /// The read is linearizable, because a lagging node still has the key of a lease that has ended.

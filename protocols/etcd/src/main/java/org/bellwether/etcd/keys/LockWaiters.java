@@ -23,7 +23,6 @@ import org.bellwether.api.Revision;
 import org.bellwether.etcd.rpc.Rpc;
 import org.bellwether.etcd.store.EtcdNode;
 import org.bellwether.etcd.store.EtcdTerms;
-import org.jspecify.annotations.Nullable;
 
 /// The calls of this node that wait for one lock or election.
 ///
@@ -77,12 +76,6 @@ final class LockWaiters {
         if (added == 1)
             scan();
         else if (!oldest.isEmpty()) wakeThrough(oldest.getFirst().created);
-    }
-
-    /// Returns the youngest known key that was created before a revision, or null.
-    @Nullable
-    LockKey keyBefore(Revision created) {
-        return oldest.lower(new LockKey(created, Bytes.EMPTY));
     }
 
     private void remove(WaitingLock waiter) {
