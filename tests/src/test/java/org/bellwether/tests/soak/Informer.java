@@ -1,9 +1,13 @@
 package org.bellwether.tests.soak;
 
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -120,7 +124,29 @@ final class Informer implements SoakApplication {
 
     @Override
     public void finish() {
-        run.retry(this::compare);
+        run.retry(() -> {
+            closeWatch();
+            compare();
+            checkWakesUp(this::isWokenByPut);
+        });
         closeWatch();
+    }
+
+    /// A watch that misses its wake-up still finds the event when it reports progress, after 5 s.
+    private boolean isWokenByPut() throws InterruptedException {
+        while (lines.poll(300, TimeUnit.MILLISECONDS) != null)
+            lines.clear();
+        // The copy lacks the skipped events.
+        copy = null;
+        put(reader, "mark");
+        if (lines.poll(2, TimeUnit.SECONDS) != null) return true;
+        assertNotNull(lines.poll(1, TimeUnit.MINUTES), "the watch is silent without a fault");
+        return false;
+    }
+
+    /// A busy machine may delay some events, but not all.
+    static void checkWakesUp(Callable<Boolean> isWoken) throws Exception {
+        for (int attempt = 1; !isWoken.call(); attempt++)
+            assertTrue(attempt < 10, "no put wakes the watch");
     }
 }

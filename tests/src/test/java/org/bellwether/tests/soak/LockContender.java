@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Random;
 import org.bellwether.etcd.Gateway;
 import org.bellwether.etcd.proto.CandidateRequest;
+import org.bellwether.etcd.proto.HeaderOnly;
 import org.bellwether.etcd.proto.LeaseGrantRequest;
 import org.bellwether.etcd.proto.LeaseRequest;
 import org.bellwether.etcd.proto.LeaseResponse;
 import org.bellwether.etcd.proto.LockResponse;
+import org.bellwether.etcd.proto.UnlockRequest;
 
 /// Takes a lock of etcd again and again, and sometimes dies with it. No other client may hold it
 /// meanwhile, and its lease must end neither early nor much too late.
@@ -44,9 +46,12 @@ final class LockContender implements SoakApplication {
 
     private void hold(Random random) throws InterruptedException {
         if (lease == 0 || !renew()) grant();
-        etcd.call("lock/lock", CandidateRequest.newBuilder().setName(Gateway.bytes("/locks/job"))
-                .setLease(lease).build(), LockResponse.getDefaultInstance());
+        var held = etcd.call("lock/lock",
+                CandidateRequest.newBuilder().setName(Gateway.bytes("/locks/job"))
+                        .setLease(lease).build(),
+                LockResponse.getDefaultInstance());
         var since = run.elapsed();
+        boolean hasUnlocked = false;
         try {
             run.pause(Duration.ofMillis(random.nextInt(1_500)));
             run.retry(this::renew);
@@ -55,10 +60,18 @@ final class LockContender implements SoakApplication {
                 run.retry(this::awaitEnd);
             } else {
                 tenures.add(since, Collections.min(List.of(aliveUntil, run.elapsed())));
-                call("revoke");
+                if (random.nextBoolean()) {
+                    call("revoke");
+                } else {
+                    etcd.call("lock/unlock",
+                            UnlockRequest.newBuilder().setKey(held.getKey()).build(),
+                            HeaderOnly.getDefaultInstance());
+                    hasUnlocked = true;
+                }
             }
         } finally {
-            lease = 0;
+            // An unanswered unlock may still run, and would release the next lock of its lease.
+            if (!hasUnlocked) lease = 0;
         }
     }
 

@@ -69,6 +69,7 @@ class SoakChecksTest {
         assertFinds("differs", () -> copy.check(list(3, keyAt(3))));
         assertFinds("differs", () -> copy.check(list(5)));
         assertFinds("count", () -> copy.check(list(5, keyAt(5)).toBuilder().setCount(2).build()));
+        assertFinds("wakes", () -> Informer.checkWakesUp(() -> false));
         assertFinds("out of order", () -> copy.add(put));
         assertFinds("cancelled",
                 () -> copy.add(WatchResponse.newBuilder().setCanceled(true).build()));
