@@ -1,6 +1,8 @@
 package org.bellwether.server.rules;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,6 +27,7 @@ import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
+import org.bellwether.api.Traits;
 import org.bellwether.api.Txn;
 import org.bellwether.api.WatchEvent;
 import org.bellwether.machine.keyspace.Histories;
@@ -105,6 +108,92 @@ class HistoriesTest {
     }
 
     @Test
+    void aTransactionWaitsForExpiredKeysThatWouldOverflowTheHistory() {
+        begin(RulesVersion.V6, "page:");
+        for (int i = 0; i < 17; i++)
+            pair.write(new Command.Put(Bytes.utf8("page:" + i), Bytes.wrap(new byte[1_000_000]),
+                    new Expiry.In(1)));
+        var before = put("other", 1);
+        var txn = Txn.of(new Txn.Put(Bytes.utf8("done"), Bytes.EMPTY, Traits.NONE),
+                new Txn.Get(new RangeRead(range("page:"))));
+
+        assertTrue(pair.write(txn).isSafeToRetry());
+        assertEquals("", keysAt("done", null));
+
+        pair.pass(Duration.ZERO);
+        pair.write(txn).orThrow();
+        assertEquals(17, pair.changes(range("page:"), before).size());
+    }
+
+    @Test
+    void aShortenedPrefixAvoidsKnownCaches_andLaterOnesSpareTheExactPrefixes() {
+        begin(RulesVersion.V6);
+        pair.set(Setting.HISTORY_SIZE, "1mb");
+        for (int i = 0; i < 94; i++)
+            pair.write(new KeepHistory(range(i + "/"))).orThrow();
+        put("cache:1", 1);
+        for (var prefix : List.of("cfg/", "quota/", "conf/", "quorum/", "qa/"))
+            pair.write(new KeepHistory(range(prefix))).orThrow();
+        var before = put("cfg/a", 1);
+
+        flood("queue:1");
+
+        assertFalse(histories().records(Bytes.utf8("cache:1")));
+        assertEquals("cfg/a", keysAt("cfg/", before));
+    }
+
+    @Test
+    void aLookAtACacheDoesNotRecordItForGood() {
+        begin(RulesVersion.V6, "wide");
+        var busy = List.of("cache:", "used/", "watched/", "wide/");
+        for (var prefix : busy)
+            pair.write(new KeepHistory(range(prefix), true)).orThrow();
+        pair.write(new KeepHistory(range("quiet/"), true)).orThrow();
+        pair.write(new KeepHistory(range("watched/"))).orThrow();
+        pair.pass(Duration.ofMinutes(16));
+        assertEquals(HistoryState.NOT_BEGUN,
+                pair.replica.historyPlanner(pair.now()).stateOf(range("used/")));
+        pair.write(new KeepHistory(range("used/"), true)).orThrow();
+        pair.pass(HOUR);
+        var before = put("quiet/a", 1);
+
+        busy.forEach(prefix -> put(prefix + "k", 600_000));
+        busy.forEach(prefix -> put(prefix + "k", 1));
+        pair.pass(Duration.ZERO);
+
+        assertFalse(histories().records(range("cache:")));
+        assertEquals("compacted", keysAt("cache:", before));
+        assertEquals("quiet/a", keysAt("quiet/", before));
+        for (var prefix : busy.subList(1, 4))
+            assertEquals(2, pair.changes(range(prefix), before).size(), prefix);
+    }
+
+    @Test
+    void changesStopWaitingForAClientThatHasStoppedCompacting() {
+        begin(RulesVersion.V6, "a/");
+        pair.write(new NoteEdit(Settings.COMPACTION, "", "1")).orThrow();
+        for (var expected : List.of("a/k", "compacted")) {
+            var before = put("a/k", 1);
+            put("a/k", 2);
+            put("a/k", 3);
+            pair.pass(Duration.ofHours(13));
+            assertEquals(expected, keysAt("a/", before));
+        }
+    }
+
+    @Test
+    void manyShortListsLeaveALargeRangeItsIndex() {
+        begin(RulesVersion.V6);
+        put("large/1", 1);
+        pair.index(range("large/"));
+
+        for (int i = 0; i < 1_100; i++)
+            pair.index(range("lock/" + i + "/"));
+
+        assertNotNull(pair.replica.rangeIndex().keysOf(range("large/")));
+    }
+
+    @Test
     void aboveTheTotalOnlyTheLargestHistoriesShrink() {
         begin(RulesVersion.V6, "quiet/", "0/", "1/", "2/", "3/", "4/", "5/");
         pair.set(Setting.HISTORY_SIZE, "1mb");
@@ -149,7 +238,7 @@ class HistoriesTest {
 
         assertSame(before, histories());
         assertEquals(0, before.bytes());
-        assertTrue(before.extents().size() <= 65, before::toString);
+        assertTrue(before.extents().size() <= 66, before::toString);
     }
 
     @Test

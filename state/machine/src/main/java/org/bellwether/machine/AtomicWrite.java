@@ -136,7 +136,7 @@ final class AtomicWrite implements Draft {
         var outcome = running.perform(txn);
         if (entry.bytes() > length && keyspace.catalog().settings().isImporting())
             outcome = IMPORTING;
-        isDiscarded = outcome instanceof Outcome.Refused;
+        isDiscarded = !(outcome instanceof Outcome.Applied);
         hasOnlyRemoved = isDiscarded || !running.hasPut();
         hasGrown = !hasOnlyRemoved;
         entry.onStep(txn);

@@ -228,9 +228,9 @@ public final class CommandExecutor {
         var planner = new HistoryPlanner(keyspace.catalog(), version, keyspace.now());
         if (planner.stateOf(range) == HistoryState.FORBIDDEN)
             return new Outcome.Refused(planner.refusal());
-        var beginning = planner.beginningFor(range);
+        var beginning = planner.beginningFor(range, keep.takesRevision());
         if (beginning != null)
-            keys.apply(new Mutation.BeginHistory(beginning.keys(), beginning.isCommon()));
+            keys.apply(new Mutation.BeginHistory(beginning.keys(), beginning.kind()));
         var now = keyspace.revision();
         if (keep.takesRevision() && !now.equals(Revision.NONE)
                 && now.equals(keyspace.oldestRevisionOf(range)))

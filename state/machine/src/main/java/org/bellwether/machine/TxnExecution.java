@@ -29,12 +29,14 @@ import org.bellwether.machine.tree.Work;
 import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.View;
 
-/// Executes one [Txn] on the leader. A refusal leaves changes behind, which the caller takes back.
+/// Executes one [Txn] on the leader. A failure leaves changes behind, which the caller takes back.
 final class TxnExecution {
     /// The objects of a comparison, an operation or a key in a range.
     private static final int PART_STEPS = 20;
     /// A view is valid until the next change, so the keys of a range are deleted in portions.
     private static final int PORTION_KEYS = 1_000;
+    private static final Outcome EXPIRING = new Outcome.Overloaded(Outcome.Busy.FULL,
+            "many expired keys of the transaction are still being removed");
 
     private final ChangedKeyspace keyspace;
     private final CommandExecutor execution;
@@ -69,6 +71,7 @@ final class TxnExecution {
     Outcome perform(Txn txn) {
         try {
             var result = perform(choose(txn));
+            if (!expired.isEmpty() && !expiredFitInHistory()) return EXPIRING;
             for (var key : expired)
                 hasChanged |= execution.keys()
                         .apply(new Mutation.RemoveExpired(new Location(0, key)));
@@ -77,6 +80,12 @@ final class TxnExecution {
         } catch (RefusalException refused) {
             return new Outcome.Refused(refused.refusal());
         }
+    }
+
+    /// An overflow would cancel the watches, whereas the leader's own removal takes small portions.
+    private boolean expiredFitInHistory() {
+        var rowKeys = expired.stream().map(key -> keyspace.catalog().rowKey(0, key)).toList();
+        return keyspace.fittingInHistory(rowKeys).size() == rowKeys.size();
     }
 
     private Path choose(Txn txn) {

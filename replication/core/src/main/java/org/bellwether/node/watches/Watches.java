@@ -173,7 +173,7 @@ public final class Watches {
             return;
         }
         var planner = machine.historyPlanner(context.now());
-        var missing = planner.beginningFor(watcher.range);
+        var missing = planner.beginningFor(watcher.range, false);
         if (seen.records(watcher.range)) {
             read(watcher);
         } else if (missing == null) {

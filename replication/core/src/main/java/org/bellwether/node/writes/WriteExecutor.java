@@ -263,7 +263,8 @@ final class WriteExecutor implements EntryMaker {
             return false;
         }
         // Such a refusal would count as accepted if it waited for its entry.
-        boolean isNotAccepted = write.ack == Ack.LEADER && outcome instanceof Outcome.Refused;
+        boolean isNotAccepted = outcome instanceof Outcome.Overloaded
+                || write.ack == Ack.LEADER && outcome instanceof Outcome.Refused;
         if (isNotAccepted || !parts.safeguards.awaitsCommit(outcome)) {
             write.answer(outcome);
         } else {

@@ -552,11 +552,11 @@ public final class ChangedKeyspace implements Keyspace {
     }
 
     /// Keeps the changes of some keys from now on. That takes no revision.
-    public void beginHistory(KeySelector keys, boolean isCommon) {
+    public void beginHistory(KeySelector keys, RouteKind kind) {
         var catalog = rows.editCatalog();
         catalog.histories = rulesVersion < RulesVersion.V6
                 ? SingleHistory.beginning(catalog.histories, keys.prefix(), revision)
-                : catalog.histories.separated(revision, now).beginning(keys, isCommon, revision,
+                : catalog.histories.separated(revision, now).beginning(keys, kind, revision,
                         now);
     }
 

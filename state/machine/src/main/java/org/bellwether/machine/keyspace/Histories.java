@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.HistoryPosition;
 import org.bellwether.api.KeyRange;
@@ -29,23 +30,32 @@ import org.jspecify.annotations.Nullable;
 /// @param unrecorded    null for the [SingleHistory] of version 5, and if there is no history
 /// @param renewedMillis when a request last needed the history of all keys, as [Stamp#elapsedMillis]
 public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> extents,
-        @Nullable UnrecordedKeys unrecorded, long renewedMillis) {
+        @Nullable UnrecordedKeys unrecorded, long renewedMillis, CompactionMark compaction) {
     public static final Histories NONE = new Histories(HistoryRoutes.NONE,
             Collections.emptySortedMap(), null, 0);
     /// The ID of the history that version 5 has written.
     public static final int SINGLE = 0;
     /// The ID of the history of the prefixes that are too many for one each.
     static final int COMMON = 1;
+    /// The ID of the history of the [shortened prefixes][RouteKind#WIDENED].
+    static final int WIDENED = 2;
+
+    /// Has seen no compaction.
+    Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> extents,
+            @Nullable UnrecordedKeys unrecorded, long renewedMillis) {
+        this(routes, extents, unrecorded, renewedMillis, CompactionMark.NONE);
+    }
 
     static Histories decode(Bytes row) {
         var in = new FieldReader(row.array());
         var routes = in.list(Long.BYTES, "routes", () -> new Route(
                 new KeySelector(KeySelector.MATCHES.get(in.u8()), in.bytes()), in.i32(),
-                in.revision()));
+                in.revision(), in.i64()));
         var extents = new TreeMap<Integer, HistoryExtent>();
         for (int left = in.i32(); left > 0; left--)
             extents.put(in.i32(), HistoryExtent.read(in).withFirstRevision(in.revision()));
-        return new Histories(new HistoryRoutes(routes), extents, UnrecordedKeys.read(in), in.i64());
+        return new Histories(new HistoryRoutes(routes), extents, UnrecordedKeys.read(in), in.i64(),
+                new CompactionMark(in.i64(), in.i64()));
     }
 
     FieldWriter encode() {
@@ -53,13 +63,13 @@ public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> 
         for (var route : routes.stored()) {
             out.u8(KeySelector.MATCHES.indexOf(route.keys().match())).bytes(route.keys().prefix())
                     .i32(route.history())
-                    .i64(route.since().number());
+                    .i64(route.since().number()).i64(route.trialMillis());
         }
         out.i32(extents.size());
         extents.forEach(
                 (id, extent) -> extent.write(out.i32(id)).i64(extent.firstRevision().number()));
         Objects.requireNonNull(unrecorded).write(out);
-        return out.i64(renewedMillis);
+        return out.i64(renewedMillis).i64(compaction.heldFrom()).i64(compaction.millis());
     }
 
     /// Whether they follow version 6, and have a row of their own.
@@ -125,7 +135,7 @@ public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> 
     Histories withExtents(SortedMap<Integer, HistoryExtent> others) {
         return areSeparate() && others.isEmpty()
                 ? NONE
-                : new Histories(routes, others, unrecorded, renewedMillis);
+                : new Histories(routes, others, unrecorded, renewedMillis, compaction);
     }
 
     /// Returns the histories after changes of any keys up to a revision were not recorded.
@@ -133,7 +143,8 @@ public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> 
         if (!areSeparate()) return SingleHistory.of(routes, extent(SINGLE).losing(through));
         var lost = new TreeMap<>(extents);
         lost.replaceAll((_, extent) -> extent.losing(through));
-        return new Histories(routes, lost, UnrecordedKeys.noneSince(through), renewedMillis);
+        return new Histories(routes, lost, UnrecordedKeys.noneSince(through), renewedMillis,
+                compaction);
     }
 
     /// Gives each prefix of a [SingleHistory] its own history for further changes. The old pages
@@ -148,11 +159,44 @@ public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> 
     }
 
     /// Records some keys from now on. If that is under way for all keys, it renews their history.
-    Histories beginning(KeySelector keys, boolean isCommon, Revision now, Stamp time) {
+    Histories beginning(KeySelector keys, RouteKind kind, Revision now, Stamp time) {
         var next = new Histories(routes, extents,
                 routes.isEmpty() ? UnrecordedKeys.noneSince(now) : unrecorded,
-                keys.equals(KeySelector.ALL) ? time.elapsedMillis() : renewedMillis);
-        return has(keys) ? next : next.adding(keys, isCommon ? COMMON : freeId(), now);
+                keys.equals(KeySelector.ALL) ? time.elapsedMillis() : renewedMillis, compaction);
+        if (has(keys)) return next.withTrial(keys, Route.NO_TRIAL);
+        return switch (kind) {
+            case OWN -> next.adding(keys, freeId(), now);
+            case COMMON -> next.adding(keys, COMMON, now);
+            case WIDENED -> next.adding(keys, WIDENED, now);
+            case TRIAL -> next.adding(keys, freeId(), now).withTrial(keys, time.elapsedMillis());
+        };
+    }
+
+    private Histories withTrial(KeySelector keys, long millis) {
+        var all = routes.stored().stream().map(it -> it.keys().equals(keys)
+                ? new Route(keys, it.history(), it.since(), millis)
+                : it).toList();
+        return all.equals(routes.stored())
+                ? this
+                : new Histories(new HistoryRoutes(all), extents, unrecorded, renewedMillis,
+                        compaction);
+    }
+
+    /// Ends a route, unless a wider one would claim its changes. Its keys count as unrecorded.
+    Histories without(Route route) {
+        if (routesAround(route.keys()).anyMatch(other -> !other.equals(route))) return this;
+        var left = routes.stored().stream().filter(other -> !other.equals(route)).toList();
+        return new Histories(new HistoryRoutes(left), extents,
+                Objects.requireNonNull(unrecorded).with(route.keys().prefix()), renewedMillis,
+                compaction);
+    }
+
+    /// Returns the routes that may select some of these keys, and do not outrank them.
+    private Stream<Route> routesAround(KeySelector keys) {
+        var bounds = keys.bounds();
+        return routes.near(keys.prefix()).stream()
+                .filter(other -> other.keys().rank() <= keys.rank()
+                        && other.keys().overlaps(bounds, keys.prefix()));
     }
 
     boolean has(KeySelector keys) {
@@ -160,21 +204,18 @@ public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> 
     }
 
     private int freeId() {
-        return 1 + (extents.isEmpty() ? COMMON : Math.max(COMMON, extents.lastKey()));
+        return 1 + (extents.isEmpty() ? WIDENED : Math.max(WIDENED, extents.lastKey()));
     }
 
     private Histories adding(KeySelector keys, int history, Revision now) {
-        var bounds = keys.bounds();
         var missed = Objects.requireNonNull(unrecorded);
-        boolean mayHaveChanged = missed.overlap(bounds) || routes.near(keys.prefix()).stream()
-                .map(Route::keys)
-                .anyMatch(other -> other.rank() <= keys.rank()
-                        && other.overlaps(bounds, keys.prefix()));
+        boolean mayHaveChanged = missed.overlap(keys.bounds())
+                || routesAround(keys).findAny().isPresent();
         var all = new ArrayList<>(routes.ranked());
         all.addFirst(new Route(keys, history, mayHaveChanged ? now : missed.since()));
         var more = new TreeMap<>(extents);
         more.putIfAbsent(history, HistoryExtent.NONE);
-        return new Histories(new HistoryRoutes(all), more, unrecorded, renewedMillis);
+        return new Histories(new HistoryRoutes(all), more, unrecorded, renewedMillis, compaction);
     }
 
     /// Returns the histories under other settings. A prefix that is too wide for them narrows.
@@ -202,7 +243,7 @@ public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> 
             next = next.adding(keys, next.freeId(), now);
         if (settings.get(Setting.HISTORY).equals("on")) {
             for (var prefix : allowed)
-                next = next.beginning(KeySelector.withPrefix(prefix), false, now, time);
+                next = next.beginning(KeySelector.withPrefix(prefix), RouteKind.OWN, now, time);
         }
         return next.withExtents(next.extents);
     }
@@ -217,10 +258,14 @@ public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> 
     private Histories withRoutes(List<Route> left, Revision now) {
         if (left.equals(routes.ranked())) return this;
         return new Histories(new HistoryRoutes(left), extents, UnrecordedKeys.noneSince(now),
-                renewedMillis);
+                renewedMillis, compaction);
+    }
+
+    Histories withCompaction(CompactionMark mark) {
+        return new Histories(routes, extents, unrecorded, renewedMillis, mark);
     }
 
     Histories withUnrecorded(UnrecordedKeys keys) {
-        return new Histories(routes, extents, keys, renewedMillis);
+        return new Histories(routes, extents, keys, renewedMillis, compaction);
     }
 }

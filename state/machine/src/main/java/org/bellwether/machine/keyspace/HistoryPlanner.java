@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// Chooses the history that begins for a request. The log carries the choice, so it is no rule.
 ///
 /// A request gets a history for its first segment, or for its flat key. When those are too many,
-/// further ones share the common history. As that fills, its prefixes get shorter, which bounds
-/// their number.
+/// further ones share the common history. When that is full, prefixes get shorter, which bounds
+/// their number. These share another history, because they can select a queue or a cache.
 public record HistoryPlanner(Catalog catalog, int rulesVersion, Stamp now) {
     private static final int SEGMENTS_MAX = 64;
     /// Counted apart, so that a client with many flat keys leaves the segments their histories.
@@ -26,8 +26,7 @@ public record HistoryPlanner(Catalog catalog, int rulesVersion, Stamp now) {
     /// From so many routes on, a new one has a prefix of one byte.
     private static final int LONG_COMMON_ROUTES = 256;
 
-    /// @param isCommon whether the keys join the common history
-    public record Beginning(KeySelector keys, boolean isCommon) {}
+    public record Beginning(KeySelector keys, RouteKind kind) {}
 
     /// Returns the prefixes whose changes may be kept.
     static List<Bytes> allowedBy(Settings settings) {
@@ -47,7 +46,7 @@ public record HistoryPlanner(Catalog catalog, int rulesVersion, Stamp now) {
 
     public HistoryState stateOf(KeyRange range) {
         if (rulesVersion < RulesVersion.V5) return HistoryState.FORBIDDEN;
-        if (beginningFor(range) != null) return HistoryState.NOT_BEGUN;
+        if (beginningFor(range, true) != null) return HistoryState.NOT_BEGUN;
         return catalog.histories().records(range) ? HistoryState.KEPT : HistoryState.FORBIDDEN;
     }
 
@@ -60,7 +59,9 @@ public record HistoryPlanner(Catalog catalog, int rulesVersion, Stamp now) {
     }
 
     /// Returns null if the range has the best history that it can get, or may get none.
-    public @Nullable Beginning beginningFor(KeyRange range) {
+    ///
+    /// @param allowsTrial whether a history [on trial][RouteKind#TRIAL] is enough
+    public @Nullable Beginning beginningFor(KeyRange range, boolean allowsTrial) {
         var histories = catalog.histories();
         var cover = histories.routes().covering(range);
         if (cover != null && rulesVersion < RulesVersion.V6) return null;
@@ -69,18 +70,23 @@ public record HistoryPlanner(Catalog catalog, int rulesVersion, Stamp now) {
         if (rulesVersion < RulesVersion.V6)
             return new Beginning(
                     KeySelector.withPrefix(SingleHistory.prefixFor(histories, range, allowed)),
-                    false);
+                    RouteKind.OWN);
         var wanted = selectorFor(range, allowed);
         if (wanted.equals(KeySelector.ALL)) {
             return cover == null || new HistoryRetention(catalog, now).isRenewalDue()
-                    ? new Beginning(wanted, false)
+                    ? new Beginning(wanted, RouteKind.OWN)
                     : null;
         }
-        if (cover != null && cover.keys().rank() >= wanted.rank()) return null;
-        if (hasRoomFor(wanted)) return new Beginning(wanted, false);
-        return cover == null || cover.keys().equals(KeySelector.ALL)
-                ? new Beginning(widened(wanted, range, allowed), true)
-                : null;
+        if ((cover == null || cover.keys().rank() < wanted.rank()) && hasRoomFor(wanted))
+            return new Beginning(wanted, allowsTrial ? RouteKind.TRIAL : RouteKind.OWN);
+        if (cover == null || cover.keys().equals(KeySelector.ALL)) {
+            var keys = widened(wanted, range, allowed);
+            return new Beginning(keys, keys.equals(wanted) ? RouteKind.COMMON : RouteKind.WIDENED);
+        }
+        boolean confirms = allowsTrial
+                ? HistoryRetention.isTrialOver(cover, now.elapsedMillis())
+                : cover.isOnTrial();
+        return confirms ? new Beginning(cover.keys(), RouteKind.OWN) : null;
     }
 
     private static KeySelector selectorFor(KeyRange range, Bytes allowed) {
@@ -101,7 +107,9 @@ public record HistoryPlanner(Catalog catalog, int rulesVersion, Stamp now) {
 
     private KeySelector widened(KeySelector wanted, KeyRange range, Bytes allowed) {
         var common = catalog.histories().routes().stored().stream()
-                .filter(route -> route.history() == Histories.COMMON).toList();
+                .filter(route -> route.history() == Histories.COMMON
+                        || route.history() == Histories.WIDENED)
+                .toList();
         if (common.size() < EXACT_COMMON_ROUTES) return wanted;
         int length = common.size() >= LONG_COMMON_ROUTES
                 ? 1
@@ -110,8 +118,17 @@ public record HistoryPlanner(Catalog catalog, int rulesVersion, Stamp now) {
                                 wanted.prefix()))
                         .max().orElseThrow();
         if (length == 0) return wanted;
-        return new KeySelector(
-                range.isOneKey() && KeySelector.isFlat(range.from()) ? Match.FLAT : Match.PREFIX,
-                KeySelector.head(wanted.prefix(), Math.max(length, allowed.length())));
+        var match = range.isOneKey() && KeySelector.isFlat(range.from())
+                ? Match.FLAT
+                : Match.PREFIX;
+        var unrecorded = catalog.histories().unrecorded();
+        // The prefix stays long enough to leave out the keys that other applications write.
+        for (int end = Math.max(length, allowed.length()); end <= wanted.prefix().length(); end++) {
+            var keys = new KeySelector(match, KeySelector.head(wanted.prefix(), end));
+            if (common.size() >= LONG_COMMON_ROUTES || unrecorded == null
+                    || !unrecorded.overlap(keys.bounds()))
+                return keys;
+        }
+        return wanted;
     }
 }

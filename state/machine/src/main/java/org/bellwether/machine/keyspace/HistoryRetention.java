@@ -11,13 +11,20 @@ public final class HistoryRetention {
     private static final int TOTAL_FACTOR = 4;
     /// Requests for all keys renew their history so often.
     private static final long RENEWAL_MILLIS = 150_000;
-    private static final long NO_COMPACTION = Long.MAX_VALUE;
+    /// A request after this time confirms a route on trial. An operator's look is over by then.
+    private static final long TRIAL_MILLIS = 15 * 60_000;
+    /// A smaller history costs too little to end it.
+    private static final long TRIAL_BYTES = 1024 * 1024;
+    /// Changes wait so long for the next compaction, which is enough for a daily one.
+    private static final long HOLD_MILLIS = 25 * 3_600_000;
+    private static final long NO_COMPACTION = CompactionMark.NONE.heldFrom();
 
     private final Histories histories;
     private final Settings settings;
     private final long nowMillis;
     private final long ageMillisMax;
     private final long bytesMax;
+    private final CompactionMark compaction;
     /// Changes from this revision on wait for a client's compaction.
     private final long heldFrom;
 
@@ -31,7 +38,12 @@ public final class HistoryRetention {
         this.nowMillis = now.elapsedMillis();
         this.ageMillisMax = 1_000 * settings.number(Setting.HISTORY_SECONDS);
         this.bytesMax = shareOf(histories, settings.number(Setting.HISTORY_SIZE));
-        this.heldFrom = histories.areSeparate() ? compactedBelow(settings) : NO_COMPACTION;
+        this.compaction = histories.areSeparate()
+                ? histories.compaction().updated(settings, nowMillis)
+                : CompactionMark.NONE;
+        this.heldFrom = nowMillis - compaction.millis() < HOLD_MILLIS
+                ? compaction.heldFrom()
+                : NO_COMPACTION;
     }
 
     /// Returns the size to which the largest histories must shrink for all to fit.
@@ -44,15 +56,6 @@ public final class HistoryRetention {
         while (fitting < sizes.length - 1 && sizes[fitting] <= left / (sizes.length - fitting))
             left -= sizes[fitting++];
         return Math.min(eachMax, left / (sizes.length - fitting));
-    }
-
-    private static long compactedBelow(Settings settings) {
-        var note = settings.note(Settings.COMPACTION);
-        try {
-            return note.isEmpty() ? NO_COMPACTION : Math.max(2, Long.parseLong(note)) - 1;
-        } catch (NumberFormatException noRevision) {
-            return NO_COMPACTION;
-        }
     }
 
     /// Returns the size that one history may have now.
@@ -87,6 +90,17 @@ public final class HistoryRetention {
         return isUnusedFor(RENEWAL_MILLIS + Math.max(RENEWAL_MILLIS, ageMillisMax));
     }
 
+    /// Whether a request must confirm a route.
+    static boolean isTrialOver(HistoryRoutes.Route route, long atMillis) {
+        return route.isOnTrial() && atMillis - route.trialMillis() >= TRIAL_MILLIS;
+    }
+
+    /// Whether a route records many changes for no reader.
+    boolean hasFailedTrial(HistoryRoutes.Route route) {
+        return isTrialOver(route, nowMillis - Math.max(RENEWAL_MILLIS, ageMillisMax))
+                && histories.extent(route.history()).bytes() > TRIAL_BYTES;
+    }
+
     private boolean isUnusedFor(long millis) {
         return histories.areSeparate() && nowMillis - histories.renewedMillis() >= millis
                 && !settings.get(Setting.HISTORY).equals("on") && histories.has(KeySelector.ALL);
@@ -104,7 +118,7 @@ public final class HistoryRetention {
             each.setValue(trimmed);
         }
         extents.entrySet().removeIf(each -> hasEnded(each.getKey()) && !each.getValue().hasPages());
-        return histories.withExtents(extents);
+        return histories.withCompaction(compaction).withExtents(extents);
     }
 
     private HistoryExtent trim(ChangedKeyspace keyspace, int history, long workBytes) {

@@ -26,14 +26,26 @@ public final class HistoryRoutes {
 
     /// After a revision, a history gets the changes of some keys, unless a route of a higher rank
     /// takes them.
-    record Route(KeySelector keys, int history, Revision since) {}
+    ///
+    /// @param trialMillis the elapsed time at which its [trial][RouteKind#TRIAL] began
+    record Route(KeySelector keys, int history, Revision since, long trialMillis) {
+        static final long NO_TRIAL = Long.MAX_VALUE;
+
+        Route(KeySelector keys, int history, Revision since) {
+            this(keys, history, since, NO_TRIAL);
+        }
+
+        boolean isOnTrial() {
+            return trialMillis != NO_TRIAL;
+        }
+    }
 
     /// @param routes of two with the same rank, the first one takes the changes
     HistoryRoutes(List<Route> routes) {
         this.stored = List.copyOf(routes);
         this.ranked = routes.stream().sorted(Comparator.comparingInt(it -> -it.keys.rank()))
                 .toList();
-        var own = routes.stream().filter(it -> it.history > Histories.COMMON).toList();
+        var own = routes.stream().filter(it -> it.history > Histories.WIDENED).toList();
         this.ownOfFlatNames = own.stream().filter(it -> KeySelector.isFlat(it.keys.prefix()))
                 .count();
         this.ownOfSegments = own.size() - ownOfFlatNames;

@@ -176,6 +176,10 @@ final class HistoryWriter {
         var retention = new HistoryRetention(grown, keyspace.catalog().settings(), keyspace.now());
         var after = retention.trim(keyspace,
                 grown.bytes() - before.bytes() + (isTick ? TRIMMED_BYTES_OF_TICK : TRIMMED_BYTES));
+        for (var route : before.routes().stored()) {
+            if (retention.hasFailedTrial(route) && batches.containsKey(route.history()))
+                after = after.without(route);
+        }
         if (isTick && retention.hasLapsed()) after = after.withoutAllKeys(keyspace.revision());
         if (nextVersion >= RulesVersion.V6 && !after.extents().isEmpty())
             after = after.separated(keyspace.revision(), keyspace.now());

@@ -5,6 +5,7 @@ import java.util.UUID;
 import org.bellwether.api.Bytes;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.KeySelector;
+import org.bellwether.machine.keyspace.RouteKind;
 import org.bellwether.machine.keyspace.SettingsFields;
 import org.bellwether.machine.tree.Element;
 import org.bellwether.machine.tree.TurnBudget;
@@ -117,11 +118,11 @@ public final class Journal {
                         .number(version);
             case Mutation.SkipTo(var revision) ->
                 out.u8(MutationCodes.SKIP_TO).number(revision.number());
-            case Mutation.BeginHistory(var keys, boolean isCommon) -> {
-                if (isCommon || keys.match() != KeySelector.Match.PREFIX) {
+            case Mutation.BeginHistory(var keys, var kind) -> {
+                if (kind != RouteKind.OWN || keys.match() != KeySelector.Match.PREFIX) {
                     out.u8(MutationCodes.ROUTE_HISTORY)
                             .u8(KeySelector.MATCHES.indexOf(keys.match())).bytes(keys.prefix())
-                            .u8(isCommon ? 1 : 0);
+                            .u8(RouteKind.CODES.indexOf(kind));
                 } else {
                     out.u8(MutationCodes.BEGIN_HISTORY).bytes(keys.prefix());
                 }

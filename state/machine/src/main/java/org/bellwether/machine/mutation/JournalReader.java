@@ -14,6 +14,7 @@ import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.PopId;
 import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.KeySelector;
+import org.bellwether.machine.keyspace.RouteKind;
 import org.bellwether.machine.keyspace.SettingsFields;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Element;
@@ -56,9 +57,10 @@ public final class JournalReader {
             case MutationCodes.SKIP_TO ->
                 new Mutation.SkipTo(new Revision(in.upTo(Long.MAX_VALUE)));
             case MutationCodes.BEGIN_HISTORY ->
-                new Mutation.BeginHistory(KeySelector.withPrefix(in.bytes()), false);
+                new Mutation.BeginHistory(KeySelector.withPrefix(in.bytes()), RouteKind.OWN);
             case MutationCodes.ROUTE_HISTORY -> new Mutation.BeginHistory(
-                    new KeySelector(oneOf(KeySelector.MATCHES), in.bytes()), bool());
+                    new KeySelector(oneOf(KeySelector.MATCHES), in.bytes()),
+                    oneOf(RouteKind.CODES));
             case MutationCodes.REMOVE_EXPIRED -> new Mutation.RemoveExpired(key());
             case MutationCodes.EDIT ->
                 new Mutation.Edit(key(), oneOf(MutationCodes.EDITS), patch());

@@ -71,8 +71,8 @@ public final class KeyMutator {
             case Mutation.DropLease(long id) -> LeaseRow.drop(keyspace, id);
             case Mutation.Remember(var id, var content, long deadline) ->
                 OutcomeRows.add(keyspace, id, content, deadline);
-            case Mutation.BeginHistory(var keys, boolean isCommon) ->
-                keyspace.beginHistory(keys, isCommon);
+            case Mutation.BeginHistory(var keys, var kind) ->
+                keyspace.beginHistory(keys, kind);
             case Mutation.RemoveExpired(var key) -> {
                 return keyspace.removeIfExpired(key);
             }

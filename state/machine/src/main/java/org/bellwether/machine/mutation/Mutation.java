@@ -16,6 +16,7 @@ import org.bellwether.machine.keyspace.ChangedKeyspace.Location;
 import org.bellwether.machine.keyspace.CollectionRow;
 import org.bellwether.machine.keyspace.KeptPops;
 import org.bellwether.machine.keyspace.KeySelector;
+import org.bellwether.machine.keyspace.RouteKind;
 import org.bellwether.machine.keyspace.ScriptPages;
 import org.bellwether.machine.keyspace.ValueType;
 import org.bellwether.machine.tree.Element;
@@ -118,8 +119,8 @@ public sealed interface Mutation {
     /// Stores the outcome of a [Once].
     record Remember(Bytes id, Bytes content, long deadline) implements Direct {}
 
-    /// Begins to record some keys, in a history of their own or in the common one.
-    record BeginHistory(KeySelector keys, boolean isCommon) implements Direct {}
+    /// Begins to record some keys, in a history of their own or in a shared one.
+    record BeginHistory(KeySelector keys, RouteKind kind) implements Direct {}
 
     /// Deletes the row of a key if it has expired.
     record RemoveExpired(Location key) implements Direct, OfKey {}

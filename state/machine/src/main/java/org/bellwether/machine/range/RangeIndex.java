@@ -125,7 +125,9 @@ public final class RangeIndex {
             if (to != null && other.range.contains(to)) to = other.range.to();
             other.drop();
         }
-        if (byAge.size() == RANGES_MAX) byAge.getFirst().drop();
+        // The smallest range is the cheapest to scan again.
+        if (byAge.size() == RANGES_MAX)
+            Collections.min(byAge, Comparator.comparingLong(IndexedRange::bytes)).drop();
         var begun = new IndexedRange(new KeyRange(from, to), nowNanos);
         ranges.put(from, begun);
         byAge.add(begun);

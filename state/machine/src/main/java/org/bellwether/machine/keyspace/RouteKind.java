@@ -1,0 +1,18 @@
+package org.bellwether.machine.keyspace;
+
+import java.util.List;
+
+/// Says which history a new route leads to.
+public enum RouteKind {
+    /// A history of its own. For a route that is on trial, it ends the trial.
+    OWN,
+    /// The history of the prefixes that are too many for one each.
+    COMMON,
+    /// The history of the shortened prefixes, which also select keys that no request has named.
+    WIDENED,
+    /// A history of its own, which may end unless a later request confirms it.
+    TRIAL;
+
+    /// The position of each is its code in the log.
+    public static final List<RouteKind> CODES = List.of(OWN, COMMON, WIDENED, TRIAL);
+}
