@@ -102,16 +102,19 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes) {
     /// It also follows RocksDB's memory, because the heap may belong to a program around the node.
     public long rowCacheBytes() {
         return Math.min(48 * MIB, heapBytes / 20)
-                + Math.clamp(heapBytes - 512 * MIB, 0, blockCacheBytes()) / 2;
+                + Math.clamp(heapBytes - 512 * MIB, 0, tablesBytes - memtableBytes()) / 2;
     }
 
     public long memtableBytes() {
         return Math.min(128 * MIB, tablesBytes / 8 * 3);
     }
 
-    /// RocksDB needs the rest for batches, and for the blocks that it reads and compacts.
+    /// RocksDB also needs room for batches and compactions. And when large blocks replace small ones,
+    /// the allocator keeps the memory of both, so a cache can take twice its size. Until then, the kernel
+    /// caches files there.
     public long blockCacheBytes() {
-        return tablesBytes - memtableBytes() - Math.min(128 * MIB, tablesBytes / 4);
+        long left = tablesBytes - memtableBytes() - Math.min(128 * MIB, tablesBytes / 4);
+        return Math.max(left / 2, Math.min(left, 32 * MIB));
     }
 
     /// Returns the limits in bytes, by their names in status reports. The row cache is a part of the heap.

@@ -38,14 +38,15 @@ class ContainerLimitTest {
     private static final Duration TIME = Duration
             .ofSeconds(Long.getLong("bellwether.memory.seconds", 600));
     private static final int CLIENTS = 50;
-    private static final int ROUNDS = 4;
-    private static final Duration RETRY_MAX = Duration.ofSeconds(10);
+    private static final Duration FIRST_BACKOFF = Duration.ofSeconds(10);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(80);
     private static final int PAUSE_EVERY_SECONDS = 120;
     private static final int PAUSE_SECONDS = 10;
 
     private final List<ConfinedNode> nodes = new ArrayList<>();
     private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
     private volatile boolean isSecondHalf;
+    private long roundNanos;
     @TempDir(factory = OnDisk.class)
     private Path dir;
 
@@ -103,6 +104,8 @@ class ContainerLimitTest {
         var leaders = leaders();
         for (var node : nodes)
             requests.listeners().forEach(listener -> clients.execute(() -> listen(listener, node)));
+        // The requests of larger nodes have four times as many keys.
+        roundNanos = TIME.toNanos() / (limitBytes < 1L << 30 ? 4 : 2);
         long began = System.nanoTime();
         for (int number = 0; number < CLIENTS; number++) {
             var kind = tally.kindOf(number);
@@ -151,13 +154,16 @@ class ContainerLimitTest {
     }
 
     private void send(RequestTally tally, RequestTally.Kind kind, Random random, long began) {
-        long roundNanos = TIME.toNanos() / ROUNDS;
+        long backoffNanos = FIRST_BACKOFF.toNanos();
         while (!clients.isShutdown()) {
             var error = kind.requests.exchange(nodes.get(random.nextInt(nodes.size())));
             tally.end(kind, error, isSecondHalf);
             LockSupport.parkNanos(error == null
                     ? roundNanos - (System.nanoTime() - began) % roundNanos
-                    : random.nextLong(RETRY_MAX.toNanos()));
+                    : random.nextLong(backoffNanos));
+            backoffNanos = error == null
+                    ? FIRST_BACKOFF.toNanos()
+                    : Math.min(2 * backoffNanos, BACKOFF_MAX.toNanos());
         }
     }
 

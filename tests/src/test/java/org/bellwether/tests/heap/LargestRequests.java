@@ -80,7 +80,8 @@ final class LargestRequests {
                         .commandWith("DEL", keys, i -> List.of("k" + i)),
                 redis("MSET of pages").commandWith("MSET", pages, i -> List.of("p" + i, page))
                         .commandWith("DEL", pages, i -> List.of("p" + i)),
-                redis("MULTI of expiring keys").transaction(keys,
+                redis("MULTI of expiring keys").transaction(
+                        Math.min(keys, limits.argumentsMax() / 3),
                         i -> List.of("SETEX", "k" + i, 1, i)),
                 redis("MULTI of edits")
                         .transaction(changed, i -> List.of("SETRANGE", "p" + i, MIB - 100, "x"))

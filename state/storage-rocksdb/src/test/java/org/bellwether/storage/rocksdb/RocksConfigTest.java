@@ -13,18 +13,19 @@ class RocksConfigTest {
 
     @ParameterizedTest
     @ValueSource(longs = {8, 100, 160, 1_000, 100_000})
-    void nativeMemoryIsSharedOut_exceptRoomToWork(long mib) {
+    void nativeMemoryHasRoomForTheGapsOfItsCache(long mib) {
         var config = RocksConfig.of(MemoryBudget.embedded(mib * MIB));
-        assertEquals(mib * MIB - Math.min(128, mib / 4) * MIB,
-                config.cacheBytes() + config.memtableBytes() * (config.memtablesMax() + 1));
-        assertTrue(config.cacheBytes() >= mib * MIB / 3, config.toString());
+        long gaps = Math.max(0, config.cacheBytes() - 32 * MIB);
+        assertTrue(gaps + config.cacheBytes()
+                + config.memtableBytes() * (config.memtablesMax() + 1) < mib * MIB);
+        assertTrue(config.cacheBytes() >= mib * MIB / 6, config.toString());
     }
 
     @Test
     void largeHeapHasALargerRowCache() {
         assertTrue(rowBytes(512) < 32 * MIB);
         assertEquals((48 + 512) * MIB, rowBytes(1_536));
-        assertEquals((48 + 896) * MIB, rowBytes(64_000));
+        assertEquals((48 + 960) * MIB, rowBytes(64_000));
     }
 
     private static long rowBytes(long heapMib) {
