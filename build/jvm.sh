@@ -169,7 +169,7 @@ mebibytes() { # SIZE
 }
 
 # Prints the flag for the heap of a node, which follows from its options --memory-limit and --storage. The program gives the
-# rest of the limit to RocksDB, and reports a wrong limit: see MemoryBudget.
+# rest of the limit to RocksDB, and reports a wrong limit: see MemoryLimit.
 heap_flag() { # ARGUMENT …
   local limit heap storage
   storage="$(serve_option storage BELLWETHER_STORAGE "$@")"

@@ -12,6 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Versioned;
+import org.bellwether.memory.MemoryBudget;
 import org.bellwether.storage.CommitMetadata;
 import org.bellwether.storage.RowStorage.Change;
 import org.bellwether.storage.Stamp;
@@ -54,7 +55,7 @@ public final class LargeTablesBench {
                 case "--warmup" -> warmup = Integer.parseInt(args[i + 1]);
                 case "--dir" -> dir = Path.of(args[i + 1]);
                 case "--memory-mib" -> rocks = RocksConfig
-                        .ofNativeMemory(Long.parseLong(args[i + 1]) << 20);
+                        .of(MemoryBudget.embedded(Long.parseLong(args[i + 1]) << 20));
                 case "--cache-mib" ->
                     rocks = rocks.withCacheBytes(Long.parseLong(args[i + 1]) << 20);
                 case "--row-mib" -> rocks = rocks.withRowBytes(Long.parseLong(args[i + 1]) << 20);

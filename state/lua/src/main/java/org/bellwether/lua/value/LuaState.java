@@ -196,11 +196,6 @@ public final class LuaState {
         frame.javaFunctionBytes = 0;
     }
 
-    /// Changes the limit for the memory within a run.
-    public void limitMemory(int bytesMax) {
-        memory.setBytesMax(bytesMax);
-    }
-
     /// Makes [#memoryBytesUsed] what the run holds at this moment.
     public void countMemory() {
         memory.count();

@@ -27,11 +27,6 @@ final class RunMemory {
         keptBytes = 0;
     }
 
-    void setBytesMax(long newBytesMax) {
-        countAbove += newBytesMax - bytesMax;
-        bytesMax = newBytesMax;
-    }
-
     /// @throws LuaLimitException if the run cannot hold this much more
     void charge(long bytes) {
         if (bytes > countAbove - estimate) {
