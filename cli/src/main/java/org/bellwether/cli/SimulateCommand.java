@@ -17,7 +17,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "simulate", description = {
-        "Runs whole clusters on virtual time with injected faults, and checks them after every event.",
+        "Simulates clusters with injected faults.",
+        "They run on virtual time, and their invariants are checked after every event.",
         "Each seed is one run, the same on every machine. Exits with 1 if any run fails."})
 final class SimulateCommand implements Runnable {
     private static final int SEEDS_PER_PROGRESS_LINE = 500;
@@ -32,7 +33,7 @@ final class SimulateCommand implements Runnable {
     private long first = 1;
 
     @Option(names = "--threads", paramLabel = "T",
-            description = "Number of parallel runs (default: one per core).")
+            description = "Number of parallel runs (default: one per CPU core).")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     @Option(names = "--trace", description = "Print the whole trace of every run.")

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.cli.terminal.Exit;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 /// The commands and the help of `bell`.
 class BellTest {
@@ -36,6 +37,31 @@ class BellTest {
             Typed.run(Exit.USAGE, command, "--no-such-option");
         }
         assertTrue(Typed.run(Exit.OK, "dev", "add", "--help").contains("Usage: bell dev add"));
+        assertTrue(
+                Typed.run(Exit.OK, "check", "--help").contains("bell check --dir=DIR [OPTIONS]"));
+    }
+
+    @Test
+    void helpOfEveryCommandHasAllOptionsAndFitsATerminal() {
+        assertCompleteHelp(Bell.commandLine(CommandGroup.all()));
+    }
+
+    private static void assertCompleteHelp(CommandLine command) {
+        var help = command.getUsageMessage(CommandLine.Help.Ansi.OFF);
+        help.lines().forEach(line -> assertTrue(line.length() <= 80, line));
+        for (var option : command.getCommandSpec().options()) {
+            if (option.hidden() || option.usageHelp() || option.versionHelp()) continue;
+            var row = " {2,6}" + option.longestName() + "([= ].*)?";
+            assertEquals(1, help.lines().filter(line -> line.matches(row)).count(), row + help);
+        }
+        command.getSubcommands().values().forEach(BellTest::assertCompleteHelp);
+    }
+
+    @Test
+    void everyOptionOfServeHasATopic() {
+        var help = Typed.run(Exit.OK, "serve", "--help");
+        assertFalse(help.contains("\n" + OptionGroup.GENERAL + ":"),
+                "add the new option to OptionGroup.ofServe:\n" + help);
     }
 
     @Test

@@ -11,8 +11,7 @@ public final class CommandLineSurface {
 
     public static SortedSet<String> lines() throws IllegalAccessException {
         var lines = new TreeSet<String>();
-        var bell = new CommandLine(new Bell());
-        Bell.COMMANDS.forEach(bell::addSubcommand);
+        var bell = Bell.commandLine(CommandGroup.all());
         add(bell, lines);
         for (var code : Exit.class.getDeclaredFields())
             lines.add("exit " + code.getInt(null) + " " + code.getName());

@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "backup", description = {
-        "Writes a consistent backup of all keys and values to a file, while the cluster serves.",
-        "With --check, it verifies an existing backup and prints a summary."})
+        "Writes a consistent backup of all data to a file.",
+        "The cluster stays online. With --check, verifies an existing backup and prints a summary."})
 public final class BackupCommand implements Runnable {
     /// Well above the staleness of a replica that is caught up.
     private static final long STALE_MILLIS = 2_000;
@@ -38,7 +38,7 @@ public final class BackupCommand implements Runnable {
     private boolean check;
 
     @Option(names = "--dir", paramLabel = "DIR",
-            description = "Back up the stopped node with this data folder; no node is contacted. If the node was killed, the backup may lack its last writes: those that it did not yet know to be committed.")
+            description = "Back up the data directory of a stopped node, offline. After a crash, the backup may lack the last writes, which the node did not yet know were committed.")
     private @Nullable Path dir;
 
     @Mixin

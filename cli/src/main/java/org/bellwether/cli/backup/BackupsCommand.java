@@ -25,12 +25,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "backups",
-        description = "Uploads the last writes, checks the backups for missing objects, and shows their schedule. Exit code 1 means that there is none, that uploads fail, or that the newest state cannot be restored.",
+        description = {
+                "Manages scheduled backups for point-in-time recovery.",
+                "Without a subcommand, uploads the latest writes, checks for missing objects, and shows the schedule. Exits with 1 if there is no schedule, uploads fail, or the latest state cannot be restored."},
         subcommands = {BackupsCommand.Schedule.class, BackupsCommand.Now.class,
                 ListBackupsCommand.class,
                 BackupsCommand.Off.class})
 public final class BackupsCommand implements Runnable {
-    @Option(names = "--json", description = "Print the answer of `GET /v1/backups` as it is.")
+    @Option(names = "--json", description = "Print the JSON response of `GET /v1/backups`.")
     private boolean json;
 
     @Mixin
@@ -82,7 +84,7 @@ public final class BackupsCommand implements Runnable {
 
     /// Waits for the backup to which a request leads.
     static final class Waiting {
-        @Option(names = "--no-wait", description = "Do not wait until the backup is checked.")
+        @Option(names = "--no-wait", description = "Do not wait until the backup is verified.")
         private boolean returnsAtOnce;
 
         @Mixin
@@ -104,39 +106,39 @@ public final class BackupsCommand implements Runnable {
     }
 
     @Command(name = "schedule", description = {
-            "Makes the cluster upload full backups, and the log between them. Waits for the first backup.",
-            "It replaces an earlier schedule; options that are left out get their defaults."})
+            "Enables periodic full backups and continuous log uploads.",
+            "Waits for the first backup. An existing schedule is replaced, and omitted options return to their defaults."})
     static final class Schedule implements Runnable {
         @Parameters(paramLabel = "LOCATION",
-                description = "A folder that all nodes share, or s3://BUCKET/PREFIX?region=NAME&endpoint=URL&sse=AES256. The nodes take credentials and AWS_CA_BUNDLE from their environment.")
+                description = "A directory that all nodes share, or s3://BUCKET/PREFIX?region=NAME&endpoint=URL&sse=AES256. The nodes read credentials and AWS_CA_BUNDLE from their environment.")
         private String to = "";
 
         @Option(names = "--every", paramLabel = "TIME",
-                description = "Time between full backups, such as 6h (default: 1d).")
+                description = "Interval between full backups, such as 6h (default: 1d).")
         private @Nullable String every;
 
         @Option(names = "--at", paramLabel = "HH:MM",
-                description = "The time of day in UTC from which --every counts (default: 00:00).")
+                description = "Time of day, in UTC, that the --every interval is aligned to (default: 00:00).")
         private @Nullable String at;
 
         @Option(names = "--log-every", paramLabel = "TIME",
-                description = "Time between uploads of the log (default: 10s).")
+                description = "Interval between log uploads, which sets the recovery point objective (default: 10s).")
         private @Nullable String logEvery;
 
         @Option(names = "--keep", paramLabel = "TIME",
-                description = "How far back every moment can be restored (default: 7d).")
+                description = "Retention period for point-in-time recovery (default: 7d).")
         private @Nullable String keep;
 
         @Option(names = "--keep-daily", paramLabel = "N",
-                description = "Also keep one full backup of each of the last N days (default: 0).")
+                description = "Also keep one full backup for each of the last N days (default: 0).")
         private @Nullable String keepDaily;
 
         @Option(names = "--keep-weekly", paramLabel = "N",
-                description = "The same for weeks (default: 0).")
+                description = "Also keep one full backup for each of the last N weeks (default: 0).")
         private @Nullable String keepWeekly;
 
         @Option(names = "--key-file", paramLabel = "FILE",
-                description = "Encrypt with the random text in this file, which every node must have under this path.")
+                description = "Encrypt backups with the random secret in this file. Every node needs the file at this path.")
         private @Nullable Path keyFile;
 
         @Mixin
@@ -219,7 +221,7 @@ public final class BackupsCommand implements Runnable {
     }
 
     @Command(name = "now",
-            description = "Takes a full backup beside those of the schedule, as BGSAVE does, and waits for it.")
+            description = "Takes an extra full backup, like BGSAVE, and waits for it.")
     static final class Now implements Runnable {
         @Mixin
         private Waiting waiting = new Waiting();
@@ -237,10 +239,12 @@ public final class BackupsCommand implements Runnable {
     }
 
     @Command(name = "off",
-            description = "Uploads the last writes, and removes the schedule. The backups stay where they are.")
+            description = {
+                    "Disables scheduled backups.",
+                    "The latest writes are uploaded first. Existing backups are kept."})
     static final class Off implements Runnable {
         @Option(names = "--force",
-                description = "Remove it at once, even if the backups lack writes.")
+                description = "Disable them immediately, even if some writes are not backed up.")
         private boolean force;
 
         @Mixin

@@ -11,11 +11,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "check", description = {
-        "Reads the log and the tables of a stopped node and lists all damage, with file and offset.",
-        "Exits with 1 if it finds any."})
+        "Checks the data directory of a stopped node for corruption.",
+        "Lists each corrupt file with the offset, and exits with 1 if there is one."})
 public final class CheckCommand implements Runnable {
     @Option(names = "--dir", required = true, paramLabel = "DIR",
-            description = "The node's data folder.")
+            description = "The node's data directory.")
     private Path dir = Path.of("");
 
     @Override

@@ -23,17 +23,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "list",
-        description = "Prints the checked backups, the times that can be restored, and the gaps. It reads the location from this machine. Exit code 1 means that the newest state cannot be restored, or that an object is corrupt.")
+        description = {
+                "Lists verified backups, restorable time ranges and gaps.",
+                "This machine needs access to the backup location. Exits with 1 if the latest state cannot be restored, or an object is corrupt."})
 final class ListBackupsCommand implements Runnable {
     @Option(names = "--from", paramLabel = "LOCATION",
-            description = "A folder or an s3:// URL. Then no node is asked (default: that of the schedule).")
+            description = "Read this directory or s3:// URL, without contacting a node (default: the schedule's location).")
     private @Nullable String from;
 
     @Option(names = "--verify", description = "Also read every object, to find corruption.")
     private boolean verifies;
 
     @Option(names = "--key-file", paramLabel = "FILE",
-            description = "With --verify: the key with which the backups are encrypted.")
+            description = "With --verify: the encryption key of the backups.")
     private @Nullable Path keyFile;
 
     @Mixin

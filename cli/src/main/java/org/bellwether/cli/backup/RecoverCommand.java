@@ -15,19 +15,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "recover", description = {
-        "Creates a new one-node cluster from this node's data. Use it only if a majority of voters is lost for good.",
-        "Acknowledged writes that this node does not have are lost. Writes that were never acknowledged may be"
-                + " applied. Disable the services of the other old nodes, or empty their folders."})
+        "Recovers from a permanent loss of quorum.",
+        "Creates a new one-node cluster from the data of a surviving node. Use it only if a majority of the voters is permanently lost.",
+        "Acknowledged writes that this node does not have are lost. Writes that were never acknowledged may be applied. Disable the services of the other old nodes, or empty their data directories."})
 public final class RecoverCommand implements Runnable {
     @Option(names = "--dir", required = true, paramLabel = "DIR",
-            description = "The data folder of the surviving node, which must be stopped. The old log is kept there under another name.")
+            description = "Data directory of the surviving node, which must be stopped. The old log is kept there under another name.")
     private Path dir = Path.of("");
 
-    @Option(names = "--storage", paramLabel = "KIND", converter = StorageKinds.class,
-            description = "Kind of the tables if the node has not saved any yet: rocksdb or memory (default: the kind that it had).")
+    @Option(names = "--storage", paramLabel = "ENGINE", converter = StorageKinds.class,
+            description = "Storage engine, if the node has not stored any data yet: rocksdb or memory (default: its previous engine).")
     private @Nullable StorageKind storage;
 
-    @Option(names = "--force", description = "Required, because the old cluster is given up.")
+    @Option(names = "--force", description = "Confirm that the old cluster is abandoned. Required.")
     private boolean force;
 
     @Override

@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "restore", description = {
-        "Creates a new one-node cluster, with a new cluster ID, from a backup file or from any moment of the scheduled backups.",
-        "Start it with `bell serve --dir DIR`. Other nodes can then join it."})
+        "Restores a backup file, or a point in time, into a new cluster.",
+        "The cluster has one node and a new cluster ID. Start it with `bell serve --dir DIR`. Other nodes can then join it."})
 public final class RestoreCommand implements Runnable {
     @Parameters(paramLabel = "FILE", arity = "0..1",
             description = "The backup file, unless --from is given.")
@@ -40,7 +40,7 @@ public final class RestoreCommand implements Runnable {
     private ArchiveOptions archive = new ArchiveOptions();
 
     @Option(names = "--dir", required = true, paramLabel = "DIR",
-            description = "The data folder of the new node. It must not contain a node.")
+            description = "Data directory of the new node. It must not contain a node.")
     private Path dir = Path.of("");
 
     @Option(names = "--name", paramLabel = "NAME",
@@ -48,7 +48,7 @@ public final class RestoreCommand implements Runnable {
     private String name = "n1";
 
     @Option(names = "--voters", paramLabel = "N", converter = Voters.class,
-            description = "Number of voters that the new cluster keeps once it has enough nodes (default: 3).")
+            description = "Target number of voters in the new cluster (default: 3).")
     private Integer voters = Bootstrap.VOTERS_TARGET;
 
     @Option(names = "--http", paramLabel = "HOST:PORT", converter = Addresses.class,
@@ -63,15 +63,15 @@ public final class RestoreCommand implements Runnable {
     private AdvertiseOptions advertise = new AdvertiseOptions();
 
     @Option(names = "--insecure",
-            description = "Allow addresses that other machines can reach, although the new cluster is open to everybody.")
+            description = "Allow non-loopback addresses, although the new cluster has no authentication or TLS.")
     private boolean insecure;
 
     @Option(names = "--without-users",
-            description = "Create an open cluster from the backup of a secure one, as a copy for development. By default the new cluster has the same users and certificate authority.")
+            description = "Restore without authentication and TLS, as a copy for development. By default, the users and the CA are restored too.")
     private boolean withoutUsers;
 
-    @Option(names = "--storage", paramLabel = "KIND", converter = StorageKinds.class,
-            description = "Where the node keeps its tables: rocksdb (the default) or memory.")
+    @Option(names = "--storage", paramLabel = "ENGINE", converter = StorageKinds.class,
+            description = "Storage engine: rocksdb (the default) or memory.")
     private @Nullable StorageKind storage;
 
     @Override

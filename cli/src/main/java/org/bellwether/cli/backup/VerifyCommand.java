@@ -27,8 +27,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "verify", description = {
-        "Compares the tables of all nodes at the same log entry, range by range, while the cluster serves.",
-        "Exits with 1 if they differ, and prints the ranges and nodes; with 4 if a node could not be compared."})
+        "Verifies that all nodes have the same data.",
+        "Compares key ranges at the same log index, while the cluster stays online. Prints the ranges and nodes that differ, and then exits with 1. Exits with 4 if a node could not be compared."})
 public final class VerifyCommand implements Runnable {
     /// The last two attempts accept a part of the nodes: one expects writes, and the other does not.
     private static final int ATTEMPTS = 7;

@@ -9,8 +9,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "elect", description = {
-        "Becomes the one leader among all that run it with this NAME. `bell get NAME` prints the leader's VALUE.",
-        "A command runs only while this process leads, with a fencing number in BELL_FENCE. After a loss, it stands for election again."})
+        "Runs a leader election among your own processes.",
+        "One of the processes that use the same NAME becomes the leader. `bell get NAME` prints its VALUE.",
+        "COMMAND runs only while this process is the leader, with a fencing token in BELL_FENCE. If the process loses leadership, it campaigns again."})
 public final class ElectCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "NAME", description = "The key of the election.")
     private String name = "";
@@ -20,7 +21,7 @@ public final class ElectCommand implements Callable<Integer> {
     private String value = "";
 
     @Parameters(index = "2..*", arity = "0..*", paramLabel = "COMMAND",
-            description = "A command with its arguments, after --. When it ends, so does this one.")
+            description = "A command and its arguments, after --. When it exits, `bell elect` exits too.")
     private List<String> command = List.of();
 
     @Mixin

@@ -15,18 +15,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "lock", description = {
-        "Waits for a lock, runs a command, and releases the lock. It exits with the command's code.",
-        "The command gets a fencing number in BELL_FENCE. If the lock is lost, the command is ended, and the code is 3."})
+        "Runs a command while holding a distributed lock.",
+        "The command gets a fencing token in BELL_FENCE, and its exit code is passed on. If the lock is lost, the command is terminated, and the exit code is 3."})
 public final class LockCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "NAME", description = "The key of the lock.")
     private String name = "";
 
     @Parameters(index = "1..*", arity = "1..*", paramLabel = "COMMAND",
-            description = "The command with its arguments, after --.")
+            description = "The command and its arguments, after --.")
     private List<String> command = List.of();
 
     @Option(names = "--wait", paramLabel = "TIME", converter = Durations.class,
-            description = "Exit with 1 if the lock is not free within this time; 0 tries once (default: wait for ever).")
+            description = "Exit with 1 if the lock is not acquired within this time; 0 tries once (default: no timeout).")
     private @Nullable Duration waitMax;
 
     @Mixin

@@ -15,7 +15,7 @@ final class LockOptions {
     private static final long PATIENCE_MILLIS_MIN = 250;
 
     @Option(names = "--ttl", paramLabel = "TIME", converter = Durations.class,
-            description = "After so long without a sign of life, another process takes over (default: 15s).")
+            description = "TTL of the lease. If it is not renewed for this long, another process takes over (default: 15s).")
     private Duration ttl = Duration.ofSeconds(15);
 
     @Mixin

@@ -25,28 +25,28 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "watch", description = {
-        "Prints each change of the keys that start with PREFIX: revision, event, key and value, with tabs.",
-        "It goes on at another node if its own fails, and misses nothing."})
+        "Streams the changes of keys with a prefix.",
+        "Prints revision, event, key and value, separated by tabs. If the node fails, the watch resumes on another node without missing a change."})
 public final class WatchCommand implements Callable<Integer> {
     private static final Duration RETRY = Duration.ofMillis(200);
     private static final Set<String> CHANGES = Set.of("put", "delete", "expire");
 
     @Parameters(paramLabel = "PREFIX", arity = "0..1",
-            description = "The first characters of the keys (default: all keys).")
+            description = "The key prefix (default: all keys).")
     private String prefix = "";
 
-    @Option(names = "--initial", description = "First print the keys that exist.")
+    @Option(names = "--initial", description = "Print the existing keys first.")
     private boolean wantsState;
 
     @Option(names = "--from", paramLabel = "REVISION",
-            description = "Begin with the changes of this revision, if the history still has it.")
+            description = "Start at this revision, unless it has been compacted.")
     private @Nullable Long from;
 
-    @Option(names = "--count", paramLabel = "N", description = "End after N lines.")
+    @Option(names = "--count", paramLabel = "N", description = "Exit after N lines.")
     private long linesLeft = Long.MAX_VALUE;
 
     @Option(names = "--json",
-            description = "Print the events of the HTTP API, with the value before, one per line.")
+            description = "Print each event as a line of JSON, including the previous value.")
     private boolean json;
 
     @Mixin

@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
 /// child process of `bell dev` and ends with it. Otherwise this command starts the node itself, and locks the folder until
 /// the node has joined.
 @Command(name = "add", description = {
-        "Adds a node to a running development cluster, and waits until it has caught up.",
-        "The node gets the next number, and the ports for it."})
+        "Adds a node to the running development cluster.",
+        "The node gets the next number and ports. The command waits until it has caught up."})
 final class DevAddCommand implements Runnable {
     /// The request file. `bell dev` deletes it when the node has joined, or has failed to join.
     static final String REQUEST = "add.request";
@@ -44,7 +44,7 @@ final class DevAddCommand implements Runnable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
     @Option(names = "--dir", paramLabel = "DIR",
-            description = "The cluster's folder (default: ./data/dev).")
+            description = "The cluster's directory (default: ./data/dev).")
     private Path dir = Path.of(DevCommand.DIR);
 
     @Override

@@ -25,15 +25,15 @@ import picocli.CommandLine.Option;
 @Command(name = "dev",
         subcommands = {DevAddCommand.class, DevFailoverCommand.class, DevRestartCommand.class},
         description = {
-                "Runs a cluster on this machine, each node in its own process, and prints leader changes.",
-                "Ctrl-C stops it. The data is kept for the next start.",
-                "With --from, it is one node without users that has a moment of the scheduled backups."})
+                "Runs a local cluster for development.",
+                "Each node is a separate process, and leader changes are printed. Ctrl-C stops the cluster. Its data is kept for the next start.",
+                "With --from, restores a point in time from scheduled backups into one node without authentication."})
 public final class DevCommand implements Runnable {
     public static final String DIR = "data/dev";
     private static final int NODES = 3;
 
     @Option(names = "--nodes", paramLabel = "N",
-            description = "Number of nodes, 1 to 7 (default: 3, or as many as the folder has).")
+            description = "Number of nodes, 1 to 7 (default: 3, or as many as the directory has).")
     private @Nullable Integer nodes;
 
     @Option(names = "--voters", paramLabel = "N", converter = Voters.class,
@@ -41,11 +41,11 @@ public final class DevCommand implements Runnable {
     private @Nullable Integer voters;
 
     @Option(names = "--dir", paramLabel = "DIR",
-            description = "Where the nodes keep their data (default: ./data/dev).")
+            description = "Directory for the nodes' data (default: ./data/dev).")
     private Path dir = Path.of(DIR);
 
     @Option(names = "--fresh",
-            description = "Delete the data of an earlier `bell dev` in this folder first.")
+            description = "First delete the data of an earlier `bell dev` in this directory.")
     private boolean fresh;
 
     @Option(names = "--http-port", paramLabel = "PORT",
@@ -53,23 +53,23 @@ public final class DevCommand implements Runnable {
     private @Nullable Integer httpPort;
 
     @Option(names = "--resp-port", paramLabel = "PORT",
-            description = "The same for Redis clients (default: 6401).")
+            description = "Redis port of the first node (default: 6401).")
     private @Nullable Integer respPort;
 
     @Option(names = "--etcd-port", paramLabel = "PORT",
-            description = "The same for etcd clients, or 0 for none (default: 2379 if it is free and --resp-port is 6401).")
+            description = "etcd port of the first node, or 0 for none (default: 2379 if it is free and --resp-port is 6401).")
     private @Nullable Integer etcdPort;
 
     @Option(names = "--peer-port", paramLabel = "PORT",
-            description = "The same for connections between nodes (default: 7501).")
+            description = "Peer port of the first node, for replication (default: 7501).")
     private @Nullable Integer peerPort;
 
-    @Option(names = "--storage", paramLabel = "KIND", converter = StorageKinds.class,
-            description = "Where the nodes keep their tables: rocksdb (on disk, the default) or memory. It cannot change later.")
+    @Option(names = "--storage", paramLabel = "ENGINE", converter = StorageKinds.class,
+            description = "Storage engine: rocksdb (on disk, the default) or memory. It cannot be changed later.")
     private @Nullable StorageKind storage;
 
-    @Option(names = "--resp-reads", paramLabel = "HOW", converter = RespReads.class,
-            description = "Consistency of reads of Redis clients: linearizable (the default), lease (faster on the leader while `bell lease` is on), or local (answered by any node alone, possibly stale).")
+    @Option(names = "--resp-reads", paramLabel = "LEVEL", converter = RespReads.class,
+            description = "Read consistency for Redis clients: linearizable (the default), lease (faster on the leader after `bell lease on`), or local (no quorum needed, possibly stale).")
     private @Nullable Consistency respReads;
 
     @Mixin

@@ -15,9 +15,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "failover", description = {
-        "Shows what a job queue sees when the leader of a running `bell dev` is killed.",
-        "Producers and workers use LPUSH and BRPOP on every node, with redelivery for their queue.",
-        "The exit code is 1 if a job is lost. Other keys stay as they are."})
+        "Demonstrates a failover: kills the leader under a job queue.",
+        "Needs a running `bell dev`. Producers and workers use LPUSH and BRPOP on every node, with redelivery enabled for their queue.",
+        "Exits with 1 if a job is lost. Other keys are not changed."})
 final class DevFailoverCommand implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /// Longer than redelivery takes.
@@ -27,7 +27,7 @@ final class DevFailoverCommand implements Runnable {
     private static final int KILLS_MAX = 1_000;
 
     @Option(names = "--kills", paramLabel = "N",
-            description = "How often the leader is killed (default: 3).")
+            description = "Number of times to kill the leader (default: 3).")
     private int kills = 3;
 
     @Option(names = "--dir", paramLabel = "DIR",

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /// If `bell dev` runs on the folder, this command asks it to start the node, with a request file. The node is then a
 /// child process of `bell dev` and ends with it. Otherwise this command starts the node itself.
 @Command(name = "restart",
-        description = "Starts a node of a development cluster again, after it has ended.")
+        description = "Restarts a stopped or crashed node of the development cluster.")
 final class DevRestartCommand implements Runnable {
     private static final Pattern NAME = Pattern.compile("n([1-7])");
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
@@ -34,7 +34,7 @@ final class DevRestartCommand implements Runnable {
     private String node = "";
 
     @Option(names = "--dir", paramLabel = "DIR",
-            description = "The cluster's folder (default: ./data/dev).")
+            description = "The cluster's directory (default: ./data/dev).")
     private Path dir = Path.of(DevCommand.DIR);
 
     @Override

@@ -12,7 +12,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "delete",
-        description = "Deletes a key. Exits with 1 if the key does not exist.")
+        description = {
+                "Deletes a key.",
+                "Exits with 1 if the key does not exist."})
 public final class DeleteCommand implements Runnable {
     @Parameters(paramLabel = "KEY", description = "The key.")
     private String key = "";

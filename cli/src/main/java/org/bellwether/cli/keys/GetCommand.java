@@ -14,18 +14,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "get", description = "Writes the value of a key to standard output, byte for byte.")
+@Command(name = "get", description = "Prints the value of a key, byte for byte.")
 public final class GetCommand implements Runnable {
     @Parameters(paramLabel = "KEY", description = "The key.")
     private String key = "";
 
     @Option(names = "--consistency", paramLabel = "LEVEL",
-            description = "One of ${COMPLETION-CANDIDATES} (default: linearizable).")
+            description = "Read consistency: ${COMPLETION-CANDIDATES} (default: linearizable).")
     private @Nullable Level consistency;
 
     @Option(names = "--after", paramLabel = "WRITE",
-            description = "Read from the node itself, once it has applied this write: a revision, or a write token from"
-                    + " `put --ack leader`.")
+            description = "Read your own write: wait until the node has applied this revision, or this write token from `put --ack leader`, then read locally.")
     private @Nullable String after;
 
     @Mixin

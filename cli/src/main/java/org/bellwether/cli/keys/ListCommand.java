@@ -16,19 +16,19 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "list", description = {
-        "Prints the keys that start with PREFIX, one per line, in their order, as of one moment.",
-        "Control characters and bytes that are not UTF-8 are printed like \\x0a; --json prints exact keys."})
+        "Lists the keys with a prefix.",
+        "The keys are sorted, and come from one consistent snapshot. Control characters and bytes that are not UTF-8 are printed like \\x0a; --json prints exact keys."})
 public final class ListCommand implements Runnable {
     private static final int PAGE_KEYS_MAX = 10_000;
 
     @Parameters(paramLabel = "PREFIX", arity = "0..1",
-            description = "The first characters of the keys (default: all keys).")
+            description = "The key prefix (default: all keys).")
     private String prefix = "";
 
     @Option(names = "--limit", paramLabel = "N", description = "Print at most N keys.")
     private long limit = Long.MAX_VALUE;
 
-    @Option(names = "--values", description = "Print the value behind each key, after a tab.")
+    @Option(names = "--values", description = "Also print each value, after a tab.")
     private boolean values;
 
     @Option(names = "--json",
@@ -36,7 +36,7 @@ public final class ListCommand implements Runnable {
     private boolean json;
 
     @Option(names = "--consistency", paramLabel = "LEVEL",
-            description = "One of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+            description = "Read consistency: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private Level consistency = Level.linearizable;
 
     @Mixin

@@ -20,9 +20,8 @@ public final class PutCommand implements Runnable {
             description = "The value; '-' reads it from standard input, byte for byte.")
     private String value = "";
 
-    @Option(names = "--ack", paramLabel = "WHO",
-            description = "Voters that must have the write on disk: one of ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})."
-                    + " 'leader' prints a write token; 'get --after TOKEN' then shows whether the write was kept.")
+    @Option(names = "--ack", paramLabel = "LEVEL",
+            description = "Voters that must fsync the write before it is acknowledged: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). 'leader' prints a write token; 'get --after TOKEN' then shows whether the write was committed.")
     private AckLevel ack = AckLevel.quorum;
 
     @Mixin

@@ -26,15 +26,15 @@ import picocli.CommandLine.Option;
 /// How a command logs in to a secure cluster: as a user, or as the node on this machine.
 public final class LoginOptions {
     @Option(names = "--ca", paramLabel = "FILE",
-            description = "Certificates by which the cluster is recognised: a copy of ca.pem from the folder of a node (default: $BELLWETHER_CA, or that file on the machine of a node).")
+            description = "CA certificate of the cluster: a copy of ca.pem from a node's data directory (default: $BELLWETHER_CA, or the local node's file).")
     private @Nullable Path ca;
 
     @Option(names = "--user", paramLabel = "NAME",
-            description = "Log in as this user (default: $BELLWETHER_USER; on the machine of a node, none is needed).")
+            description = "Authenticate as this user (default: $BELLWETHER_USER; not needed on a node's machine).")
     private @Nullable String user;
 
     @Option(names = "--password-file", paramLabel = "FILE",
-            description = "The first line of this file is the user's password (default: $BELLWETHER_PASSWORD_FILE, or ask on the terminal).")
+            description = "Read the password from the first line of this file (default: $BELLWETHER_PASSWORD_FILE, or prompt).")
     private @Nullable Path passwordFile;
 
     /// The result of the options.

@@ -23,12 +23,12 @@ import picocli.CommandLine.Option;
 public final class NodeOptions {
     @Option(names = "--node", split = ",", paramLabel = "HOST:PORT",
             converter = NodeUrl.Converter.class,
-            description = "HTTP address or URL of a node; several, separated by commas, are tried in turn (default: the node on this machine, or 127.0.0.1:7401).")
+            description = "HTTP address or URL of a node. A comma-separated list is tried in order (default: the local node, or 127.0.0.1:7401).")
     private List<NodeUrl> nodes = List.of();
 
     @Option(names = "--timeout", paramLabel = "TIME",
             converter = WaitLimit.class,
-            description = "How long to wait for the answer, as in 250ms or 5s, up to 60s (default: 5s).")
+            description = "Request timeout, such as 250ms or 5s, up to 60s (default: 5s).")
     private Duration timeout = Duration.ofSeconds(5);
 
     @Mixin

@@ -8,9 +8,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "lease",
-        description = "Switches lease reads on or off for the whole cluster. The leader then serves reads at consistency"
-                + " `lease` without a heartbeat round. The clocks of the nodes must run at similar rates, and"
-                + " a dead leader is replaced only after an election timeout.")
+        description = {
+                "Enables or disables lease reads.",
+                "With them, the leader serves reads at consistency `lease` without contacting a quorum. The clocks of all nodes must run at similar rates, and a failover takes at least one election timeout."})
 public final class LeaseCommand implements Runnable {
     @Parameters(paramLabel = "STATE", description = "One of ${COMPLETION-CANDIDATES}.")
     private State state = State.off;

@@ -10,8 +10,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "leave",
-        description = {"Removes the node at --node from its cluster for good. If it leads, it first"
-                + " transfers leadership. It then stops, and its data folder can be deleted."})
+        description = {
+                "Decommissions the running node at --node.",
+                "A leader first transfers leadership. The node then leaves the cluster permanently and exits, and its data directory can be deleted."})
 public final class LeaveCommand implements Runnable {
     @Mixin
     private NodeOptions nodes = new NodeOptions();

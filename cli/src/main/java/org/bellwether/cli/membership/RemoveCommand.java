@@ -11,7 +11,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "remove",
-        description = "Removes a node from the cluster for good, whether it runs or not. It can join again only as a new node.")
+        description = {
+                "Removes a node permanently, even if it is down.",
+                "It can rejoin only as a new node."})
 public final class RemoveCommand implements Runnable {
     @Parameters(paramLabel = "NODE", description = "Name or ID of the node, as in `bell status`.")
     private String node = "";

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "config", description = {
-        "Shows or changes the settings of the cluster, as CONFIG GET and CONFIG SET do. They hold on all nodes, and last.",
-        "Without arguments it prints all, with a NAME one. Several pairs of NAME and VALUE change together."})
+        "Shows or changes cluster settings, like CONFIG GET and SET.",
+        "Settings apply to all nodes, and survive restarts. Without arguments, prints all settings; with a NAME, prints that one. Several NAME VALUE pairs are applied atomically."})
 public final class SettingsCommand implements Runnable {
     private static final String PATH = "/v1/settings";
 

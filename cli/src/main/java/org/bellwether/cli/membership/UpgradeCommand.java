@@ -11,9 +11,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(name = "upgrade",
-        description = "Puts the newest rules for applying writes into effect, after every node was started with a new"
-                + " program. From then on the previous program cannot be started on the data any more. Without this"
-                + " command it happens a day later.")
+        description = {
+                "Finishes a rolling upgrade by raising the cluster version.",
+                "Run it once every node runs the new binary. After that, a rollback to the previous binary is impossible. Without this command, the version is raised automatically after a day."})
 public final class UpgradeCommand implements Runnable {
     @Mixin
     private NodeOptions nodes = new NodeOptions();

@@ -8,7 +8,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "voters",
-        description = "Sets the target number of voters. All other nodes are read replicas.")
+        description = {
+                "Sets the target number of voters.",
+                "All other nodes are read replicas."})
 public final class VotersCommand implements Runnable {
     @Parameters(paramLabel = "N", description = "The target, 1 to 9.")
     private int target;

@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
 
 @Command(name = "events",
         description = {
-                "Prints the latest events of the cluster as one node saw them, newest last.",
-                "Times are of that node's clock. Events that it learned about later have no time."})
+                "Prints recent cluster events, such as elections.",
+                "The events come from one node, newest last, with timestamps from its clock. Events that it learned about later have no timestamp."})
 public final class EventsCommand implements Runnable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final DateTimeFormatter TIME = DateTimeFormatter

@@ -27,15 +27,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "keys", description = {
-        "Names the largest or the busiest keys of all databases, while clients go on.",
-        "`bell list` prints all keys."})
+        "Finds big keys and hot keys.",
+        "Covers all databases, without blocking clients. To list all keys, use `bell list`."})
 public final class KeysCommand implements Runnable {
     @Option(names = "--big",
-            description = "The largest keys. One node goes through all keys in the background.")
+            description = "Find the largest keys. One node scans all keys in the background.")
     private boolean big;
 
     @Option(names = "--hot",
-            description = "The keys that are read and written most. All nodes count for a while.")
+            description = "Find the most frequently accessed keys, on all nodes.")
     private boolean hot;
 
     @Option(names = "--limit", paramLabel = "N",
@@ -43,7 +43,7 @@ public final class KeysCommand implements Runnable {
     private int limit = 20;
 
     @Option(names = "--seconds", paramLabel = "N",
-            description = "For how long --hot counts (default: ${DEFAULT-VALUE}).")
+            description = "Sampling time for --hot (default: ${DEFAULT-VALUE}).")
     private int seconds = 3;
 
     @Option(names = "--json", description = "Print each key as a JSON object, one per line.")

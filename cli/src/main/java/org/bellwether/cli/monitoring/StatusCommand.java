@@ -14,9 +14,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "status", description = "Prints all nodes of the cluster, as one node sees them.")
+@Command(name = "status", description = "Shows the role and health of each node.")
 public final class StatusCommand implements Runnable {
-    @Option(names = "--json", description = "Print the answer of `GET /v1/cluster` as it is.")
+    @Option(names = "--json", description = "Print the JSON response of `GET /v1/cluster`.")
     private boolean json;
 
     @Mixin

@@ -21,8 +21,8 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "top", description = {
-        "Shows rate, latency, lag and role of all nodes, once a second, until q or Ctrl-C.",
-        "If the output is no terminal, prints a table per second."})
+        "Shows live throughput, latency and replication lag.",
+        "Refreshes once a second, until q or Ctrl-C. If the output is not a terminal, prints one table per second."})
 public final class TopCommand implements Runnable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 

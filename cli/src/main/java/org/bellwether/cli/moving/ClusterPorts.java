@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 /// Finds the Redis ports or the etcd ports of a cluster, and the login for them.
 final class ClusterPorts {
     @Option(names = "--resp", paramLabel = "URL",
-            description = "A Redis port of the cluster, as in redis://:PASSWORD@HOST:6401; several hosts are separated by commas (default: the ports that --node names).")
+            description = "Redis URL of the cluster, such as redis://:PASSWORD@HOST:6401, with commas between hosts (default: discovered through --node).")
     private @Nullable String url;
 
     @Mixin

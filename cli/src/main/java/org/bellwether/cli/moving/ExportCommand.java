@@ -25,13 +25,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "export",
-        description = "Writes all keys and functions as of one moment to an RDB file, which Redis and Valkey load.")
+        description = {
+                "Exports a snapshot to an RDB file for Redis or Valkey.",
+                "The snapshot is consistent, and has all keys and functions."})
 public final class ExportCommand implements Runnable {
     @Parameters(paramLabel = "FILE", description = "The RDB file. It must not exist.")
     private Path file = Path.of("");
 
     @Option(names = "--for", paramLabel = "SERVER",
-            description = "The oldest server that must load it: redis-6.2, redis-7.0 (the default, also for Valkey), redis-7.4 or valkey-9. Only the last two keep the times to live of hash fields.")
+            description = "The oldest server that must load the file: redis-6.2, redis-7.0 (the default, also for Valkey), redis-7.4 or valkey-9. Only the last two keep the TTLs of hash fields.")
     private String server = RdbFormat.REDIS_7_0.toString();
 
     @Mixin

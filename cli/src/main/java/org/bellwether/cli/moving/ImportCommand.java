@@ -25,25 +25,26 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "import", description = {
-        "Copies a running Redis, Valkey or etcd into the cluster and follows it, or loads an RDB file or an AOF.",
-        "Until the import ends, nothing expires in the cluster, and other writes are refused. Run it again to resume; an unfinished first copy begins again."},
+        "Migrates data from Redis, Valkey or etcd.",
+        "Copies a running server and then replicates its changes, or loads an RDB file or an AOF.",
+        "Until the import is finished, the cluster refuses other writes, and no key expires. Run the command again to resume; an incomplete initial copy starts over."},
         subcommands = {ImportCommand.Finish.class, ImportCommand.Status.class,
                 ImportCommand.Cancel.class})
 public final class ImportCommand implements Runnable {
     @Parameters(paramLabel = "SOURCE", arity = "0..1",
-            description = "An RDB file or an AOF, also with gzip; the directory of an AOF; - for standard input; redis://[USER:PASSWORD@]HOST[:PORT] of a server or of any node of a Redis Cluster; rediss:// with TLS; redis+sentinel://HOST[:PORT],…/NAME; or etcd://[USER:PASSWORD@]HOST[:PORT],…, and etcds:// with TLS.")
+            description = "An RDB file or an AOF, optionally gzipped; an AOF directory; - for standard input; redis://[USER:PASSWORD@]HOST[:PORT] for a server or any node of a Redis Cluster; redis+sentinel://HOST[:PORT],…/NAME; or etcd://[USER:PASSWORD@]HOST[:PORT],…. For TLS, use rediss:// or etcds://.")
     private @Nullable String source;
 
     @Option(names = "--check",
-            description = "Only list the keys that would not fit. It changes nothing, and needs no cluster.")
+            description = "Dry run: list the keys that cannot be imported. Needs no cluster.")
     private boolean checks;
 
     @Option(names = "--exclude", paramLabel = "PATTERN",
-            description = "Leave out the keys that match, as in 'json:*'. It can be given several times.")
+            description = "Skip the keys that match this pattern, such as 'json:*'. Can be repeated.")
     private List<String> excluded = List.of();
 
     @Option(names = "--flush",
-            description = "Replace all keys of the cluster. They are deleted when the source's keys have arrived and are checked.")
+            description = "Replace all keys in the cluster. They are deleted once the source's keys have been received and verified.")
     private boolean flushes;
 
     @Option(names = "--partial",
@@ -51,7 +52,7 @@ public final class ImportCommand implements Runnable {
     private boolean acceptsPart;
 
     @Option(names = "--scan",
-            description = "Scan the keys and follow key events, as for a source that forbids PSYNC.")
+            description = "Use SCAN and keyspace notifications, for a source that forbids PSYNC.")
     private boolean scans;
 
     @Mixin
@@ -136,15 +137,15 @@ public final class ImportCommand implements Runnable {
     }
 
     @Command(name = "finish", description = {
-            "Compares both sides, pauses and fences the source, and lets the cluster take writes.",
-            "It takes over from `bell import`, which then ends."})
+            "Cuts over from the source to the cluster.",
+            "Compares both sides, pauses and fences the source, and enables writes on the cluster. A running `bell import` then exits."})
     static final class Finish implements Runnable {
         @Parameters(paramLabel = "URL", arity = "0..1",
-                description = "The source again, if its password is in the URL.")
+                description = "The source's URL, needed only if it contains the password.")
         private @Nullable String url;
 
         @Option(names = "--writers-stopped",
-                description = "Nothing writes to the source any more, so neither pause nor fence it.")
+                description = "Do not pause or fence the source, because all its writers are stopped.")
         private boolean writersAreStopped;
 
         @Mixin
@@ -196,7 +197,7 @@ public final class ImportCommand implements Runnable {
     }
 
     @Command(name = "status",
-            description = "Says whether an import is unfinished, and whether its first copy is complete.")
+            description = "Shows whether an import is in progress, and its initial copy complete.")
     static final class Status implements Runnable {
         @Mixin
         private ClusterPorts cluster = new ClusterPorts();
@@ -228,7 +229,9 @@ public final class ImportCommand implements Runnable {
     }
 
     @Command(name = "cancel",
-            description = "Ends an import without a comparison. The keys so far stay, and clients can write again.")
+            description = {
+                    "Cancels an import, without comparing the data.",
+                    "The keys imported so far are kept, and clients can write again."})
     static final class Cancel implements Runnable {
         @Mixin
         private ClusterPorts cluster = new ClusterPorts();

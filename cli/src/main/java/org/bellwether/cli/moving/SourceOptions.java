@@ -19,23 +19,23 @@ import picocli.CommandLine.Option;
 /// How `bell import` connects to its source.
 final class SourceOptions {
     @Option(names = "--source-password-file", paramLabel = "FILE",
-            description = "The first line of this file is the source's password. Unlike a password in the URL, it does not show in the list of processes.")
+            description = "Read the source's password from the first line of this file. Unlike a password in the URL, it is not visible in the process list.")
     private @Nullable Path passwordFile;
 
     @Option(names = "--source-ca", paramLabel = "FILE",
-            description = "For rediss:// and etcds://: the certificates that the source's must be signed by (default: the public authorities).")
+            description = "For rediss:// and etcds://: CA certificates to verify the source (default: the public CAs).")
     private @Nullable Path ca;
 
     @Option(names = "--source-cert", paramLabel = "FILE",
-            description = "For rediss:// and etcds://: the client certificate for the source.")
+            description = "For rediss:// and etcds://: client certificate for mutual TLS.")
     private @Nullable Path certificate;
 
     @Option(names = "--source-key", paramLabel = "FILE",
-            description = "The key of --source-cert (default: in the same file).")
+            description = "Private key of --source-cert (default: in the same file).")
     private @Nullable Path key;
 
     @Option(names = "--spool", paramLabel = "DIR",
-            description = "Where the source's snapshot, or standard input, waits until it is written (default: the directory for temporary files).")
+            description = "Directory that buffers the source's snapshot, or standard input (default: the temporary directory).")
     private Path spool = Path.of(System.getProperty("java.io.tmpdir"));
 
     static RedisUrl parse(String url) {

@@ -11,11 +11,11 @@ import picocli.CommandLine.Option;
 /// commands that create or run a node.
 public final class AdvertiseOptions {
     @Option(names = "--advertise-http", paramLabel = "HOST:PORT", converter = Addresses.class,
-            description = "Address for HTTP clients that the node announces instead of --http, as in a container. Required if it listens on 0.0.0.0.")
+            description = "Address to advertise to HTTP clients instead of --http, as in a container. Required when listening on 0.0.0.0.")
     private @Nullable Address http;
 
     @Option(names = "--advertise-peer", paramLabel = "HOST:PORT", converter = Addresses.class,
-            description = "Address for other nodes that the node announces instead of --peer. Required if it listens on 0.0.0.0.")
+            description = "Address to advertise to other nodes instead of --peer. Required when listening on 0.0.0.0.")
     private @Nullable Address peer;
 
     /// @throws Failure if an address cannot be announced

@@ -30,23 +30,23 @@ public final class ArchiveOptions {
             .toFormatter(Locale.ROOT).withResolverStyle(ResolverStyle.STRICT);
 
     @Option(names = "--from", paramLabel = "LOCATION",
-            description = "Restore from the folder or the s3:// URL of `bell backups schedule`.")
+            description = "Restore from the directory or s3:// URL of `bell backups schedule`.")
     private @Nullable String from;
 
     @Option(names = "--at", paramLabel = "TIME",
-            description = "With --from: the moment, as in 2026-03-01T14:05:59Z, \"2026-03-01 15:05:59\" in this machine's zone, or \"10m ago\" (default: the newest).")
+            description = "With --from: the point in time, such as 2026-03-01T14:05:59Z, \"2026-03-01 15:05:59\" in the local time zone, or \"10m ago\" (default: the latest).")
     private @Nullable String at;
 
     @Option(names = "--cluster", paramLabel = "ID",
-            description = "With --from: the cluster, if there are backups of several.")
+            description = "With --from: the cluster ID, if the location has backups of several clusters.")
     private @Nullable UUID cluster;
 
     @Option(names = "--key-file", paramLabel = "FILE",
-            description = "With --from: the key with which the backups are encrypted.")
+            description = "With --from: the encryption key of the backups.")
     private @Nullable Path keyFile;
 
     @Option(names = "--hold-expiry",
-            description = "Let no key expire, and refuse writes, until `bell import cancel`.")
+            description = "Suspend key expiration, and refuse writes, until `bell import cancel`.")
     private boolean holdsExpiry;
 
     /// Whether there is a `--from`.

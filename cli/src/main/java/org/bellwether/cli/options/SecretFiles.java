@@ -13,11 +13,11 @@ import picocli.CommandLine.Option;
 /// Options for the secrets of a cluster that the operator has made beforehand.
 public final class SecretFiles {
     @Option(names = "--ca-key-file", paramLabel = "FILE",
-            description = "The cluster's certificate authority: the file ca.key of `bell ca create` (default: a new one). With --join, it replaces a token, and `bell init` creates a secure cluster.")
+            description = "The cluster's CA: the file ca.key from `bell ca create` (default: generate one). With --join, it replaces the join token, and `bell init` creates a secure cluster.")
     private @Nullable Path caKeyFile;
 
     @Option(names = "--admin-password-file", paramLabel = "FILE",
-            description = "The first line of this file is the password of the user admin, when the cluster gets its first user (default: a random one, which is printed once).")
+            description = "Read the initial password of the user admin from the first line of this file (default: generate one, and print it once).")
     private @Nullable Path adminPasswordFile;
 
     public boolean isGiven() {

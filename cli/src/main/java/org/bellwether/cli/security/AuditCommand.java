@@ -9,9 +9,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "audit",
-        description = "Prints the end of one node's audit log, a JSON object per line: changes of users and membership, backups and restores.")
+        description = {
+                "Prints the latest entries of a node's audit log.",
+                "Each line is a JSON object. The log records user and membership changes, backups and restores."})
 public final class AuditCommand implements Runnable {
-    @Option(names = "--logins", description = "Print the logins and refused requests instead.")
+    @Option(names = "--logins",
+            description = "Print authentication attempts and denied requests instead.")
     private boolean logins;
 
     @Mixin

@@ -29,18 +29,19 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "ca",
-        description = "Makes, shows and replaces the certificate authority of a cluster.",
+        description = "Manages the cluster's certificate authority (CA).",
         subcommands = {CaCommand.Create.class, CaCommand.Show.class, CaCommand.Rotate.class,
                 CaCommand.Names.class})
 public final class CaCommand {
     private static final String KEY_FILE = "ca.key";
 
     @Command(name = "create",
-            description = "Makes an authority before there is a cluster, for compose"
-                    + " files and Kubernetes secrets: ca.key for the nodes (--ca-key-file), ca.pem for the clients.")
+            description = {
+                    "Creates a CA in advance, for Compose files and Kubernetes secrets.",
+                    "Writes ca.key for the nodes (--ca-key-file), and ca.pem for the clients."})
     static final class Create implements Runnable {
         @Parameters(paramLabel = "DIR", arity = "0..1",
-                description = "Where the two files are written (default: the current folder).")
+                description = "Output directory (default: the current directory).")
         private Path dir = Path.of(".");
 
         @Override
@@ -67,7 +68,7 @@ public final class CaCommand {
     }
 
     @Command(name = "show",
-            description = "Prints the certificates by which clients recognise the cluster: the file ca.pem.")
+            description = "Prints ca.pem, the CA certificates that clients must trust.")
     static final class Show implements Runnable {
         @Mixin
         private NodeOptions nodes = new NodeOptions();
@@ -81,8 +82,8 @@ public final class CaCommand {
     }
 
     @Command(name = "rotate", description = {
-            "Replaces the authority while the cluster serves. The old key, which removed nodes and backups have, is then"
-                    + " worthless, and so are all join tokens. All nodes must be up.",
+            "Rotates the CA without downtime.",
+            "This invalidates all join tokens, and the old key, which removed nodes and backups still have. All nodes must be up.",
             "Clients need the new ca.pem for their next connection: use --prepare first to give them time."})
     static final class Rotate implements Runnable {
         private static final String PATH = SecurityStatus.PATH + "/rotate";
@@ -93,15 +94,15 @@ public final class CaCommand {
                   if the old key was stolen, so were the hashes of all passwords: change them with `bell user set`
                 """;
 
-        @Option(names = "--cancel", description = "Discard the authority that --prepare has added.")
+        @Option(names = "--cancel", description = "Discard the CA that --prepare added.")
         private boolean cancel;
 
         @Option(names = "--prepare",
-                description = "Only add the new authority. Clients can use the old or the new ca.pem until `bell ca rotate` removes the old authority.")
+                description = "Only add the new CA. Clients can use the old or the new ca.pem until `bell ca rotate` removes the old CA.")
         private boolean prepare;
 
         @Option(names = "--ca-key-file", paramLabel = "FILE",
-                description = "The new authority: the file ca.key of `bell ca create` (default: the cluster makes one).")
+                description = "The new CA: the file ca.key from `bell ca create` (default: generate one).")
         private @Nullable Path keyFile;
 
         @Mixin
@@ -148,13 +149,16 @@ public final class CaCommand {
     }
 
     @Command(name = "names",
-            description = "Lists or changes the further names in the certificates of"
-                    + " all nodes, such as that of a load balancer. A node's own addresses are there anyway.")
+            description = {
+                    "Lists or changes the extra names (SANs) in the nodes' certificates.",
+                    "Add the name of a load balancer, for example. A node's own addresses are always included."})
     static final class Names implements Runnable {
-        @Option(names = "--add", paramLabel = "NAME", description = "A host name or an IP address.")
+        @Option(names = "--add", paramLabel = "NAME",
+                description = "Add a host name or an IP address.")
         private List<String> added = List.of();
 
-        @Option(names = "--remove", paramLabel = "NAME", description = "A name that was added.")
+        @Option(names = "--remove", paramLabel = "NAME",
+                description = "Remove a name that was added.")
         private List<String> removed = List.of();
 
         @Mixin

@@ -21,10 +21,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "connect",
-        description = "Prints how curl, redis-cli, etcdctl and client libraries connect to this cluster. The lines name several nodes, and contain no password.")
+        description = {
+                "Prints connection examples for tools and client libraries.",
+                "Covers curl, redis-cli, etcdctl and common libraries. The examples list several nodes, and contain no password."})
 public final class ConnectCommand implements Runnable {
     @Parameters(paramLabel = "USER", arity = "0..1",
-            description = "The user in the lines (default: the one of --user, or admin).")
+            description = "The user name in the examples (default: --user, or admin).")
     private String user = "";
 
     @Mixin

@@ -18,12 +18,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "invite",
-        description = "Prints the command with which a new node joins a secure cluster. Its join token is secret: a node gets all data.")
+        description = {
+                "Creates a join token for a secure cluster.",
+                "Prints the command that starts the new node. Keep the token secret: a node that joins receives all data."})
 public final class InviteCommand implements Runnable {
     private static final String PATH = "/v1/invitations";
 
     @Option(names = "--expires", paramLabel = "TIME",
-            description = "How long the join token is valid, as in 30m or 7d, or never (default: 24h).")
+            description = "Lifetime of the join token, such as 30m, 7d or never (default: 24h).")
     private String expires = "24h";
 
     @Option(names = "--once", description = "Only one node can join with the token.")
@@ -34,7 +36,7 @@ public final class InviteCommand implements Runnable {
     private boolean list;
 
     @Option(names = "--revoke", paramLabel = "ID",
-            description = "Make a join token invalid instead. Nodes that have joined stay.")
+            description = "Revoke a join token instead. Nodes that have already joined are not affected.")
     private @Nullable String revoked;
 
     @Mixin

@@ -16,12 +16,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "secure", description = {
-        "Gives an open cluster a certificate authority and the user admin, while it serves. Nodes then use TLS among"
-                + " themselves, and clients may use TLS and log in.",
-        "When all clients do, `bell secure --require` refuses the others."})
+        "Enables TLS and authentication, without downtime.",
+        "Creates a CA and the user admin. Nodes then use mutual TLS with each other, and clients may use TLS and authenticate.",
+        "Once all clients do, run `bell secure --require` to enforce it."})
 public final class SecureCommand implements Runnable {
     @Option(names = "--require",
-            description = "Refuse clients and nodes without TLS, and clients without a login. This cannot be taken back.")
+            description = "Require TLS from clients and nodes, and authentication from clients. This cannot be undone.")
     private boolean require;
 
     @Mixin

@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "user", description = "Lists and changes the users of a secure cluster.",
+@Command(name = "user", description = "Manages users and their permissions.",
         subcommands = {UserCommand.Add.class, UserCommand.Change.class, UserCommand.Remove.class,
                 UserCommand.ListUsers.class})
 public final class UserCommand {
@@ -40,28 +40,29 @@ public final class UserCommand {
         private String name = "";
 
         @Option(names = "--prefix", paramLabel = "PREFIX",
-                description = "May read and change the keys, and use the channels, that start with this; '' for all. Like the next three, it can be given several times.")
+                description = "Allow reading and writing the keys, and using the channels, with this prefix; '' for all. Can be repeated.")
         private List<String> prefixes = List.of();
 
-        @Option(names = "--read", paramLabel = "PREFIX", description = "May read these keys.")
+        @Option(names = "--read", paramLabel = "PREFIX",
+                description = "Allow reading the keys with this prefix. Can be repeated.")
         private List<String> read = List.of();
 
         @Option(names = "--write", paramLabel = "PREFIX",
-                description = "May change and delete these keys.")
+                description = "Allow writing and deleting the keys with this prefix. Can be repeated.")
         private List<String> write = List.of();
 
         @Option(names = "--channel", paramLabel = "PREFIX",
-                description = "May publish and subscribe to these channels.")
+                description = "Allow publishing and subscribing to the channels with this prefix. Can be repeated.")
         private List<String> channels = List.of();
 
-        @Option(names = "--metrics", description = "May read /metrics.")
+        @Option(names = "--metrics", description = "Allow reading /metrics.")
         private boolean metrics;
 
-        @Option(names = "--admin", description = "May do everything.")
+        @Option(names = "--admin", description = "Grant all permissions.")
         private boolean admin;
 
         @Option(names = "--new-password-file", paramLabel = "FILE",
-                description = "The first line of this file becomes the password.")
+                description = "Read the new password from the first line of this file.")
         private @Nullable Path passwordFile;
 
         @Mixin
@@ -113,23 +114,24 @@ public final class UserCommand {
         }
     }
 
-    @Command(name = "set", description = "Changes a user on all nodes, also for open connections."
-            + " If any right is given, the given ones replace all earlier rights.")
+    @Command(name = "set", description = {
+            "Changes a user's permissions or password.",
+            "The change also applies to open connections. Any permissions given replace all previous ones."})
     static final class Change implements Runnable {
         @Mixin
         private UserOptions user = new UserOptions();
 
-        @Option(names = "--new-password", description = "Make a random password.")
+        @Option(names = "--new-password", description = "Generate a new password.")
         private boolean newPassword;
 
         @Option(names = "--keep-passwords",
-                description = "The last three passwords stay valid beside the new one, so that clients can change over one by one.")
+                description = "Keep the last three passwords valid too, so that clients can switch one by one.")
         private boolean keepPasswords;
 
-        @Option(names = "--disable", description = "Refuse the user's logins.")
+        @Option(names = "--disable", description = "Disable the user.")
         private boolean disable;
 
-        @Option(names = "--enable", description = "Accept them again.")
+        @Option(names = "--enable", description = "Enable a disabled user.")
         private boolean enable;
 
         @Override
@@ -147,7 +149,9 @@ public final class UserCommand {
     }
 
     @Command(name = "remove",
-            description = "Deletes a user. Its open connections lose their rights.")
+            description = {
+                    "Deletes a user.",
+                    "Its open connections lose their permissions."})
     static final class Remove implements Runnable {
         @Parameters(paramLabel = "NAME", description = "Name of the user.")
         private String name = "";
@@ -162,9 +166,9 @@ public final class UserCommand {
         }
     }
 
-    @Command(name = "list", description = "Prints all users and their rights.")
+    @Command(name = "list", description = "Lists all users and their permissions.")
     static final class ListUsers implements Runnable {
-        @Option(names = "--json", description = "Print the answer of `GET /v1/users` as it is.")
+        @Option(names = "--json", description = "Print the JSON response of `GET /v1/users`.")
         private boolean json;
 
         @Mixin

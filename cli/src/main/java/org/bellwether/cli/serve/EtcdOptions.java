@@ -21,11 +21,11 @@ final class EtcdOptions {
     private String listen = "none";
 
     @Option(names = "--advertise-etcd", paramLabel = "HOST:PORT", converter = Addresses.class,
-            description = "Address that etcd clients are told instead of --etcd.")
+            description = "Address to advertise to etcd clients instead of --etcd.")
     private @Nullable Address advertised;
 
     @Option(names = "--etcd-client-ca", paramLabel = "FILE",
-            description = "An etcd client with a certificate that one of these has signed is logged in as the user of its common name.")
+            description = "CA certificates for mutual TLS. An etcd client is authenticated as the user in the common name (CN) of its certificate.")
     private @Nullable Path clientAuthorities;
 
     /// Returns null for none.

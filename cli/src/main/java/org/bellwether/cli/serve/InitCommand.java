@@ -14,14 +14,13 @@ import picocli.CommandLine.Option;
 
 @Command(name = "init",
         description = {
-                "Creates a new cluster, once, from nodes that were started with --join and wait for one. The"
-                        + " node at --node becomes its first node; the others then join by themselves. All"
-                        + " nodes that --join names must run, and none may belong to a cluster."})
+                "Bootstraps a cluster from nodes that wait with --join.",
+                "The node at --node becomes the first node, and the others join automatically. All nodes listed in --join must be running, and none may belong to a cluster."})
 public final class InitCommand implements Runnable {
     static final String PATH = "/v1/cluster/init";
 
     @Option(names = "--admin-password-file", paramLabel = "FILE",
-            description = "For nodes with --ca-key-file: the first line of this file is the password of the user admin (default: the one that the node was started with, or a random one).")
+            description = "For nodes with --ca-key-file: read the password of the user admin from the first line of this file (default: the password that the node was started with, or a generated one).")
     private @Nullable Path passwordFile;
 
     @Mixin

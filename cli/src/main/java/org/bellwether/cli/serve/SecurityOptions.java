@@ -34,29 +34,29 @@ public final class SecurityOptions {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     @Option(names = "--listen", paramLabel = "HOST", converter = ListenHost.class,
-            description = "Listen on this host name or IP address, for HTTP on port 7401, for other nodes on 7501, for Redis clients on 6401. With --new, it creates a secure cluster: with TLS, users and passwords.")
+            description = "Host name or IP address to listen on, with port 7401 for HTTP, 6401 for Redis and 7501 for other nodes. With --new, creates a secure cluster, with TLS and authentication.")
     private @Nullable String listen;
 
     @Option(names = "--token-file", paramLabel = "FILE",
-            description = "With --join: the first line of this file is the token with which a node joins a secure cluster (default: $BELLWETHER_TOKEN). `bell invite` prints one.")
+            description = "With --join: read the join token from the first line of this file (default: $BELLWETHER_TOKEN). `bell invite` creates one.")
     private @Nullable Path tokenFile;
 
     @Mixin
     private SecretFiles secrets = new SecretFiles();
 
     @Option(names = "--tls-cert", paramLabel = "FILE",
-            description = "Show clients this certificate instead of the node's own: PEM, followed by those of intermediate authorities. It is loaded again when it changes.")
+            description = "TLS certificate to present to clients instead of the node's own: PEM, followed by any intermediate certificates. It is reloaded when it changes.")
     private @Nullable Path certificateFile;
 
     @Option(names = "--tls-key", paramLabel = "FILE",
             description = "The private key of --tls-cert: PEM, without a passphrase (default: the same file).")
     private @Nullable Path keyFile;
 
-    @Option(names = "--open-metrics", description = "Serve /metrics to clients without a login.")
+    @Option(names = "--open-metrics", description = "Serve /metrics without authentication.")
     private boolean openMetrics;
 
     @Option(names = "--insecure",
-            description = "Allow addresses that other machines can reach, although the cluster is open to everybody. With --new and --listen, create such a cluster.")
+            description = "Allow non-loopback addresses, although the cluster has no authentication or TLS. With --new and --listen, create such a cluster.")
     private boolean insecure;
 
     /// Returns the host on which the node listens unless an option says otherwise; null if it is not set.

@@ -47,24 +47,26 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "serve",
-        description = "Runs one node until SIGTERM or Ctrl-C. A leader transfers leadership before it stops.")
+        description = {
+                "Runs one node.",
+                "SIGTERM or Ctrl-C shuts it down gracefully; a leader first transfers leadership."})
 public final class ServeCommand implements Runnable {
     @Option(names = "--config", paramLabel = "FILE",
-            description = "Read further options from this file: lines like `http = 127.0.0.1:7401`. Each option can also be set by a variable: BELLWETHER_HTTP for --http. The command line wins over variables, and these win over the file.")
+            description = "Configuration file, with lines like `http = 127.0.0.1:7401`. Each option also has an environment variable, such as BELLWETHER_HTTP for --http. The command line overrides the environment, which overrides the file.")
     @SuppressWarnings("UnusedVariable") // OptionSources reads the file before the options are parsed.
     private @Nullable Path configFile;
 
     @Option(names = "--dir", paramLabel = "DIR",
-            description = "The node's data folder (default: /var/lib/bellwether for root, otherwise ~/.local/share/bellwether).")
+            description = "Data directory (default: /var/lib/bellwether for root, otherwise ~/.local/share/bellwether).")
     private @Nullable Path folder;
 
     @Option(names = "--new",
-            description = "Create a new one-node cluster if the folder is empty. A folder that holds a node starts as it is.")
+            description = "Create a new one-node cluster. Ignored if the data directory already contains a node.")
     private boolean fresh;
 
     @Option(names = "--join", split = ",", paramLabel = "HOST:PORT",
             converter = NodeUrl.Converter.class,
-            description = "Join a cluster if the folder is empty: HTTP addresses of any of its nodes. Until there is a cluster, the node waits: `bell init` creates one. A name with several addresses stands for all of them.")
+            description = "Join a cluster through these HTTP addresses, if the data directory is empty. If a DNS name resolves to several IP addresses, all are tried. If no cluster exists yet, the node waits for `bell init`.")
     private List<NodeUrl> join = List.of();
 
     @Option(names = "--name", paramLabel = "NAME",
@@ -72,35 +74,35 @@ public final class ServeCommand implements Runnable {
     private String name = "";
 
     @Option(names = "--voters", paramLabel = "N", converter = Voters.class,
-            description = "With --new: number of voters that the cluster keeps once it has enough nodes (default: 3). `bell voters` changes it later.")
+            description = "With --new: target number of voters (default: 3). `bell voters` changes it later.")
     private @Nullable Integer voters;
 
     @Option(names = "--dead-after", paramLabel = "TIME", converter = DeadAfter.class,
-            description = "While this node leads: replace a voter that is unreachable for this time by a replica that has caught up, as in 90s (default: 10m; off or 0: never).")
+            description = "Time after which this node, as the leader, replaces an unreachable voter with a caught-up replica, such as 90s (default: 10m; off or 0: never).")
     private Duration deadAfter = Duration.ofMinutes(10);
 
-    @Option(names = "--storage", paramLabel = "KIND", converter = StorageKinds.class,
-            description = "Where the node keeps its tables: rocksdb (on disk, the default) or memory. It cannot change later.")
+    @Option(names = "--storage", paramLabel = "ENGINE", converter = StorageKinds.class,
+            description = "Storage engine: rocksdb (on disk, the default) or memory. It cannot be changed later.")
     private StorageKind storage = StorageKind.ROCKSDB;
 
     @Option(names = "--memory-limit", paramLabel = "SIZE", converter = Sizes.class,
-            description = "Memory that the node uses at most, as in 4g (default: half of the machine's). A heap that is set with -Xmx is a part of it.")
+            description = "Memory limit of the whole process, including the Java heap, such as 4g (default: half of the machine's RAM).")
     private @Nullable Long memoryLimit;
 
-    @Option(names = "--snapshot-rate", paramLabel = "BYTES", converter = Sizes.class,
-            description = "Maximum bytes of snapshots that this node sends per second, as in 16m (default: 64m; 0: no limit).")
+    @Option(names = "--snapshot-rate", paramLabel = "SIZE", converter = Sizes.class,
+            description = "Bandwidth limit for sending snapshots, in bytes per second, such as 16m (default: 64m; 0: no limit).")
     private Long snapshotRate = 64L << 20;
 
-    @Option(names = "--log-keep", paramLabel = "BYTES", converter = Sizes.class,
-            description = "Bytes of the log that are kept for replicas that fell behind, as in 256m (default: 64m).")
+    @Option(names = "--log-keep", paramLabel = "SIZE", converter = Sizes.class,
+            description = "Amount of Raft log to retain for lagging replicas, such as 256m (default: 64m).")
     private Long logKeep = 64L << 20;
 
     @Option(names = "--log-keep-time", paramLabel = "TIME", converter = Durations.class,
-            description = "Also keep entries that are younger than this, up to 1 GiB (default: 60s).")
+            description = "Also retain log entries newer than this, up to 1 GiB (default: 60s).")
     private Duration logKeepTime = Duration.ofMinutes(1);
 
     @Option(names = "--script-time", paramLabel = "TIME", converter = Durations.class,
-            description = "Time after which this node, as the leader, stops a script and drops its writes (default: 5s).")
+            description = "Time limit for Lua scripts while this node is the leader. A script that exceeds it is rolled back (default: 5s).")
     private Duration scriptTime = Limits.PROGRAM_TIME;
 
     @Option(names = "--http", paramLabel = "HOST:PORT",
@@ -113,7 +115,7 @@ public final class ServeCommand implements Runnable {
     private @Nullable RespAddress respOption;
 
     @Option(names = "--advertise-resp", paramLabel = "HOST:PORT", converter = Addresses.class,
-            description = "Address that Redis clients are told instead of --resp.")
+            description = "Address to advertise to Redis clients instead of --resp.")
     private @Nullable Address advertiseResp;
 
     @Mixin
@@ -126,24 +128,24 @@ public final class ServeCommand implements Runnable {
 
     @Option(names = "--advertise-resp-cluster", paramLabel = "HOST:PORT",
             converter = Addresses.class,
-            description = "Address that Redis Cluster clients are told instead of --resp-cluster.")
+            description = "Address to advertise to Redis Cluster clients instead of --resp-cluster.")
     private @Nullable Address advertiseRespCluster;
 
     @Option(names = "--resp-sentinel", paramLabel = "HOST:PORT",
             converter = RespAddress.Converter.class,
-            description = "Listening address for clients that want to be told that it is a Redis Sentinel's, or none (the default). Other clients can also use --resp as a Sentinel.")
+            description = "Listening address that identifies itself as a Redis Sentinel, or none (the default). Only clients that check this need it; the others can use --resp as their Sentinel.")
     private RespAddress respSentinel = RespAddress.NONE;
 
-    @Option(names = "--resp-reads", paramLabel = "HOW", converter = RespReads.class,
-            description = "Default consistency of reads of Redis clients: linearizable (the default), lease (faster on the leader while `bell lease` is on), or local (answered by any node alone, possibly stale).")
+    @Option(names = "--resp-reads", paramLabel = "LEVEL", converter = RespReads.class,
+            description = "Default read consistency for Redis clients: linearizable (the default), lease (faster on the leader after `bell lease on`), or local (no quorum needed, possibly stale).")
     private Consistency respReads = Consistency.LINEARIZABLE;
 
-    @Option(names = "--resp-cluster-reads", paramLabel = "HOW", converter = RespReads.class,
-            description = "The same for Redis Cluster clients.")
+    @Option(names = "--resp-cluster-reads", paramLabel = "LEVEL", converter = RespReads.class,
+            description = "Like --resp-reads, for Redis Cluster clients.")
     private Consistency respClusterReads = Consistency.LINEARIZABLE;
 
     @Option(names = "--resp-password-file", paramLabel = "FILE",
-            description = "The first line of this file is the password that Redis clients must send with AUTH.")
+            description = "Read the password that Redis clients must send with AUTH from the first line of this file.")
     private @Nullable Path respPasswordFile;
 
     @Option(names = "--resp-flush",
@@ -151,7 +153,7 @@ public final class ServeCommand implements Runnable {
     private boolean respFlush;
 
     @Option(names = "--resp-master-name", paramLabel = "NAME",
-            description = "Name by which clients of Redis Sentinel find the leader, beside mymaster (the default).")
+            description = "Master name for Redis Sentinel clients, in addition to mymaster.")
     private String respMasterName = "mymaster";
 
     @Option(names = "--resp-all-masters",
@@ -159,7 +161,7 @@ public final class ServeCommand implements Runnable {
     private boolean respAllMasters;
 
     @Option(names = "--resp-cluster-all-masters",
-            description = "The same for Redis Cluster clients.")
+            description = "Like --resp-all-masters, for Redis Cluster clients.")
     private boolean respClusterAllMasters;
 
     @Option(names = "--peer", paramLabel = "HOST:PORT",
@@ -174,15 +176,15 @@ public final class ServeCommand implements Runnable {
     private SecurityOptions security = new SecurityOptions();
 
     @Option(names = "--http-hosts", split = ",", paramLabel = "NAME",
-            description = "Names under which browsers reach this node, beside localhost and the advertised hosts. Other programs can use any name.")
+            description = "Host names that browsers may use for this node, in addition to localhost and the advertised hosts. Other clients can use any name.")
     private List<String> httpHosts = List.of();
 
     @Option(names = "--http-origins", split = ",", paramLabel = "ORIGIN",
-            description = "Sites whose web pages may use the HTTP API, as in https://ui.example (default: none).")
+            description = "Origins that may call the HTTP API from a browser (CORS), such as https://ui.example (default: none).")
     private List<String> httpOrigins = List.of();
 
     @Option(names = "--drain", paramLabel = "TIME", converter = Durations.class,
-            description = "When told to stop, report that at /readyz for this time, and still serve, so that load balancers send clients elsewhere (default: 2s). A second signal ends it.")
+            description = "On shutdown, fail /readyz but keep serving for this long, so that load balancers can drain the node (default: 2s). A second signal skips the wait.")
     private Duration drain = Duration.ofSeconds(2);
 
     @Option(names = "--dev-console", hidden = true, split = ",",
