@@ -41,7 +41,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Checks the membership changes that docs/http.md describes, with three real nodes and real
+/// Checks the membership changes that the manual describes, with three real nodes and real
 /// sockets. The nodes that join never start.
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -35,9 +35,20 @@ class LinksTest {
         assertEquals(List.of(), broken);
     }
 
-    private static List<Path> pages() throws IOException {
+    @Test
+    void contentsListEveryPage() throws IOException {
+        var contents = ROOT.resolve("docs/README.md");
+        var listed = LINK.matcher(prose(contents)).results()
+                .map(link -> contents.resolveSibling(link.group(1))).toList();
+        assertEquals(List.of(contents), pages().stream()
+                .filter(page -> page.startsWith(ROOT.resolve("docs"))
+                        && !page.startsWith(ROOT.resolve("docs/adr")) && !listed.contains(page))
+                .toList(), "add the other pages to docs/README.md and mkdocs.yml");
+    }
+
+    static List<Path> pages() throws IOException {
         var pages = new ArrayList<Path>();
-        for (var folder : List.of("", "docs", "docs/adr", "bench")) {
+        for (var folder : List.of("", "docs", "docs/adr", "docs/reference", "bench")) {
             try (var files = Files.newDirectoryStream(ROOT.resolve(folder), "*.md")) {
                 files.forEach(pages::add);
             }

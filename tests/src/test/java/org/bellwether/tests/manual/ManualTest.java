@@ -23,16 +23,17 @@ import org.junit.jupiter.api.io.TempDir;
 class ManualTest {
     private static final Path ROOT = Path.of("..");
     /// With the cluster that the README starts.
-    private static final String[] FIRST_HOUR = {"README.md", "docs/command-line.md", "docs/http.md",
+    private static final String[] FIRST_HOUR = {"README.md", "docs/quick-start.md",
+            "docs/command-line.md", "docs/http.md", "docs/reference/http-admin.md",
             "docs/redis-compatibility.md", "docs/scripts.md", "docs/monitoring.md",
             "docs/coordination.md", "docs/coming-from-etcd.md", "docs/cache.md",
             "docs/redelivery.md"};
     /// With nodes of their own.
-    private static final String[] OPERATION = {"docs/running-nodes.md", "docs/membership.md",
-            "docs/backup-and-repair.md"};
+    private static final String[] OPERATION = {"docs/running-nodes.md", "docs/upgrading.md",
+            "docs/membership.md", "docs/backup-and-repair.md", "docs/disaster-recovery.md"};
     private static final String SECURITY = "docs/security.md";
     /// Each has a test of its own, with a secure cluster.
-    private static final Set<String> GUIDES = Set.of("docs/moving.md",
+    private static final Set<String> GUIDES = Set.of("docs/moving.md", "docs/rdb-files.md",
             "docs/one-address.md", "docs/job-queues.md");
     private static final Pattern STATUS = Pattern.compile("^curl -i .* # (\\d{3})\\b.*");
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JobQueuesGuideTest {
     private static final Path PAGE = Path.of("../docs/job-queues.md");
+    private static final Path BACKLOGS = Path.of("../docs/large-backlogs.md");
 
     enum Way {
         HAPROXY, SENTINEL
@@ -104,14 +105,14 @@ class JobQueuesGuideTest {
         var program = QueueLibrary.BULLMQ.program(dir);
         var settings = settingsOfBullMq(Way.HAPROXY);
         var wayOut = cluster.save("way-out.js", "module.exports = async (queue) => {\n"
-                + cluster.block(PAGE, "js", "queue.clean") + "};");
+                + cluster.block(BACKLOGS, "js", "queue.clean") + "};");
         expectSuccess(cluster.start("bullmq", program, "clean", settings, wayOut));
     }
 
     @Test
     void laravelMovesDueJobsInParts() throws Exception {
         var program = QueueLibrary.LARAVEL.program(dir);
-        var wayOut = "<?php\n" + cluster.block(PAGE, "php", "zrangebyscore");
+        var wayOut = "<?php\n" + cluster.block(BACKLOGS, "php", "zrangebyscore");
         expectSuccess(cluster.start("laravel", program, "move", settingsOfLaravel(),
                 cluster.save("way-out.php", wayOut)));
     }

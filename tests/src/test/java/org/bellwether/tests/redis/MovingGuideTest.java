@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class MovingGuideTest {
     private static final Path PAGE = Path.of("../docs/moving.md");
+    private static final Path FILES = Path.of("../docs/rdb-files.md");
 
     @Test
     void keysMoveInAndBack(@TempDir Path dir) throws Exception {
@@ -45,7 +46,7 @@ class MovingGuideTest {
             cluster.type(1, "bell put moved yes");
             Await.until(redis::text, () -> run(cluster, "redis-cli get moved").equals("yes"));
 
-            cluster.type(1, cluster.block(PAGE, "sh", "bell export").strip());
+            cluster.type(1, cluster.block(FILES, "sh", "bell export").strip());
             cluster.type(1, "bell put imported yes");
             Await.until(redis::text, () -> run(cluster, "redis-cli get imported").equals("yes"));
             assertEquals("first\nsecond", run(cluster, "redis-cli lrange jobs 0 -1"));
