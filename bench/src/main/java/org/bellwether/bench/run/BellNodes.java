@@ -16,15 +16,22 @@ final class BellNodes {
     private final Launcher launcher;
     private final Path bell;
     private final Path folder;
+    private final String memoryLimit;
     private final int http;
     private final int resp;
     private final int peer;
     /// The first of the ports at which the nodes reach each other.
     private int advertisedPeer;
+    private String firstTerm = "";
     private final List<Process> processes = new ArrayList<>();
 
     /// Builds the checkout if necessary, and starts nothing yet.
     BellNodes(Launcher launcher, Path checkout) {
+        this(launcher, checkout, MEMORY_LIMIT);
+    }
+
+    BellNodes(Launcher launcher, Path checkout, String memoryLimit) {
+        this.memoryLimit = memoryLimit;
         this.launcher = launcher;
         this.bell = checkout.resolve("bell");
         this.folder = launcher.newFolder();
@@ -60,16 +67,29 @@ final class BellNodes {
             how.addAll(options.apply(node));
             processes.add(start(node, how));
         }
-        BenchCluster.await("three voters", START_MAX, () -> launcher
-                .run(bell, "status", "--json", "--node", at(http))
-                .split("\"voter\": ?true", -1).length == 4);
+        BenchCluster.await("three voters", START_MAX,
+                () -> status().split("\"voter\": ?true", -1).length == 4);
+        firstTerm = term();
         return new ServerGroup(name, port, List.copyOf(processes), List.of(), true);
+    }
+
+    private String status() {
+        return launcher.run(bell, "status", "--json", "--node", at(http));
+    }
+
+    private String term() {
+        return Pattern.compile("\"term\": ?[0-9]+").matcher(status()).results().findFirst()
+                .orElseThrow().group();
+    }
+
+    boolean hadElection() {
+        return !term().equals(firstTerm);
     }
 
     /// Starts a node, and returns when it has answered a linearizable read.
     Process start(int node, List<String> how) {
         var program = launcher.start(bell, "serve", how, "--dir", folder.resolve("n" + node),
-                "--memory-limit", MEMORY_LIMIT, "--http", at(http + node), "--resp",
+                "--memory-limit", memoryLimit, "--http", at(http + node), "--resp",
                 at(resp + node),
                 "--peer", at(peer + node), "--advertise-peer", at(advertisedPeer + node));
         BenchCluster.await("a node", START_MAX, () -> {

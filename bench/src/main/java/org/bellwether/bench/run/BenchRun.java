@@ -1,7 +1,6 @@
 package org.bellwether.bench.run;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -23,6 +22,18 @@ public final class BenchRun {
             return;
         }
         var options = parse(Path.of(args[0]), arguments);
+        var against = options.against();
+        if (against == null || options.loads().isEmpty()) {
+            measureParts(options);
+            return;
+        }
+        try (var launcher = new Launcher(options.dir())) {
+            var other = Checkout.of(launcher, options.home(), against);
+            System.out.println(new CommitComparison(options, launcher).measure(other));
+        }
+    }
+
+    private static void measureParts(RunOptions options) throws IOException, StartException {
         var page = new ResultPage();
         for (var part : options.parts()) {
             try (var launcher = new Launcher(options.dir())) {
@@ -45,7 +56,7 @@ public final class BenchRun {
         System.out.println("wrote " + page.write(options.out()));
     }
 
-    private static RunOptions parse(Path home, List<String> arguments) {
+    private static RunOptions parse(Path home, List<String> arguments) throws IOException {
         try {
             if (!Launcher.isInstalled("redis-server") || !Launcher.isInstalled("redis-benchmark"))
                 throw new IllegalArgumentException(
@@ -59,18 +70,12 @@ public final class BenchRun {
     }
 
     private static void describe(RunOptions options, Launcher launcher, ResultPage page) {
-        page.put("commit", commitOf(launcher, options.home()));
+        page.put("commit", Checkout.at(launcher, options.home()).name());
         page.put("date", LocalDate.now(ZoneOffset.UTC));
         page.put("cores", Runtime.getRuntime().availableProcessors());
         page.put("rounds", options.rounds());
         page.put("seconds", options.turn().toSeconds());
         page.put("limit", BellNodes.MEMORY_LIMIT);
-    }
-
-    static String commitOf(Launcher launcher, Path checkout) {
-        return Files.exists(checkout.resolve(".git"))
-                ? launcher.run("git", "-C", checkout, "describe", "--always", "--dirty").strip()
-                : String.valueOf(checkout.getFileName());
     }
 
     private static void measureStart(RunOptions options, Launcher launcher, ResultPage page) {
@@ -82,6 +87,6 @@ public final class BenchRun {
             seconds[i] = (System.nanoTime() - began) / 1e9;
             process.destroyForcibly().onExit().join();
         }
-        page.put("start", ResultTable.tenths(Turns.median(DoubleStream.of(seconds))));
+        page.put("start", ResultTable.tenths(Spread.of(DoubleStream.of(seconds))));
     }
 }

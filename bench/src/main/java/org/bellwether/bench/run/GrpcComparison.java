@@ -43,13 +43,13 @@ final class GrpcComparison {
                 "processor, µs", "etcd");
         for (var load : loads) {
             table.add(load.name(),
-                    ResultTable.whole(turns.median(ours, load, Turns.Sample::perSecond)),
-                    ResultTable.whole(turns.median(etcd, load, Turns.Sample::perSecond)),
+                    ResultTable.whole(turns.figure(ours, load, Turns.Sample::perSecond)),
+                    ResultTable.whole(turns.figure(etcd, load, Turns.Sample::perSecond)),
                     ResultTable.tenths(turns.ratio(ours, etcd, load, Turns.Sample::perSecond)),
-                    ResultTable.tenths(turns.median(ours, load, Turns.Sample::p99Millis)),
-                    ResultTable.tenths(turns.median(etcd, load, Turns.Sample::p99Millis)),
-                    ResultTable.whole(turns.median(ours, load, Turns.Sample::micros)),
-                    ResultTable.whole(turns.median(etcd, load, Turns.Sample::micros)));
+                    ResultTable.tenths(turns.figure(ours, load, Turns.Sample::p99Millis)),
+                    ResultTable.tenths(turns.figure(etcd, load, Turns.Sample::p99Millis)),
+                    ResultTable.whole(turns.figure(ours, load, Turns.Sample::micros)),
+                    ResultTable.whole(turns.figure(etcd, load, Turns.Sample::micros)));
         }
         page.put("etcd", launcher.version("etcd", "--version"));
         page.put("grpc", table);

@@ -1,8 +1,8 @@
 package org.bellwether.bench.run;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
-import java.io.IOException;
 import java.util.regex.Pattern;
 
 /// Measures HTTP clients with `wrk`, on Bellwether and on the gateway of etcd.
@@ -37,11 +37,11 @@ final class HttpComparison {
         var table = new ResultTable("load", "Bellwether /s", "etcd /s", "ratio", "p99, ms", "etcd");
         for (var load : loads) {
             table.add(load.name(),
-                    ResultTable.whole(turns.median(ours, load, Turns.Sample::perSecond)),
-                    ResultTable.whole(turns.median(etcd, load, Turns.Sample::perSecond)),
+                    ResultTable.whole(turns.figure(ours, load, Turns.Sample::perSecond)),
+                    ResultTable.whole(turns.figure(etcd, load, Turns.Sample::perSecond)),
                     ResultTable.tenths(turns.ratio(ours, etcd, load, Turns.Sample::perSecond)),
-                    ResultTable.tenths(turns.median(ours, load, Turns.Sample::p99Millis)),
-                    ResultTable.tenths(turns.median(etcd, load, Turns.Sample::p99Millis)));
+                    ResultTable.tenths(turns.figure(ours, load, Turns.Sample::p99Millis)),
+                    ResultTable.tenths(turns.figure(etcd, load, Turns.Sample::p99Millis)));
         }
         page.put("etcd", launcher.version("etcd", "--version"));
         page.put("http", table);

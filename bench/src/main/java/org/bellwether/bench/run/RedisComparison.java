@@ -1,9 +1,10 @@
 package org.bellwether.bench.run;
 
-import java.util.List;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
@@ -21,8 +22,7 @@ final class RedisComparison {
         this.launcher = launcher;
         this.turns = new Turns(options);
         var redis = new RedisLoads(launcher);
-        if (Launcher.isInstalled("npm"))
-            loads.addAll(redis.bullMq(options.home().resolve("bench/bullmq.js")));
+        if (BullMqLoads.canRun()) loads.addAll(new BullMqLoads(launcher, options.home()).both());
         loads.add(RedisLoads.sidekiq());
         for (var clients : RedisLoads.Clients.values()) {
             var strings = List.of(redis.set(clients, RedisLoads.KEYS),
@@ -83,8 +83,9 @@ final class RedisComparison {
         others.add(add(peers.redis("Redis, `everysec`", "redis-server", "everysec"), withoutWait));
         var against = options.against();
         if (against != null) {
-            var commit = BenchRun.commitOf(launcher, against);
-            others.addFirst(add(new BellNodes(launcher, against).startAll(commit), loads));
+            var other = Checkout.of(launcher, options.home(), against);
+            others.addFirst(
+                    add(new BellNodes(launcher, other.directory()).startAll(other.name()), loads));
         }
         return others;
     }
@@ -102,7 +103,7 @@ final class RedisComparison {
                 .toList());
         for (var load : loads) {
             var cells = new ArrayList<>(List.of(load.name(),
-                    ResultTable.whole(turns.median(redis, load, Turns.Sample::perSecond))));
+                    ResultTable.whole(turns.figure(redis, load, Turns.Sample::perSecond))));
             for (var each : systems)
                 cells.add(ResultTable
                         .hundredths(turns.ratio(each, redis, load, Turns.Sample::perSecond)));
@@ -119,8 +120,8 @@ final class RedisComparison {
         for (var load : loads) {
             var cells = new ArrayList<>(List.of(load.name()));
             for (var figure : figures) {
-                cells.add(ResultTable.tenths(turns.median(ours, load, figure)));
-                cells.add(ResultTable.tenths(turns.median(redis, load, figure)));
+                cells.add(ResultTable.tenths(turns.figure(ours, load, figure)));
+                cells.add(ResultTable.tenths(turns.figure(redis, load, figure)));
             }
             table.add(cells);
         }
@@ -128,7 +129,7 @@ final class RedisComparison {
     }
 
     private ResultTable besideOurs(ServerGroup other, ServerGroup ours) {
-        var table = new ResultTable("load", "rate", "p99", "processor time");
+        var table = new ResultTable("load", "throughput", "p99", "CPU time");
         for (var load : plain) {
             table.add(load.name(),
                     ResultTable.hundredths(turns.ratio(other, ours, load, Turns.Sample::perSecond)),
@@ -138,10 +139,10 @@ final class RedisComparison {
         return table;
     }
 
-    private String chart(String title, ToDoubleFunction<Load> ratio) {
+    private String chart(String title, Function<Load, Spread> ratio) {
         var bars = new LinkedHashMap<String, Double>();
         for (var load : loads) {
-            double figure = ratio.applyAsDouble(load);
+            double figure = ratio.apply(load).median();
             if (!Double.isNaN(figure)) bars.put(load.name(), figure);
         }
         return RatioChart.svg(title, "Redis, appendfsync always", bars);

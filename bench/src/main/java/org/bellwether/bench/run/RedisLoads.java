@@ -1,9 +1,8 @@
 package org.bellwether.bench.run;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.nio.file.Path;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -12,7 +11,6 @@ import java.util.stream.Stream;
 final class RedisLoads {
     static final int KEYS = 100_000;
     static final int CONNECTIONS = 50;
-    static final String BULLMQ = "bullmq@6.9.0";
     private static final String VALUE = "v".repeat(128);
     /// `redis-benchmark` replaces it by twelve digits.
     private static final String RANDOM = "__rand_int__";
@@ -51,18 +49,33 @@ final class RedisLoads {
         return command("`GET`", clients, keys, _ -> List.of("GET", "key:" + RANDOM));
     }
 
+    Load hset(Clients clients) {
+        return command("`HSET`", clients, KEYS,
+                _ -> List.of("HSET", "hash", "key:" + RANDOM, VALUE));
+    }
+
+    Load zadd(Clients clients) {
+        return command("`ZADD`", clients, KEYS,
+                _ -> List.of("ZADD", "zset", RANDOM, "key:" + RANDOM));
+    }
+
+    Load lpush(Clients clients) {
+        return command("`LPUSH`", clients, KEYS, _ -> List.of("LPUSH", "list", VALUE));
+    }
+
+    Load xadd(Clients clients) {
+        return command("`XADD`", clients, KEYS,
+                _ -> List.of("XADD", "stream", "MAXLEN", "~", "100000", "*", "field", VALUE));
+    }
+
+    Load limiter(Clients clients) {
+        return command("limiter", clients, KEYS, servers -> List.of("EVALSHA",
+                loadScript(servers, LIMITER), "1", "limit:" + RANDOM, "3600000"));
+    }
+
     List<Load> collectionsAndScript(Clients clients) {
-        return List.of(
-                command("`HSET`", clients, KEYS,
-                        _ -> List.of("HSET", "hash", "key:" + RANDOM, VALUE)),
-                command("`ZADD`", clients, KEYS,
-                        _ -> List.of("ZADD", "zset", RANDOM, "key:" + RANDOM)),
-                command("`LPUSH`", clients, KEYS, _ -> List.of("LPUSH", "list", VALUE)),
-                command("`XADD`", clients, KEYS,
-                        _ -> List.of("XADD", "stream", "MAXLEN", "~", "100000", "*", "field",
-                                VALUE)),
-                command("limiter", clients, KEYS, servers -> List.of("EVALSHA",
-                        loadScript(servers, LIMITER), "1", "limit:" + RANDOM, "3600000")));
+        return List.of(hset(clients), zadd(clients), lpush(clients), xadd(clients),
+                limiter(clients));
     }
 
     /// Returns the SHA-1.
@@ -112,24 +125,6 @@ final class RedisLoads {
                 List.of(List.of("BRPOP", "queue:critical", "queue:default", "2")));
         return new Load("Sidekiq's commands",
                 (servers, time, _) -> Dialogue.repeat(servers, time, _ -> steps));
-    }
-
-    /// Installs BullMQ. The second load finishes the jobs that the first one has added.
-    List<Load> bullMq(Path script) {
-        var folder = launcher.newFolder();
-        launcher.run("npm", "install", "--prefix", folder, "--ignore-scripts", "--no-audit",
-                "--no-fund", BULLMQ, "ioredis@5.8.2");
-        Function<String, Load> load = mode -> new Load("BullMQ, jobs " + mode,
-                (servers, time, _) -> {
-                    var words = launcher
-                            .run("env", "NODE_PATH=" + folder.resolve("node_modules"), "node",
-                                    script, servers.port(), mode, time.toMillis())
-                            .strip().lines().toList().getLast()
-                            .split(" ", -1);
-                    return new Load.Speed(Long.parseLong(words[0]), Double.parseDouble(words[1]),
-                            Double.NaN);
-                });
-        return List.of(load.apply("added"), load.apply("finished"));
     }
 
     /// Writes the keys with these numbers.

@@ -25,12 +25,24 @@ final class ResultTable {
         return add(List.of(cells));
     }
 
+    static String whole(Spread figure) {
+        return figure.format(ResultTable::whole);
+    }
+
     static String whole(double figure) {
         return format("%,.0f", figure);
     }
 
+    static String tenths(Spread figure) {
+        return figure.format(ResultTable::tenths);
+    }
+
     static String tenths(double figure) {
         return format("%.1f", figure);
+    }
+
+    static String hundredths(Spread figure) {
+        return figure.format(ResultTable::hundredths);
     }
 
     static String hundredths(double figure) {

@@ -1,6 +1,6 @@
 package org.bellwether.bench.run;
 
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -14,46 +14,75 @@ import org.jspecify.annotations.Nullable;
 /// The options of `bench/run`.
 ///
 /// @param home    the checkout that is measured
-/// @param against another checkout, whose nodes take turns too
+/// @param against a commit or another checkout, whose nodes take turns too
+/// @param loads   those of `--compare`; empty in any other run
 /// @param turn    for how long one system gets one load
 /// @param keys    in the parts with much data
 /// @param dir     for the data of all servers, on the disk to be measured
 /// @param out     gets the page and the charts
-record RunOptions(Path home, @Nullable Path against, Set<Part> parts, int rounds, Duration turn,
+record RunOptions(Path home, @Nullable String against, Set<Part> parts, List<String> loads,
+        String memoryLimit, int rounds, Duration turn,
         int keys, Path dir, Path out) {
     static final String USAGE = """
-            bench/run [--against CHECKOUT] [--only redis,http,grpc,watch,size,import,distance,failover,start]
+            bench/run [--against VERSION] [--only redis,http,grpc,watch,size,import,distance,failover,start]
                       [--rounds 3] [--seconds 2] [--keys 10000000] [--dir DIR] [--out DIR]
 
             Builds this checkout and measures it beside the peers on the PATH, in about half an hour. A whole
             run writes bench/RESULTS.md and its charts; a run with --only writes to bench/target.
             It needs Linux, redis-server and redis-benchmark. Optional: valkey-server, kvrocks, etcd,
-            wrk, and node with npm for BullMQ.""";
+            wrk, and node with npm for BullMQ.
+
+            bench/run --compare VERSION [--loads LOAD,...] [--rounds 6] [--seconds 1] [--keys 100000]
+                      [--memory-limit 4g] [--dir DIR]
+
+            Compares this checkout with another version by CPU time per request, in a few minutes.
+            VERSION is a commit, or the directory of a checkout. A LOAD is bullmq, sidekiq, or one of set,
+            get, hset, zadd, lpush, xadd and limiter, which may end in -pipelined or -alone (one client).
+            The default is\s"""
+            + CommitComparison.USUAL_LOADS;
 
     enum Part {
         START, DISTANCE, FAILOVER, HTTP, GRPC, WATCH, REDIS, SIZE, IMPORT
     }
 
     /// @throws IllegalArgumentException with a message for the user
-    static RunOptions parse(Path home, List<String> arguments) {
+    static RunOptions parse(Path home, List<String> arguments) throws IOException {
+        boolean compares = arguments.contains("--compare");
+        var ofThisMode = compares ? "compare|loads|memory-limit" : "against|only|out";
         var given = new HashMap<String, String>();
         for (int i = 0; i < arguments.size(); i += 2) {
             var name = arguments.get(i);
-            if (!name.matches("--(against|only|rounds|seconds|keys|dir|out)"))
+            if (!name.matches("--(rounds|seconds|keys|dir|" + ofThisMode + ")"))
                 throw new IllegalArgumentException("unknown option " + name);
             if (i + 1 == arguments.size())
                 throw new IllegalArgumentException(name + " needs a value");
             given.put(name, arguments.get(i + 1));
         }
-        var against = given.containsKey("--against") ? folder(given, "--against", home) : null;
-        if (against != null && !Files.isExecutable(against.resolve("bell")))
-            throw new IllegalArgumentException(against + " is no checkout of Bellwether");
+        var against = given.get(compares ? "--compare" : "--against");
+        if (against != null && !Checkout.exists(home, against))
+            throw new IllegalArgumentException(against + " is neither a commit nor a checkout");
         var only = given.get("--only");
         return new RunOptions(home, against, only == null ? EnumSet.allOf(Part.class) : parts(only),
-                number(given, "--rounds", 3), Duration.ofSeconds(number(given, "--seconds", 2)),
-                number(given, "--keys", 10_000_000),
+                compares
+                        ? loads(given.getOrDefault("--loads", CommitComparison.USUAL_LOADS))
+                        : List.of(),
+                given.getOrDefault("--memory-limit", BellNodes.MEMORY_LIMIT),
+                number(given, "--rounds", compares ? 6 : 3),
+                Duration.ofSeconds(number(given, "--seconds", compares ? 1 : 2)),
+                number(given, "--keys", compares ? RedisLoads.KEYS : 10_000_000),
                 folder(given, "--dir", home.resolve("data/bench")),
                 folder(given, "--out", home.resolve(only == null ? "bench" : "bench/target")));
+    }
+
+    private static List<String> loads(String names) {
+        var loads = List.of(names.split(",", -1));
+        for (var name : loads) {
+            if (!name.matches(CommitComparison.LOAD_NAME))
+                throw new IllegalArgumentException("unknown load " + name);
+        }
+        if (loads.contains("bullmq") && !BullMqLoads.canRun())
+            throw new IllegalArgumentException("the load bullmq needs node and npm");
+        return loads;
     }
 
     private static Set<Part> parts(String names) {

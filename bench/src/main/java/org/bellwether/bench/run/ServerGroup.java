@@ -1,30 +1,50 @@
 package org.bellwether.bench.run;
 
-import java.util.List;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-/// The three running servers of one system. The first one leads, and gets the load.
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The running servers of one system. The first one leads, and gets the load.
 ///
 /// @param port          of the first server
-/// @param clientOptions for `redis-benchmark`, such as a login
+/// @param clientOptions for the load generator, such as a login
 /// @param compiles      whether it runs on a JVM, and needs a long warm-up
 record ServerGroup(String name, int port, List<Process> processes, List<String> clientOptions,
         boolean compiles) {
     private static final Duration QUIET_CHECK = Duration.ofMillis(100);
     private static final int QUIET_CHECKS_MAX = 20;
+    private static final Duration CLOCK_TICK = Duration.ofMillis(10);
 
-    /// Returns the processor time of all servers so far, including the kernel's.
+    /// Returns the CPU time of all servers and their child processes so far, including the kernel's.
     Duration processorTime() {
-        return processes.stream().map(each -> each.info().totalCpuDuration().orElseThrow(
-                () -> new IllegalStateException("a server of " + name + " has ended")))
-                .reduce(Duration.ZERO, Duration::plus);
+        if (!processes.stream().allMatch(Process::isAlive))
+            throw new IllegalStateException("a server of " + name + " has exited");
+        return CLOCK_TICK.multipliedBy(processes.stream()
+                .flatMap(each -> Stream.concat(Stream.of(each.toHandle()), each.descendants()))
+                .mapToLong(ServerGroup::ticksOf).sum());
+    }
+
+    /// Adds the fields 14 to 17 of proc_pid_stat(5), which include the children that have exited.
+    private static long ticksOf(ProcessHandle process) {
+        var stat = read(Path.of("/proc/" + process.pid() + "/stat"));
+        return Stream.of(stat.substring(stat.lastIndexOf(')') + 1).split(" ", -1)).skip(12).limit(4)
+                .mapToLong(Long::parseLong).sum();
+    }
+
+    /// Returns the CPU time of each JIT compiler thread. A sum could shrink, because idle ones exit.
+    Map<Path, Duration> compilerTimes() {
+        return processes.stream().flatMap(each -> threadsNamed(each, "C[12] Compiler.*").stream())
+                .collect(Collectors.toMap(thread -> thread, ServerGroup::timeOf));
     }
 
     /// Returns the processor time of the thread that executes the commands: the leader's event loop,
@@ -32,13 +52,16 @@ record ServerGroup(String name, int port, List<Process> processes, List<String> 
     Duration loopTime() {
         var leader = processes.getFirst();
         var main = Path.of("/proc/" + leader.pid() + "/task/" + leader.pid());
-        return compiles ? threadTime(leader, "node-") : timeOf(main);
+        return compiles
+                ? threadsNamed(leader, "node-.*").stream().map(ServerGroup::timeOf)
+                        .reduce(Duration.ZERO, Duration::plus)
+                : timeOf(main);
     }
 
-    private static Duration threadTime(Process process, String namePrefix) {
+    private static List<Path> threadsNamed(Process process, String pattern) {
         try (var threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
-            return threads.filter(thread -> read(thread.resolve("comm")).startsWith(namePrefix))
-                    .map(ServerGroup::timeOf).reduce(Duration.ZERO, Duration::plus);
+            return threads.filter(thread -> read(thread.resolve("comm")).strip().matches(pattern))
+                    .toList();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
