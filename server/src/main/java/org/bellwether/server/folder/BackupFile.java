@@ -182,8 +182,7 @@ public final class BackupFile {
                 if (key.equals(RowKeys.CATALOG)) catalogRow.put(key, row);
                 return visitor.visit(key, row);
             });
-            if (!in.readEnd())
-                throw new DamagedException("there is data after its end", null);
+            in.readEnd();
             var origin = SnapshotHead.decode(head.origin());
             var list = Membership.decode(origin.membership().payload());
             var metadata = head.metadata();
@@ -216,11 +215,12 @@ public final class BackupFile {
             return read;
         }
 
-        /// Returns whether nothing but a trailer follows.
-        boolean readEnd() throws IOException {
+        /// @throws DamagedException if anything but a whole trailer follows
+        void readEnd() throws IOException {
             var rest = in.readNBytes(SnapshotTrailer.BYTES_MAX + 1);
+            if (rest.length > 0 && (trailer == null || !trailer.matches(rest)))
+                throw new DamagedException(SnapshotTrailer.describeDamage(bytes, rest), null);
             bytes += rest.length;
-            return rest.length == 0 || trailer != null && trailer.matches(rest);
         }
     }
 }

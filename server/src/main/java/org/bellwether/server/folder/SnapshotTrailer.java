@@ -28,6 +28,18 @@ final class SnapshotTrailer {
         return fileBytes % SECTOR_BYTES == HASH_BYTES;
     }
 
+    /// Describes bytes after a backup that are not its trailer.
+    static String describeDamage(long backupBytes, byte[] rest) {
+        int padding = Math.floorMod(-backupBytes, SECTOR_BYTES);
+        int missing = padding + HASH_BYTES - rest.length;
+        int zeros = Math.min(padding, rest.length);
+        if (missing < 0 || !Arrays.equals(Arrays.copyOf(rest, zeros), new byte[zeros]))
+            return "there is data after its end";
+        return missing == 0
+                ? "the SHA-256 at its end is wrong"
+                : "it is truncated: as a snapshot of etcdctl, it needs " + missing + " more bytes";
+    }
+
     /// Takes the next bytes of the backup.
     void update(byte[] bytes) {
         digest.update(bytes);

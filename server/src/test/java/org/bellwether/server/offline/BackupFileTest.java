@@ -9,9 +9,11 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -126,12 +128,29 @@ class BackupFileTest {
 
     @Test
     void dataAfterTheEndOfABackupIsRefused() throws Exception {
-        Files.write(backup, new byte[]{0}, StandardOpenOption.APPEND);
+        Files.write(backup, "junk".repeat(10).getBytes(StandardCharsets.UTF_8),
+                StandardOpenOption.APPEND);
         var damaged = assertThrows(IOException.class, () -> BackupFile.check(backup));
         assertTrue(String.valueOf(damaged.getMessage()).contains("there is data after its end"));
         var into = dir.resolve("r");
         assertThrows(StartException.class, () -> restore(into));
         assertFalse(Bootstrap.isNode(into));
+    }
+
+    @Test
+    void aTruncatedSnapshotOfEtcdctlIsCalledTruncated() throws Exception {
+        var bytes = Files.readAllBytes(backup);
+        var sectors = Arrays.copyOf(bytes, Math.ceilDiv(bytes.length, 512) * 512);
+        var snapshot = ByteBuffer.allocate(sectors.length + 32).put(sectors)
+                .put(MessageDigest.getInstance("SHA-256").digest(sectors)).array();
+        BackupFile.check(Files.write(backup, snapshot));
+        for (int length = 32; length < snapshot.length; length += 7) {
+            if (length == bytes.length) continue; // a whole backup
+            Files.write(backup, Arrays.copyOf(snapshot, length));
+            var damaged = assertThrows(IOException.class, () -> BackupFile.check(backup));
+            assertTrue(String.valueOf(damaged.getMessage()).matches(".*(truncated|cut short).*"),
+                    damaged::getMessage);
+        }
     }
 
     /// Both have the same rows and the same position.
