@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param takesRevision whether it takes a revision without changes if the history lacks those of the newest
 ///                      one. A watch can then begin *with* the newest revision, and not only after it.
-///                      Such a history may end if it is busy, and is neither watched nor requested again
+///                      Such a history may end if it is busy, and is neither watched nor requested again.
+///                      Without it, the request counts as a watch
 public record KeepHistory(KeyRange range, boolean takesRevision) implements Command {
     /// Takes no revision.
     public KeepHistory(KeyRange range) {

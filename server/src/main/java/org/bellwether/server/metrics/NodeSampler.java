@@ -106,6 +106,11 @@ final class NodeSampler {
     private static void sampleHistories(Samples samples, HistoryFigures figures) {
         samples.gauge("bellwether_histories", "Number of histories of changes.",
                 figures.histories());
+        samples.gauge("bellwether_history_watched_prefixes",
+                "Prefixes and keys that have their own history because of a watch.",
+                figures.watched());
+        samples.gauge("bellwether_history_shared_prefixes",
+                "Prefixes and keys that share a history with others.", figures.shared());
         samples.gauge("bellwether_history_bytes", "Size of all histories.", figures.bytes());
         samples.gauge("bellwether_history_budget_bytes",
                 "Size above which a history loses its oldest changes early.",

@@ -317,7 +317,8 @@ class CoordinationModelTest {
         var key = Bytes.utf8("k");
         for (int i = 0; i < 100; i++)
             write(new Command.Put(key, Bytes.wrap(new byte[20_000])));
-        var extent = replica.catalog().histories().extents().firstEntry().getValue();
+        int history = replica.catalog().histories().extents().ids().getFirst();
+        var extent = replica.catalog().histories().extent(history);
         assertTrue(extent.bytes() <= 1 << 20 && extent.bytes() > 900_000, extent::toString);
         var read = new RangeRead(KeyRange.of(key));
         assertEquals(new Outcome.Refused(new Refusal.Compacted(extent.goneThrough())),
@@ -325,7 +326,7 @@ class CoordinationModelTest {
         assertEquals(extent.goneThrough(), ((Result.Range) read(read.at(extent.goneThrough()))
                 .orThrow().result()).items().getFirst().value().modified());
         pair.pass(Duration.ofMinutes(5));
-        var left = replica.catalog().histories().extents().firstEntry().getValue();
+        var left = replica.catalog().histories().extent(history);
         assertEquals(1, left.nextPage() - left.firstPage(), "only the newest write stays");
     }
 

@@ -80,14 +80,102 @@ class HistoriesTest {
         return pair.replica.catalog().histories();
     }
 
+    /// Begins histories for many keys in one entry, as their reads or their watches do.
+    private void request(String pattern, int keys, boolean areRead) {
+        pair.append(entry -> {
+            for (int i = 0; i < keys; i++) {
+                entry.perform(
+                        new KeepHistory(KeyRange.of(Bytes.utf8(pattern.formatted(i))), areRead),
+                        (_, _) -> Bytes.EMPTY).orThrow();
+            }
+        });
+    }
+
+    @Test
+    void readsDoNotUseUpThePlacesOfWatches() {
+        begin(RulesVersion.V6);
+        pair.set(Setting.HISTORY_SIZE, "1mb");
+        request("/p%d/x", 1_024, true);
+        request("k%d", 64, true);
+        var keys = List.of("/service/a", "leader", "app1", "/p1099/x");
+        for (var key : List.of("/service/a", "leader", "app1", "cache:1"))
+            request(key, 1, true);
+        assertEquals(4, histories().routes().sharedIn(KeyRange.ALL).size());
+        request("/p%d/x", 1_100, true);
+        var listed = pair.tables.revision();
+        keys.forEach(key -> put(key, 1));
+        var watched = List.of(range("/service/"), KeyRange.of(Bytes.utf8("leader")), range("app"),
+                range("/p1099/"));
+
+        watched.forEach(range -> pair.write(new KeepHistory(range)).orThrow());
+        watched.forEach(range -> assertHasOneChange(range, listed));
+        var before = pair.tables.revision();
+        keys.forEach(key -> put(key, 2));
+        flood("cache:1");
+        flood("/p1098/x");
+
+        watched.forEach(range -> assertHasOneChange(range, before));
+        assertEquals("compacted", keysAt("cache:", before));
+    }
+
+    private void assertHasOneChange(KeyRange range, Revision after) {
+        pair.read(new RangeRead(range).at(after)).orThrow();
+        assertEquals(1, pair.changes(range, after).size(), range::toString);
+    }
+
+    @Test
+    void endedWatchesGiveUpTheirPlaces_andLeaveNoSilentGap() {
+        begin(RulesVersion.V6, "a/live", "b/written", "job");
+        request("job%d", 1_100, false);
+        var before = put("a/live", 1);
+        var after = put("job0", 1);
+        pair.pass(Duration.ofMinutes(12));
+        assertEquals(1_103, histories().routes().watched());
+        begin(RulesVersion.V6, "a/live", "job");
+        put("b/written", 1);
+
+        pair.pass(Duration.ofMinutes(4));
+
+        assertEquals(1_024, histories().extents().size());
+        assertEquals("a/live", keysAt("a/", before));
+        assertHasOneChange(range("b/"), before);
+        assertEquals("compacted", keysAt("job", before));
+        assertEquals("job0", keysAt("job", after));
+        pair.set(Setting.HISTORY, "off");
+        pair.pass(Duration.ZERO);
+        assertEquals(4, pair.tables.metadata().keys(), "three keys and the catalog");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_000_000, 1_500_000})
+    void aLargeDeleteKeepsItsEvents_andOnlyItsValuesAreCompacted(int bytes) {
+        begin(RulesVersion.V6, "a/");
+        for (int i = 0; i < 18; i++)
+            put("a/large/" + i, bytes);
+        var before = put("a/small", 1);
+
+        var deleted = pair.write(Txn.of(new Txn.Delete(range("a/large/"), false))).orThrow().at();
+        put("a/small", 2);
+
+        assertEquals(18, pair.changes(range("a/large/"), before).size());
+        assertEquals(19, keysAt("a/", before).split(" ", -1).length);
+        assertEquals(new Outcome.Refused(new Refusal.Compacted(deleted)),
+                pair.read(new RangeRead(range("a/")).at(before)));
+        assertHasOneChange(range("a/small"), before);
+    }
+
     @Test
     void aHistoryThatOverflowsTakesNoOtherWithIt() {
         begin(RulesVersion.V6, "/service/", "page:");
-        for (int i = 0; i < 17; i++)
-            put("page:" + i, 1_000_000);
-        var before = put("/service/leader", 1);
+        var before = put("/service/leader", 1_000_000);
 
-        pair.write(Txn.of(new Txn.Delete(KeyRange.ALL, false))).orThrow();
+        pair.append(entry -> {
+            var leader = Bytes.utf8("/service/leader");
+            for (int i = 0; i < 17; i++)
+                entry.perform(new Command.Copy(leader, Bytes.utf8("page:" + i), true),
+                        (_, _) -> Bytes.EMPTY).orThrow();
+            entry.perform(new Command.Put(leader, Bytes.EMPTY), (_, _) -> Bytes.EMPTY).orThrow();
+        });
 
         assertEquals("/service/leader", keysAt("/service/", before));
         assertEquals("compacted", keysAt("page:", before));
@@ -129,11 +217,10 @@ class HistoriesTest {
     void aShortenedPrefixAvoidsKnownCaches_andLaterOnesSpareTheExactPrefixes() {
         begin(RulesVersion.V6);
         pair.set(Setting.HISTORY_SIZE, "1mb");
-        for (int i = 0; i < 94; i++)
-            pair.write(new KeepHistory(range(i + "/"))).orThrow();
+        request("%d/", 1_024 + 30, true);
         put("cache:1", 1);
         for (var prefix : List.of("cfg/", "quota/", "conf/", "quorum/", "qa/"))
-            pair.write(new KeepHistory(range(prefix))).orThrow();
+            pair.write(new KeepHistory(range(prefix), true)).orThrow();
         var before = put("cfg/a", 1);
 
         flood("queue:1");
@@ -225,10 +312,11 @@ class HistoriesTest {
     @ValueSource(strings = {"%x", "tenant-%d/key", "/%x/key"})
     void manyNamesAreRecordedWithoutTheQueue(String pattern) {
         begin(RulesVersion.V6);
+        request("other%d/", 1_000, true);
         var random = new Random(1);
         for (int i = 0; i < 500; i++) {
             var key = KeyRange.of(Bytes.utf8(pattern.formatted(random.nextInt())));
-            pair.write(new KeepHistory(key)).orThrow();
+            pair.write(new KeepHistory(key, true)).orThrow();
             assertEquals(HistoryState.KEPT, pair.replica.historyPlanner(pair.now()).stateOf(key));
         }
         put("bull:jobs:1", 1);
@@ -238,7 +326,7 @@ class HistoriesTest {
 
         assertSame(before, histories());
         assertEquals(0, before.bytes());
-        assertTrue(before.extents().size() <= 66, before::toString);
+        assertTrue(before.extents().size() <= 1_066, before::toString);
     }
 
     @Test
@@ -378,11 +466,14 @@ class HistoriesTest {
         int compared = 0;
         for (int i = 0; i < 1_000; i++) {
             if (i == 20 * run) pair.upgradeTo(RulesVersion.V6);
+            // Even runs have shared histories, and odd ones end those of watches.
+            if (i == 20 * run || i == 500) request("x%d/", 1_020, run % 2 == 0);
             var key = anyKey(random);
             written.put(put(key.toUtf8(), 1), key);
             if (random.nextInt(1 + run) == 0)
                 pair.write(
-                        new KeepHistory(run == 0 && i < 400 ? KeyRange.of(key) : anyRange(random)));
+                        new KeepHistory(run == 0 && i < 400 ? KeyRange.of(key) : anyRange(random),
+                                random.nextInt(4) > run));
             if (random.nextInt(30) == 0) pair.pass(Duration.ofSeconds(random.nextInt(200)));
             if (i % 500 == 450) pair.set(Setting.HISTORY_PREFIXES, "ab b/ b/c " + anyKey(random));
             if (i % 500 == 499) pair.set(Setting.HISTORY_PREFIXES, "");

@@ -3,12 +3,12 @@ package org.bellwether.node.watches;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bellwether.api.ChangesRead;
@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 public final class Watches {
     private static final int TURN_READS_MAX = 64;
     private static final Duration BEGIN_TIMEOUT = Duration.ofSeconds(5);
+    /// A read that has waited so long is served again, which renews its history if that is due.
+    private static final long WAIT_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
     private final Machine machine;
     private final Loop loop;
@@ -53,7 +55,7 @@ public final class Watches {
     /// The histories that this node is asking the leader for.
     private final Set<KeySelector> requested = new HashSet<>();
     /// The IDs of the histories that reads wait for, or did since the last heartbeat.
-    private final Set<Integer> watched = new TreeSet<>();
+    private final Set<Integer> watched = new HashSet<>();
     private int size;
     /// No waiting read has missed a change up to this revision, or in a page of these histories.
     private Revision seenRevision = Revision.NONE;
@@ -72,10 +74,11 @@ public final class Watches {
         @Nullable
         HistoryPosition after;
         /// The histories that it waits for.
-        List<Integer> sources = List.of();
+        Collection<Integer> sources = List.of();
         /// The keys whose history it waits to begin.
         @Nullable
         KeySelector wanted;
+        long waitsSinceNanos;
 
         Watcher(ChangesRead read, PendingRead caller) {
             this.caller = caller;
@@ -137,13 +140,18 @@ public final class Watches {
         var histories = machine.catalog().histories();
         if (!histories.routes().equals(seen.routes())) {
             history.forget();
-            waiting.takeIf(_ -> true, this::wake);
+            var hasChanged = histories.routes().changedSince(seen.routes());
+            waiting.takeIf(watcher -> hasChanged.test(watcher.range), this::wake);
         }
         if (waiting.isEmpty()) watched.clear();
-        for (int id : watched) {
-            if (!wakeByKey(id, histories.extent(id), readBytesMax))
-                waiting.takeIf(watcher -> watcher.sources.contains(id), this::wake);
+        var unread = new HashSet<Integer>();
+        for (int id : histories.extents().changedSince(seen.extents())) {
+            if (watched.contains(id) && !wakeByKey(id, histories.extent(id), readBytesMax))
+                unread.add(id);
         }
+        if (!unread.isEmpty())
+            waiting.takeIf(watcher -> watcher.sources.stream().anyMatch(unread::contains),
+                    this::wake);
         seen = histories;
         seenRevision = machine.revision();
     }
@@ -206,6 +214,7 @@ public final class Watches {
     private void await(Watcher watcher, Result.Changes none) {
         if (!watcher.caller.isOverdue(loop.nanoTime())) {
             watcher.after = none.through();
+            watcher.waitsSinceNanos = loop.nanoTime();
             watcher.sources = seen.sourcesOf(watcher.range, none.through());
             watched.addAll(watcher.sources);
             waiting.add(watcher.range, watcher);
@@ -251,7 +260,8 @@ public final class Watches {
         watched.clear();
         waiting.takeIf(watcher -> {
             watched.addAll(watcher.sources);
-            return watcher.caller.isOverdue(nowNanos);
+            return watcher.caller.isOverdue(nowNanos)
+                    || nowNanos - watcher.waitsSinceNanos > WAIT_NANOS_MAX;
         }, this::wake);
         failBeginning(watcher -> watcher.caller.isOverdue(nowNanos), notBegun());
         // The leader may have chosen other keys than this node expected.

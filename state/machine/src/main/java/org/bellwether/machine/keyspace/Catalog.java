@@ -41,7 +41,7 @@ public final class Catalog {
     private Settings settings = Settings.DEFAULT;
     private QueuePrefixes queues = new QueuePrefixes(List.of());
     SideRows side = SideRows.NONE;
-    /// From version 6 on they have their own row, so that writes of collections do not copy them.
+    /// From version 6 on they have their own rows, so that writes of collections do not copy them.
     Histories histories = Histories.NONE;
     KeptTotals kept = KeptTotals.NONE;
 
@@ -56,8 +56,8 @@ public final class Catalog {
         var row = rows.apply(RowKeys.CATALOG);
         if (row == null || row.version() != ChangedRows.OWN_ROW) return EMPTY;
         var catalog = decode(row.value());
-        var histories = version < RulesVersion.V6 ? null : rows.apply(RowKeys.HISTORIES);
-        if (histories != null) catalog.histories = Histories.decode(histories.value());
+        var histories = version < RulesVersion.V6 ? null : HistoryRows.read(rows);
+        if (histories != null) catalog.histories = histories;
         return catalog;
     }
 

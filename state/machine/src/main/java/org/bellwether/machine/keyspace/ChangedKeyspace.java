@@ -385,7 +385,8 @@ public final class ChangedKeyspace implements Keyspace {
         var batch = batchFor(rowKey);
         var key = batch == null ? rowKey : catalog.keyOf(rowKey);
         var replaced = batch == null ? null : batch.takeBefore(key);
-        if (batch != null && replaced == null) replaced = itemOf(key, current);
+        if (batch != null && replaced == null && current != null)
+            replaced = Items.of(this, key, current, batch.previousValueBytesMax());
         put(rowKey, after);
         hasOpenRevision |= current != null || after != null;
         if (current != null && catalog.side.traits() > 0 && Items.isString(current)

@@ -260,19 +260,11 @@ final class ChangedRows {
         isCatalogChanged = false;
     }
 
-    private void storeHistories() {
-        var histories = catalog.histories;
-        if (histories.equals(historiesBefore)) return;
-        if (histories.areSeparate())
-            putOwn(RowKeys.HISTORIES, histories.encode());
-        else if (historiesBefore.areSeparate())
-            put(RowKeys.HISTORIES, null);
-    }
-
     /// @param metadata its checksum is replaced
     RowChanges finish(CommitMetadata metadata) {
         if (isCatalogChanged) {
-            storeHistories();
+            if (!catalog.histories.equals(historiesBefore))
+                HistoryRows.store(historiesBefore, catalog.histories, this);
             // The catalog counts its own row.
             put(RowKeys.CATALOG, ownRow(Bytes.EMPTY, Versioned.NEVER));
             put(RowKeys.CATALOG, ownRow(catalog.encode(), Versioned.NEVER));

@@ -5,8 +5,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.HistoryPosition;
@@ -14,8 +13,6 @@ import org.bellwether.api.KeyRange;
 import org.bellwether.api.Revision;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
-import org.bellwether.fields.FieldReader;
-import org.bellwether.fields.FieldWriter;
 import org.bellwether.machine.keyspace.HistoryRoutes.Route;
 import org.bellwether.storage.Stamp;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +23,12 @@ import org.jspecify.annotations.Nullable;
 /// The changes of a range can be in several: in those of narrower prefixes, and, from before its
 /// own history began, in those of wider ones.
 ///
-/// @param extents       by the ID of each history
 /// @param unrecorded    null for the [SingleHistory] of version 5, and if there is no history
 /// @param renewedMillis when a request last needed the history of all keys, as [Stamp#elapsedMillis]
-public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> extents,
+public record Histories(HistoryRoutes routes, HistoryExtents extents,
         @Nullable UnrecordedKeys unrecorded, long renewedMillis, CompactionMark compaction) {
     public static final Histories NONE = new Histories(HistoryRoutes.NONE,
-            Collections.emptySortedMap(), null, 0);
+            HistoryExtents.NONE, null, 0);
     /// The ID of the history that version 5 has written.
     public static final int SINGLE = 0;
     /// The ID of the history of the prefixes that are too many for one each.
@@ -41,52 +37,23 @@ public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> 
     static final int WIDENED = 2;
 
     /// Has seen no compaction.
-    Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> extents,
+    Histories(HistoryRoutes routes, HistoryExtents extents,
             @Nullable UnrecordedKeys unrecorded, long renewedMillis) {
         this(routes, extents, unrecorded, renewedMillis, CompactionMark.NONE);
     }
 
-    static Histories decode(Bytes row) {
-        var in = new FieldReader(row.array());
-        var routes = in.list(Long.BYTES, "routes", () -> new Route(
-                new KeySelector(KeySelector.MATCHES.get(in.u8()), in.bytes()), in.i32(),
-                in.revision(), in.i64()));
-        var extents = new TreeMap<Integer, HistoryExtent>();
-        for (int left = in.i32(); left > 0; left--)
-            extents.put(in.i32(), HistoryExtent.read(in).withFirstRevision(in.revision()));
-        return new Histories(new HistoryRoutes(routes), extents, UnrecordedKeys.read(in), in.i64(),
-                new CompactionMark(in.i64(), in.i64()));
-    }
-
-    FieldWriter encode() {
-        var out = new FieldWriter(256).i32(routes.stored().size());
-        for (var route : routes.stored()) {
-            out.u8(KeySelector.MATCHES.indexOf(route.keys().match())).bytes(route.keys().prefix())
-                    .i32(route.history())
-                    .i64(route.since().number()).i64(route.trialMillis());
-        }
-        out.i32(extents.size());
-        extents.forEach(
-                (id, extent) -> extent.write(out.i32(id)).i64(extent.firstRevision().number()));
-        Objects.requireNonNull(unrecorded).write(out);
-        return out.i64(renewedMillis).i64(compaction.heldFrom()).i64(compaction.millis());
-    }
-
-    /// Whether they follow version 6, and have a row of their own.
+    /// Whether they follow version 6, and have [rows of their own][HistoryRows].
     boolean areSeparate() {
         return unrecorded != null;
     }
 
     public HistoryExtent extent(int history) {
-        return extents.getOrDefault(history, HistoryExtent.NONE);
+        return extents.get(history);
     }
 
     /// Returns the size of all pages.
     public long bytes() {
-        long bytes = 0;
-        for (var extent : extents.values())
-            bytes += extent.bytes();
-        return bytes;
+        return extents.bytes();
     }
 
     /// Whether the next change of a key is recorded.
@@ -105,24 +72,30 @@ public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> 
         long oldest = unrecorded == null || routes.isEmpty() || unrecorded.overlap(range)
                 ? Long.MAX_VALUE
                 : unrecorded.since().number();
-        for (var route : routes.near(prefix).reversed()) {
+        for (var route : routes.near(range).reversed()) {
             long gone = extent(route.history()).goneThrough().number();
             long since = route.since().number();
             if (route.keys().covers(range, prefix))
                 oldest = gone > since ? gone : Math.min(oldest, since);
             else if (gone > since && route.keys().overlaps(range, prefix))
-                oldest = Math.max(oldest, gone);
+                oldest = Math.max(oldest, Math.min(gone, replacedAt(route)));
         }
         return oldest == Long.MAX_VALUE ? null : new Revision(oldest);
     }
 
+    /// Returns the revision after which the keys of a shared route have a history of their own.
+    private long replacedAt(Route route) {
+        var highest = route.isShared() ? routes.find(route.keys()) : null;
+        return highest == null || highest.isShared() ? Long.MAX_VALUE : highest.since().number();
+    }
+
     /// Returns the IDs of the histories that can have changes of a range behind a position.
-    public List<Integer> sourcesOf(KeyRange range, HistoryPosition after) {
+    public Set<Integer> sourcesOf(KeyRange range, HistoryPosition after) {
         var prefix = range.prefix();
-        var sources = new ArrayList<Integer>(1);
-        for (var route : routes.near(prefix)) {
+        var sources = new LinkedHashSet<Integer>(2);
+        for (var route : routes.near(range)) {
             if (!route.keys().overlaps(range, prefix)) continue;
-            if (!sources.contains(route.history())) sources.add(route.history());
+            sources.add(route.history());
             if (route.keys().covers(range, prefix)
                     && after.compareTo(HistoryPosition.after(route.since())) >= 0)
                 break;
@@ -132,7 +105,7 @@ public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> 
 
     // Changes. From `separated` on, they are rules of version 6.
 
-    Histories withExtents(SortedMap<Integer, HistoryExtent> others) {
+    Histories withExtents(HistoryExtents others) {
         return areSeparate() && others.isEmpty()
                 ? NONE
                 : new Histories(routes, others, unrecorded, renewedMillis, compaction);
@@ -141,9 +114,8 @@ public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> 
     /// Returns the histories after changes of any keys up to a revision were not recorded.
     Histories losing(Revision through) {
         if (!areSeparate()) return SingleHistory.of(routes, extent(SINGLE).losing(through));
-        var lost = new TreeMap<>(extents);
-        lost.replaceAll((_, extent) -> extent.losing(through));
-        return new Histories(routes, lost, UnrecordedKeys.noneSince(through), renewedMillis,
+        return new Histories(routes, extents.losing(through), UnrecordedKeys.noneSince(through),
+                renewedMillis,
                 compaction);
     }
 
@@ -163,30 +135,56 @@ public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> 
         var next = new Histories(routes, extents,
                 routes.isEmpty() ? UnrecordedKeys.noneSince(now) : unrecorded,
                 keys.equals(KeySelector.ALL) ? time.elapsedMillis() : renewedMillis, compaction);
-        if (has(keys)) return next.withTrial(keys, Route.NO_TRIAL);
+        var route = routes.find(keys);
+        if (route != null && kind != RouteKind.WATCHED)
+            return next.marking(keys, Route.NO_TRIAL, route.isWatched());
         return switch (kind) {
             case OWN -> next.adding(keys, freeId(), now);
             case COMMON -> next.adding(keys, COMMON, now);
             case WIDENED -> next.adding(keys, WIDENED, now);
-            case TRIAL -> next.adding(keys, freeId(), now).withTrial(keys, time.elapsedMillis());
+            case TRIAL ->
+                next.adding(keys, freeId(), now).marking(keys, time.elapsedMillis(), false);
+            case WATCHED -> next.watching(keys, now, time);
         };
     }
 
-    private Histories withTrial(KeySelector keys, long millis) {
-        var all = routes.stored().stream().map(it -> it.keys().equals(keys)
-                ? new Route(keys, it.history(), it.since(), millis)
-                : it).toList();
-        return all.equals(routes.stored())
-                ? this
-                : new Histories(new HistoryRoutes(all), extents, unrecorded, renewedMillis,
-                        compaction);
+    /// Takes all of these keys out of the shared histories, and renews their own.
+    private Histories watching(KeySelector keys, Revision now, Stamp time) {
+        var route = routes.find(keys);
+        var next = route == null || route.isShared() ? adding(keys, freeId(), now) : this;
+        if (keys.match() == KeySelector.Match.PREFIX) {
+            for (var narrower : next.routes.sharedIn(keys.bounds()))
+                next = next.adding(narrower, next.freeId(), now);
+        }
+        int history = Objects.requireNonNull(next.routes.find(keys)).history();
+        return next.marking(keys, Route.NO_TRIAL, true).withExtents(next.extents.with(history,
+                next.extent(history).withWatchedMillis(time.elapsedMillis())));
     }
 
-    /// Ends a route, unless a wider one would claim its changes. Its keys count as unrecorded.
+    private Histories marking(KeySelector keys, long trialMillis, boolean isWatched) {
+        var route = Objects.requireNonNull(routes.find(keys));
+        var marked = new Route(keys, route.history(), route.since(), trialMillis, isWatched);
+        return new Histories(routes.replacing(route, marked), extents, unrecorded, renewedMillis,
+                compaction);
+    }
+
+    /// Whether another route would get changes of this one if it ended.
+    boolean isEnclosed(Route route) {
+        return routesAround(route.keys()).anyMatch(other -> !other.equals(route));
+    }
+
+    /// Ends a route with a history of its own. Its changes count as unrecorded, and the histories
+    /// around it are complete only after the last one.
     Histories without(Route route) {
-        if (routesAround(route.keys()).anyMatch(other -> !other.equals(route))) return this;
-        var left = routes.stored().stream().filter(other -> !other.equals(route)).toList();
-        return new Histories(new HistoryRoutes(left), extents,
+        var ended = extent(route.history());
+        var last = Collections.max(List.of(ended.lastRevision(), ended.goneThrough()));
+        var left = extents;
+        for (var other : routesAround(route.keys()).toList()) {
+            var extent = left.get(other.history());
+            if (extent.goneThrough().compareTo(last) < 0)
+                left = left.with(other.history(), extent.losing(last));
+        }
+        return new Histories(routes.replacing(route, null), left,
                 Objects.requireNonNull(unrecorded).with(route.keys().prefix()), renewedMillis,
                 compaction);
     }
@@ -194,28 +192,26 @@ public record Histories(HistoryRoutes routes, SortedMap<Integer, HistoryExtent> 
     /// Returns the routes that may select some of these keys, and do not outrank them.
     private Stream<Route> routesAround(KeySelector keys) {
         var bounds = keys.bounds();
-        return routes.near(keys.prefix()).stream()
+        return routes.near(bounds).stream()
                 .filter(other -> other.keys().rank() <= keys.rank()
                         && other.keys().overlaps(bounds, keys.prefix()));
     }
 
     boolean has(KeySelector keys) {
-        return routes.near(keys.prefix()).stream().anyMatch(route -> route.keys().equals(keys));
+        return routes.find(keys) != null;
     }
 
     private int freeId() {
-        return 1 + (extents.isEmpty() ? WIDENED : Math.max(WIDENED, extents.lastKey()));
+        return extents.freeIdAbove(WIDENED);
     }
 
     private Histories adding(KeySelector keys, int history, Revision now) {
         var missed = Objects.requireNonNull(unrecorded);
         boolean mayHaveChanged = missed.overlap(keys.bounds())
                 || routesAround(keys).findAny().isPresent();
-        var all = new ArrayList<>(routes.ranked());
-        all.addFirst(new Route(keys, history, mayHaveChanged ? now : missed.since()));
-        var more = new TreeMap<>(extents);
-        more.putIfAbsent(history, HistoryExtent.NONE);
-        return new Histories(new HistoryRoutes(all), more, unrecorded, renewedMillis, compaction);
+        var route = new Route(keys, history, mayHaveChanged ? now : missed.since());
+        return new Histories(routes.with(route), extents.with(history, extent(history)), unrecorded,
+                renewedMillis, compaction);
     }
 
     /// Returns the histories under other settings. A prefix that is too wide for them narrows.

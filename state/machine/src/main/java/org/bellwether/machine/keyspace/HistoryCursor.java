@@ -54,7 +54,11 @@ public final class HistoryCursor {
             PageSource pages) {
         this.pages = pages;
         for (int history : histories.sourcesOf(range, after)) {
-            var strand = new Strand(history, histories.extent(history), after);
+            var extent = histories.extent(history);
+            if (history != Histories.SINGLE
+                    && HistoryPosition.after(extent.lastRevision()).compareTo(after) <= 0)
+                continue;
+            var strand = new Strand(history, extent, after);
             boolean hasEvent = strand.advance();
             while (hasEvent && strand.event().position().compareTo(after) <= 0)
                 hasEvent = strand.advance();

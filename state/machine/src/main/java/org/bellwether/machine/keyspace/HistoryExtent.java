@@ -11,16 +11,19 @@ import org.bellwether.storage.Stamp;
 ///                      the last pages of a quiet time, when that ended
 /// @param goneThrough   changes of this revision or of older ones may be missing
 /// @param firstRevision that of the first page's last change, or an older one
+/// @param lastRevision  that of the newest recorded change; unknown for [Histories#SINGLE]
+/// @param watchedMillis when a watch last renewed the history
 public record HistoryExtent(long firstPage, long nextPage, long bytes, long firstMillis,
-        Revision goneThrough, Revision firstRevision) {
-    static final HistoryExtent NONE = new HistoryExtent(0, 0, 0, 0, Revision.NONE, Revision.NONE);
+        Revision goneThrough, Revision firstRevision, Revision lastRevision, long watchedMillis) {
+    static final HistoryExtent NONE = new HistoryExtent(0, 0, 0, 0, Revision.NONE, Revision.NONE,
+            Revision.NONE, 0);
     /// As `firstMillis`: only the pages of the last entry are left, which stay until another one follows.
     static final long AGELESS = Long.MAX_VALUE;
 
-    /// Reads all but `firstRevision`, which version 5 lacks.
+    /// Reads the fields that version 5 has.
     static HistoryExtent read(FieldReader in) {
         return new HistoryExtent(in.i64(), in.i64(), in.i64(), in.i64(), in.revision(),
-                Revision.NONE);
+                Revision.NONE, Revision.NONE, 0);
     }
 
     FieldWriter write(FieldWriter out) {
@@ -34,30 +37,45 @@ public record HistoryExtent(long firstPage, long nextPage, long bytes, long firs
 
     /// Returns the extent after changes up to a revision were not recorded.
     HistoryExtent losing(Revision through) {
-        return new HistoryExtent(firstPage, nextPage, bytes, 0, through, Revision.NONE);
+        return new HistoryExtent(firstPage, nextPage, bytes, 0, through, Revision.NONE,
+                lastRevision, watchedMillis);
     }
 
     HistoryExtent withPage(long pageBytes, Stamp now) {
         return new HistoryExtent(firstPage, nextPage + 1, bytes + pageBytes,
                 !hasPages() || firstMillis == AGELESS ? now.elapsedMillis() : firstMillis,
-                goneThrough, firstRevision);
+                goneThrough, firstRevision, lastRevision, watchedMillis);
     }
 
     HistoryExtent withoutFirstPage(long pageBytes, Revision itsLast) {
         return new HistoryExtent(firstPage + 1, nextPage, bytes - pageBytes, firstMillis,
-                itsLast.compareTo(goneThrough) > 0 ? itsLast : goneThrough, firstRevision);
+                itsLast.compareTo(goneThrough) > 0 ? itsLast : goneThrough, firstRevision,
+                lastRevision, watchedMillis);
     }
 
     HistoryExtent withFirstMillis(long millis) {
-        return new HistoryExtent(firstPage, nextPage, bytes, millis, goneThrough, firstRevision);
+        return new HistoryExtent(firstPage, nextPage, bytes, millis, goneThrough, firstRevision,
+                lastRevision, watchedMillis);
     }
 
     HistoryExtent withFirstRevision(Revision revision) {
-        return new HistoryExtent(firstPage, nextPage, bytes, firstMillis, goneThrough, revision);
+        return new HistoryExtent(firstPage, nextPage, bytes, firstMillis, goneThrough, revision,
+                lastRevision, watchedMillis);
+    }
+
+    HistoryExtent withLastRevision(Revision revision) {
+        return new HistoryExtent(firstPage, nextPage, bytes, firstMillis, goneThrough,
+                firstRevision, revision, watchedMillis);
+    }
+
+    HistoryExtent withWatchedMillis(long millis) {
+        return new HistoryExtent(firstPage, nextPage, bytes, firstMillis, goneThrough,
+                firstRevision, lastRevision, millis);
     }
 
     /// Returns the extent after all rows were deleted. The numbers of pages are not used again.
     HistoryExtent cleared() {
-        return new HistoryExtent(nextPage, nextPage, 0, 0, goneThrough, Revision.NONE);
+        return new HistoryExtent(nextPage, nextPage, 0, 0, goneThrough, Revision.NONE, lastRevision,
+                watchedMillis);
     }
 }

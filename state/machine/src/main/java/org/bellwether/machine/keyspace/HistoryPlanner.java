@@ -14,13 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Chooses the history that begins for a request. The log carries the choice, so it is no rule.
 ///
-/// A request gets a history for its first segment, or for its flat key. When those are too many,
-/// further ones share the common history. When that is full, prefixes get shorter, which bounds
-/// their number. These share another history, because they can select a queue or a cache.
+/// A request gets a history for its first segment, or for its flat key. Watches have places of their
+/// own for that, which reads and writes cannot use up. When the other places are taken, further
+/// prefixes share the common history until they are watched. When that is full, prefixes get shorter,
+/// which bounds their number. These share another history, because they can select a queue or a cache.
 public record HistoryPlanner(Catalog catalog, int rulesVersion, Stamp now) {
-    private static final int SEGMENTS_MAX = 64;
+    private static final int WATCHED_MAX = 4_096;
+    private static final int SEGMENTS_MAX = 1_024;
     /// Counted apart, so that a client with many flat keys leaves the segments their histories.
-    private static final int FLAT_NAMES_MAX = 16;
+    private static final int FLAT_NAMES_MAX = 64;
     /// From so many routes on, a new one has the prefix that it shares with the nearest one.
     private static final int EXACT_COMMON_ROUTES = 32;
     /// From so many routes on, a new one has a prefix of one byte.
@@ -60,7 +62,7 @@ public record HistoryPlanner(Catalog catalog, int rulesVersion, Stamp now) {
 
     /// Returns null if the range has the best history that it can get, or may get none.
     ///
-    /// @param allowsTrial whether a history [on trial][RouteKind#TRIAL] is enough
+    /// @param allowsTrial whether a history [on trial][RouteKind#TRIAL] is enough; false for a watch
     public @Nullable Beginning beginningFor(KeyRange range, boolean allowsTrial) {
         var histories = catalog.histories();
         var cover = histories.routes().covering(range);
@@ -77,7 +79,16 @@ public record HistoryPlanner(Catalog catalog, int rulesVersion, Stamp now) {
                     ? new Beginning(wanted, RouteKind.OWN)
                     : null;
         }
-        if ((cover == null || cover.keys().rank() < wanted.rank()) && hasRoomFor(wanted))
+        var exact = cover == null || cover.keys().rank() < wanted.rank() ? null : cover;
+        if (!allowsTrial && exact != null && exact.isWatched()) {
+            return HistoryRetention.isWatchRenewalDue(histories.extent(exact.history()),
+                    now.elapsedMillis())
+                            ? new Beginning(exact.keys(), RouteKind.WATCHED)
+                            : null;
+        }
+        if (!allowsTrial && histories.routes().watched() < WATCHED_MAX)
+            return new Beginning(exact == null ? wanted : exact.keys(), RouteKind.WATCHED);
+        if (exact == null && hasRoomFor(wanted))
             return new Beginning(wanted, allowsTrial ? RouteKind.TRIAL : RouteKind.OWN);
         if (cover == null || cover.keys().equals(KeySelector.ALL)) {
             var keys = widened(wanted, range, allowed);

@@ -1,6 +1,10 @@
 package org.bellwether.machine.keyspace;
 
-import java.util.TreeMap;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import org.bellwether.api.Bytes;
 import org.bellwether.api.Setting;
 import org.bellwether.api.Settings;
 import org.bellwether.storage.Stamp;
@@ -15,6 +19,14 @@ public final class HistoryRetention {
     private static final long TRIAL_MILLIS = 15 * 60_000;
     /// A smaller history costs too little to end it.
     private static final long TRIAL_BYTES = 1024 * 1024;
+    /// Watches renew the history of their prefix so often.
+    private static final long WATCH_RENEWAL_MILLIS = 10 * 60_000;
+    /// So many histories of watches stay when their watches have ended.
+    private static final int LASTING_WATCHED = 1_024;
+    /// One entry ends so many of the others.
+    private static final int ABANDONED_MAX = 16;
+    /// The work of looking at a page that stays.
+    private static final int LOOKUP_BYTES = 512;
     /// Changes wait so long for the next compaction, which is enough for a daily one.
     private static final long HOLD_MILLIS = 25 * 3_600_000;
     private static final long NO_COMPACTION = CompactionMark.NONE.heldFrom();
@@ -49,9 +61,12 @@ public final class HistoryRetention {
     /// Returns the size to which the largest histories must shrink for all to fit.
     private static long shareOf(Histories histories, long eachMax) {
         if (histories.bytes() / (TOTAL_FACTOR - 1) < eachMax) return eachMax;
-        var sizes = histories.extents().values().stream().mapToLong(HistoryExtent::bytes).sorted()
-                .toArray();
-        long left = TOTAL_FACTOR * eachMax;
+        long total = TOTAL_FACTOR * eachMax;
+        var extents = histories.extents();
+        var sizes = extents.largerThan(total / Math.max(1, extents.size())).stream()
+                .mapToLong(id -> extents.get(id).bytes()).sorted().toArray();
+        if (sizes.length == 0) return eachMax;
+        long left = total - extents.bytes() + Arrays.stream(sizes).sum();
         int fitting = 0;
         while (fitting < sizes.length - 1 && sizes[fitting] <= left / (sizes.length - fitting))
             left -= sizes[fitting++];
@@ -65,8 +80,8 @@ public final class HistoryRetention {
 
     /// Whether an entry without commands would remove something.
     public boolean isDue() {
-        return hasLapsed() || histories.extents().entrySet().stream()
-                .anyMatch(each -> hasEnded(each.getKey()) || isDue(each.getKey(), each.getValue()));
+        return hasLapsed() || !abandoned().isEmpty() || histories.extents().ids().stream()
+                .anyMatch(id -> hasEnded(id) || isDue(id, histories.extent(id)));
     }
 
     /// Whether the first page may have to go.
@@ -90,6 +105,30 @@ public final class HistoryRetention {
         return isUnusedFor(RENEWAL_MILLIS + Math.max(RENEWAL_MILLIS, ageMillisMax));
     }
 
+    /// Whether a watch must renew its history.
+    static boolean isWatchRenewalDue(HistoryExtent extent, long atMillis) {
+        return atMillis - extent.watchedMillis() >= WATCH_RENEWAL_MILLIS;
+    }
+
+    /// Returns routes that give their places to new watches: they have neither a watch nor a change
+    /// that must be kept.
+    List<HistoryRoutes.Route> abandoned() {
+        int surplus = histories.routes().watched() - LASTING_WATCHED;
+        if (surplus <= 0) return List.of();
+        List<Bytes> required = settings.get(Setting.HISTORY).equals("on")
+                ? HistoryPlanner.allowedBy(settings)
+                : List.of();
+        return histories.routes().stored().stream()
+                .filter(route -> route.isWatched() && isIdle(histories.extent(route.history()))
+                        && !required.contains(route.keys().prefix()))
+                .limit(Math.min(surplus, ABANDONED_MAX)).toList();
+    }
+
+    private boolean isIdle(HistoryExtent extent) {
+        return isWatchRenewalDue(extent, nowMillis - Math.max(RENEWAL_MILLIS, ageMillisMax))
+                && (!extent.hasPages() || extent.firstMillis() == HistoryExtent.AGELESS);
+    }
+
     /// Whether a request must confirm a route.
     static boolean isTrialOver(HistoryRoutes.Route route, long atMillis) {
         return route.isOnTrial() && atMillis - route.trialMillis() >= TRIAL_MILLIS;
@@ -98,7 +137,8 @@ public final class HistoryRetention {
     /// Whether a route records many changes for no reader.
     boolean hasFailedTrial(HistoryRoutes.Route route) {
         return isTrialOver(route, nowMillis - Math.max(RENEWAL_MILLIS, ageMillisMax))
-                && histories.extent(route.history()).bytes() > TRIAL_BYTES;
+                && histories.extent(route.history()).bytes() > TRIAL_BYTES
+                && !histories.isEnclosed(route);
     }
 
     private boolean isUnusedFor(long millis) {
@@ -108,16 +148,20 @@ public final class HistoryRetention {
 
     /// Deletes pages that are due, and returns what is left.
     ///
+    /// @param ids       the histories to look at, beside those above their budget
     /// @param workBytes it stops after so many
-    Histories trim(ChangedKeyspace keyspace, long workBytes) {
-        var extents = new TreeMap<>(histories.extents());
+    Histories trim(ChangedKeyspace keyspace, Collection<Integer> ids, long workBytes) {
+        var extents = histories.extents();
+        var candidates = new LinkedHashSet<>(extents.largerThan(bytesMax));
+        candidates.addAll(ids);
         long left = workBytes;
-        for (var each : extents.entrySet()) {
-            var trimmed = trim(keyspace, each.getKey(), left);
-            left -= each.getValue().bytes() - trimmed.bytes();
-            each.setValue(trimmed);
+        for (int id : candidates) {
+            var extent = extents.get(id);
+            var trimmed = trim(keyspace, id, left);
+            long freed = extent.bytes() - trimmed.bytes();
+            left -= freed == 0 && isDue(id, extent) ? LOOKUP_BYTES : freed;
+            extents = extents.with(id, hasEnded(id) && !trimmed.hasPages() ? null : trimmed);
         }
-        extents.entrySet().removeIf(each -> hasEnded(each.getKey()) && !each.getValue().hasPages());
         return histories.withCompaction(compaction).withExtents(extents);
     }
 

@@ -21,10 +21,11 @@ import org.jspecify.annotations.Nullable;
 /// Records the changes of one entry as [HistoryPage]s, and deletes old pages. The leader and each
 /// replica do that by themselves, so the history takes no space in the log.
 final class HistoryWriter {
-    /// A history with more changes in one entry *overflows*: it records none, and its older ones
-    /// count as gone. Otherwise a short delete could need more memory than the node has.
+    /// A history with more changes in one entry omits their previous values, from version 6 on. If
+    /// that is not enough, it *overflows*: it records none, and its older ones count as gone.
+    /// Otherwise a short delete could need more memory than the node has.
     private static final int BATCH_BYTES_MAX = 16 * 1024 * 1024;
-    /// Above this size for all histories, the one with the most changes overflows.
+    /// Above this size for all histories, the one with the most changes does the same.
     private static final int ENTRY_BYTES_MAX = 2 * BATCH_BYTES_MAX;
     private static final int PAGE_BYTES = 32 * 1024;
     /// An entry deletes so much beside as much as it adds.
@@ -46,13 +47,27 @@ final class HistoryWriter {
         private final List<WatchEvent> events = new ArrayList<>();
         /// The long strings of one command, as they were before it.
         private final Map<Bytes, Item> held = new HashMap<>();
+        /// Those of its first change's route.
+        private final KeySelector keys;
+        private final boolean mayOmitValues;
         private long eventBytes;
         private long heldBytes;
+        private boolean omitsValues;
         private boolean hasOverflowed;
 
-        /// Values beyond the limit are not needed, because the history overflows.
+        private PendingChanges(KeySelector keys, boolean mayOmitValues) {
+            this.keys = keys;
+            this.mayOmitValues = mayOmitValues;
+        }
+
+        /// Returns the size of the longest previous value that is worth reading.
+        int previousValueBytesMax() {
+            return omitsValues ? 0 : Limits.ITEM_BYTES_MAX;
+        }
+
+        /// Values beyond the limit are not needed, because the history will not record them.
         int heldValueBytesMax() {
-            return heldBytes > BATCH_BYTES_MAX ? 0 : Limits.ITEM_BYTES_MAX;
+            return heldBytes > BATCH_BYTES_MAX ? 0 : previousValueBytesMax();
         }
 
         void holdBefore(Item item) {
@@ -79,7 +94,7 @@ final class HistoryWriter {
 
         void add(Revision at, Bytes key, @Nullable Item before, @Nullable Item after) {
             var event = new WatchEvent(new HistoryPosition(at, nextIndex++),
-                    after == null ? "del" : "set", key, before, after);
+                    after == null ? "del" : "set", key, recorded(before), after);
             unnamed.put(key, new EventSlot(this, events.size()));
             events.add(event);
             eventBytes += event.size();
@@ -88,12 +103,32 @@ final class HistoryWriter {
 
         private void grow(int added) {
             bytes += added;
-            if (eventBytes > BATCH_BYTES_MAX) overflow();
+            while (eventBytes > BATCH_BYTES_MAX)
+                shrink();
             while (bytes > ENTRY_BYTES_MAX) {
                 Collections.max(batches.values(),
                         Comparator.comparingLong(each -> each.eventBytes + each.heldBytes))
-                        .overflow();
+                        .shrink();
             }
+        }
+
+        private @Nullable Item recorded(@Nullable Item before) {
+            return omitsValues && before != null ? before.withoutValue() : before;
+        }
+
+        private void shrink() {
+            if (omitsValues || !mayOmitValues) {
+                overflow();
+                return;
+            }
+            omitsValues = true;
+            events.replaceAll(event -> new WatchEvent(event.position(), event.cause(), event.key(),
+                    recorded(event.before()), event.after()));
+            held.replaceAll((_, item) -> item.withoutValue());
+            bytes -= eventBytes + heldBytes;
+            eventBytes = events.stream().mapToLong(WatchEvent::size).sum();
+            heldBytes = held.values().stream().mapToLong(Item::size).sum();
+            bytes += eventBytes + heldBytes;
         }
 
         private void overflow() {
@@ -129,7 +164,8 @@ final class HistoryWriter {
         var histories = rows.catalog().histories;
         var route = histories.routes().of(key);
         if (route != null) {
-            var batch = batches.computeIfAbsent(route.history(), _ -> new PendingChanges());
+            var batch = batches.computeIfAbsent(route.history(),
+                    _ -> new PendingChanges(route.keys(), histories.areSeparate()));
             return batch.hasOverflowed ? null : batch;
         }
         var unrecorded = histories.unrecorded();
@@ -168,19 +204,27 @@ final class HistoryWriter {
         var before = keyspace.catalog().histories;
         if (before.extents().isEmpty() || before.areSeparate() && batches.isEmpty() && !isTick)
             return;
-        var extents = new TreeMap<>(before.extents());
-        batches.forEach((history, batch) -> extents.put(history, batch.hasOverflowed
-                ? before.extent(history).losing(keyspace.revision())
-                : store(keyspace, history, batch.events)));
+        var extents = before.extents();
+        for (var each : batches.entrySet()) {
+            int history = each.getKey();
+            extents = extents.with(history, each.getValue().hasOverflowed
+                    ? before.extent(history).losing(keyspace.revision())
+                    : store(keyspace, history, each.getValue().events));
+        }
         var grown = before.withExtents(extents);
         var retention = new HistoryRetention(grown, keyspace.catalog().settings(), keyspace.now());
         var after = retention.trim(keyspace,
+                isTick || !before.areSeparate() ? extents.ids() : batches.keySet(),
                 grown.bytes() - before.bytes() + (isTick ? TRIMMED_BYTES_OF_TICK : TRIMMED_BYTES));
-        for (var route : before.routes().stored()) {
-            if (retention.hasFailedTrial(route) && batches.containsKey(route.history()))
-                after = after.without(route);
+        for (var batch : batches.values()) {
+            var route = after.routes().find(batch.keys);
+            if (route != null && retention.hasFailedTrial(route)) after = after.without(route);
         }
-        if (isTick && retention.hasLapsed()) after = after.withoutAllKeys(keyspace.revision());
+        if (isTick) {
+            for (var route : retention.abandoned())
+                after = after.without(route);
+            if (retention.hasLapsed()) after = after.withoutAllKeys(keyspace.revision());
+        }
         if (nextVersion >= RulesVersion.V6 && !after.extents().isEmpty())
             after = after.separated(keyspace.revision(), keyspace.now());
         if (!after.equals(before)) keyspace.rows().editCatalog().histories = after;
@@ -197,6 +241,8 @@ final class HistoryWriter {
             keyspace.rows().addOwn(RowKeys.ofHistoryPage(history, extent.nextPage()), page);
             extent = extent.withPage(HistoryPage.ROW_BYTES + page.length(), keyspace.now());
         }
-        return extent;
+        return history == Histories.SINGLE || events.isEmpty()
+                ? extent
+                : extent.withLastRevision(events.getLast().revision());
     }
 }

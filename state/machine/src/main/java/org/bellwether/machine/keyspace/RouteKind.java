@@ -11,8 +11,10 @@ public enum RouteKind {
     /// The history of the shortened prefixes, which also select keys that no request has named.
     WIDENED,
     /// A history of its own, which may end unless a later request confirms it.
-    TRIAL;
+    TRIAL,
+    /// A history of its own in one of the places for watches. For a route that has one, it renews it.
+    WATCHED;
 
     /// The position of each is its code in the log.
-    public static final List<RouteKind> CODES = List.of(OWN, COMMON, WIDENED, TRIAL);
+    public static final List<RouteKind> CODES = List.of(OWN, COMMON, WIDENED, TRIAL, WATCHED);
 }

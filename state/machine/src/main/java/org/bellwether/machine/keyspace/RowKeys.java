@@ -28,6 +28,7 @@ public final class RowKeys {
     private static final byte UPLOAD = 'u';
     private static final byte TRAITS = 'a';
     private static final byte LEASE_SLOT = 'd';
+    private static final byte HISTORY_STATE = 'g';
     private static final byte HISTORY_PAGE = 'h';
     private static final byte LEASE = 'l';
     private static final byte LEASED_KEY = 'm';
@@ -37,7 +38,8 @@ public final class RowKeys {
 
     public static final Bytes CATALOG = Bytes.wrap(begin((byte) 'c', 0).array());
 
-    static final Bytes HISTORIES = Bytes.wrap(begin((byte) 'g', 0).array());
+    static final Bytes HISTORIES = Bytes.wrap(begin(HISTORY_STATE, 0).array());
+    static final Bytes HISTORY_ROUTES = Bytes.wrap(begin(HISTORY_STATE, 1).put((byte) 'r').array());
     static final Bytes KEPT_POPS = Bytes.wrap(begin((byte) 'j', 0).array());
     /// The rows of keys begin with this, unless they are their own row keys.
     static final Bytes KEYS = Bytes.wrap(begin(KEY, 0).array());
@@ -114,6 +116,10 @@ public final class RowKeys {
     static Bytes ofLeasedKey(long serial, int number) {
         return Bytes.wrap(begin(LEASED_KEY, Long.BYTES + Integer.BYTES).putLong(serial)
                 .putInt(number).array());
+    }
+
+    static Bytes ofHistoryExtents(int group) {
+        return Bytes.wrap(begin(HISTORY_STATE, Integer.BYTES).putInt(group).array());
     }
 
     static Bytes ofHistoryPage(int history, long number) {

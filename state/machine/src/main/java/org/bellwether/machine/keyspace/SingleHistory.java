@@ -1,10 +1,8 @@
 package org.bellwether.machine.keyspace;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.TreeMap;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.KeyRange;
 import org.bellwether.api.Revision;
@@ -26,7 +24,7 @@ final class SingleHistory {
         return routes.isEmpty() && extent.equals(HistoryExtent.NONE)
                 ? Histories.NONE
                 : new Histories(routes,
-                        new TreeMap<>(Collections.singletonMap(Histories.SINGLE, extent)), null, 0);
+                        HistoryExtents.NONE.with(Histories.SINGLE, extent), null, 0);
     }
 
     private static Route route(Bytes prefix, Revision since) {

@@ -28,6 +28,7 @@ final class PastKeys {
     private final NavigableMap<Bytes, @Nullable Item> items;
     private KeyRange range;
     private long bytes;
+    private @Nullable Revision omittedAt;
 
     /// @param work told the size of each page that is read
     private record StoredPages(Keyspace keyspace,
@@ -82,10 +83,20 @@ final class PastKeys {
         return items;
     }
 
+    /// Returns the last revision that has replaced a needed value without recording it, or null.
+    @Nullable
+    Revision omittedAt() {
+        return omittedAt;
+    }
+
     private void add(WatchEvent change) {
         if (!range.contains(change.key()) || items.containsKey(change.key())) return;
         var item = change.before();
-        if (item != null && read.shows() != RangeRead.Shows.VALUES) item = item.withoutValue();
+        if (item != null && read.shows() != RangeRead.Shows.VALUES)
+            item = item.withoutValue();
+        else if (item != null && item.isString() && !item.hasValue()
+                && item.bytes() <= Limits.ITEM_BYTES_MAX)
+            omittedAt = change.revision();
         items.put(change.key(), item);
         bytes += sizeOf(change.key(), item);
         while (bytes > BYTES_MAX && items.size() > 1) {

@@ -142,6 +142,8 @@ public final class RangePage {
             var past = at == null || isNewest(at)
                     ? new PastKeys(read.of(rest))
                     : PastKeys.at(at, read.of(rest), keyspace, bounds.work);
+            var omittedAt = past.omittedAt();
+            if (omittedAt != null) return new Outcome.Refused(new Refusal.Compacted(omittedAt));
             if (index != null && isPlainCount(read)) count(index, past);
             while (!isFull && !rest.intersect(past.range()).isEmpty())
                 scan(rows, rest.intersect(past.range()), past.items());
