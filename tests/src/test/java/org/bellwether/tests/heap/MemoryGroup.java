@@ -31,7 +31,7 @@ record MemoryGroup(Path dir, boolean isVersion1) implements AutoCloseable {
     }
 
     /// Returns the words before a command that runs in this group, with the environment of `./bell`.
-/// As a session of its own, it gets an equal share of the CPU, however many threads the others have.
+    /// As a session of its own, it gets an equal share of the CPU, however many threads the others have.
     List<String> prefix() {
         return List.of("setsid", "bash", "-ec",
                 "echo $$ >\"$0/cgroup.procs\"; . ../build/jvm.sh; exec \"$@\"", dir.toString());
