@@ -177,6 +177,7 @@ class ScriptClusterTest {
                 var second = connect(1)) {
             first.say("SUBSCRIBE order");
             second.say("SUBSCRIBE order");
+            awaitSubscriptionsOnLeader();
             for (int i = 0; i < rounds; i++) {
                 scripts.send("EVAL", "redis.call('rpush', 'order', ARGV[1])"
                         + " redis.call('publish', 'order', ARGV[1])", "0", "s" + i);
@@ -285,6 +286,17 @@ class ScriptClusterTest {
             assertEquals("-NOSCRIPT No matching script. Please use EVAL.",
                     second.say("EVALSHA " + evaluated + " 0"));
             assertEquals("2", first.say("FCALL get 1 k"));
+        }
+    }
+
+    /// A subscription does not wait for a node that was silent, as on a busy machine. But those of one
+    /// node arrive in their order.
+    private void awaitSubscriptionsOnLeader() throws IOException, InterruptedException {
+        try (var first = connect(0); var second = connect(1); var asking = connect(0)) {
+            first.say("SUBSCRIBE probe");
+            second.say("SUBSCRIBE probe");
+            while ((Long) asking.call("EVAL", "return redis.call('publish', 'probe', '')", "0") < 2)
+                Thread.sleep(10);
         }
     }
 }
