@@ -43,6 +43,21 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes) {
         return Math.max(heapBytes / 2, heapBytes - heapBytes / 8 - BASE_BYTES);
     }
 
+    /// Tables in memory, until they accept only deletes.
+    public long dataBytes() {
+        return heapBytes / 20 * 10;
+    }
+
+    /// The same with the entries that were under way, and with what views or a restore hold.
+    public long heldDataBytes() {
+        return heapBytes / 20 * 13;
+    }
+
+    /// The same, until even a commit fails.
+    public long heldDataBytesMax() {
+        return heapBytes / 20 * 14;
+    }
+
     /// Requests and unread replies on all ports.
     public long clientBytes() {
         return Math.max(Limits.RESP_REPLY_BYTES_MAX, heapBytes / 4);

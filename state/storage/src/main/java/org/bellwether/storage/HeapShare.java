@@ -1,5 +1,7 @@
 package org.bellwether.storage;
 
+import org.bellwether.memory.MemoryBudget;
+
 /// How much of the heap the tables in memory may use. The node needs the rest for requests and for messages from
 /// other nodes.
 ///
@@ -16,16 +18,17 @@ record HeapShare(long writeBytes, long congestedBytes, long commitBytes) {
     static final HeapShare UNLIMITED = new HeapShare(Long.MAX_VALUE, Long.MAX_VALUE,
             Long.MAX_VALUE);
 
-    private static final int PARTS = 20;
+    /// Saved tables may exceed the last limit by this fraction.
+    private static final int TOLERANCE_SHARE = 20;
 
     static HeapShare of(long heapBytes) {
-        long part = heapBytes / PARTS;
-        return new HeapShare(10 * part, 13 * part, 14 * part);
+        var budget = MemoryBudget.of(heapBytes, 0);
+        return new HeapShare(budget.dataBytes(), budget.heldDataBytes(), budget.heldDataBytesMax());
     }
 
     /// Checks whether saved tables fit into this heap. They may come from a node with a larger one.
     void requireFits(long bytes) {
-        if (bytes - commitBytes > commitBytes / PARTS) throw tooSmallFor(bytes);
+        if (bytes - commitBytes > commitBytes / TOLERANCE_SHARE) throw tooSmallFor(bytes);
     }
 
     static StorageException tooSmallFor(long bytes) {
