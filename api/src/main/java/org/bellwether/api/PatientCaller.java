@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 /// A caller of [KeyValueStore#write] whose timeout stands still while the leader is busy with earlier
 /// writes. It suits clients that have chosen no timeout of their own.
 public interface PatientCaller extends Consumer<Outcome> {
-    /// Returns by how many nanoseconds the timeout may grow in all.
+    /// Returns by how many nanoseconds the timeout may grow while the write waits for its turn.
     long patienceNanos();
 
     /// Whether the client has gone, and the store should drop a write that has had no effect so far.

@@ -25,8 +25,13 @@ class WriteDelaysTest {
 
     private static CompletableFuture<Outcome> write(RunningNode at, Duration timeout,
             Duration patience) {
+        return write(at, PUT, timeout, patience);
+    }
+
+    private static CompletableFuture<Outcome> write(RunningNode at, Command command,
+            Duration timeout, Duration patience) {
         var outcome = new CompletableFuture<Outcome>();
-        at.loop.execute(() -> at.node.store().write(PUT, timeout,
+        at.loop.execute(() -> at.node.store().write(command, timeout,
                 PatientCaller.of(patience.toNanos(), outcome::complete)));
         return outcome;
     }
@@ -48,10 +53,13 @@ class WriteDelaysTest {
                 }
                 return code;
             }));
-            var program = leader.store.write(new Command.Program(Bytes.utf8("wait")), TIMEOUT);
+            // Patience does not end for a write that runs, or that the leader has to answer.
+            var program = write(leader, new Command.Program(Bytes.utf8("wait")), SHORT,
+                    Duration.ofMillis(1));
             started.join();
 
-            var patient = List.of(write(leader, SHORT, TIMEOUT), write(replica, SHORT, TIMEOUT));
+            var patient = List.of(write(leader, SHORT, TIMEOUT),
+                    write(replica, SHORT, Duration.ofMillis(1)));
             var explicit = replica.store.write(PUT, LONGER);
             var littlePatience = write(leader, SHORT, LONGER.minus(SHORT));
 

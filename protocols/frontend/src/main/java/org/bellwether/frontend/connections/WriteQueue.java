@@ -250,6 +250,8 @@ public final class WriteQueue {
         final Command command;
         final Ack ack;
         private long deadlineNanos;
+        /// For this queue. In the store, the write has all of its patience again.
+        private long patienceNanos;
         /// The store's delay that the deadline includes.
         private long delayNanos = store.writeDelayNanos();
 
@@ -258,13 +260,14 @@ public final class WriteQueue {
             this.command = command;
             this.ack = ack;
             this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+            this.patienceNanos = write.patienceNanos;
         }
 
         Duration timeLeft() {
-            long more = Math.min(store.writeDelayNanos() - delayNanos, write.patienceNanos);
+            long more = Math.min(store.writeDelayNanos() - delayNanos, patienceNanos);
             delayNanos += more;
             deadlineNanos += more;
-            write.patienceNanos -= more;
+            patienceNanos -= more;
             return Duration.ofNanos(deadlineNanos - System.nanoTime());
         }
 

@@ -67,6 +67,15 @@ public class PendingCall {
         return reply == null ? 0 : Math.max(0, PatientCaller.patienceOf(reply) - postponedNanos);
     }
 
+    /// Called when the caller's turn has come. Under overload, its patience is nearly used up by then, and
+    /// every write would time out shortly before its end.
+    ///
+    /// @param extraMillis beyond the patience that the caller had at first; only for a patient one
+    public final void renewPatience(long extraMillis) {
+        if (reply != null && PatientCaller.patienceOf(reply) > 0)
+            postponedNanos = -extraMillis * 1_000_000;
+    }
+
     /// Moves the deadlines of those calls that have a [PatientCaller].
     public static void postpone(Iterable<? extends PendingCall> calls, long nanos) {
         for (PendingCall call : calls) {

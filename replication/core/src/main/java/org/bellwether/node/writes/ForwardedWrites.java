@@ -20,6 +20,9 @@ import org.bellwether.transport.PeerMessage.Forward;
 /// This node sends a write again only if it has proof that the write never ran. It then goes before
 /// all later writes ([WriteOrder]).
 final class ForwardedWrites {
+    /// The leader's own timeouts, for its queue and for the execution, must end first: it knows the outcome.
+    private static final int LEADER_TIMEOUTS = 3;
+
     private final Limits limits;
     private final WriteOrder order;
     private final BiConsumer<NodeId, PeerMessage> send;
@@ -97,6 +100,7 @@ final class ForwardedWrites {
         var commands = new ArrayList<byte[]>(writes.size());
         for (var write : writes) {
             timeoutNanos = Math.max(timeoutNanos, write.deadlineNanos - nowNanos);
+            write.renewPatience((long) LEADER_TIMEOUTS * limits.timeoutMillisMax());
             commands.add(write.command.encoded());
             bytes += write.command.bytes;
         }

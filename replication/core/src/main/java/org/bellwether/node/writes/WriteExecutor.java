@@ -430,6 +430,7 @@ final class WriteExecutor implements EntryMaker {
 
     private void start(PendingWrite write, MemoryClaim memory) {
         busySinceNanos = loop.nanoTime();
+        write.renewPatience(parts.settings.limits().timeoutMillisMax());
         running = new OffLoopWrite(write, log.layers(), parts.slicing, memory);
         startThread(running);
     }
