@@ -168,8 +168,8 @@ class LargeRequestsTest {
                 "0")),
                 "bytes of memory");
         var member = "m".repeat(RequestGenerator.LIMITS.valueBytesMax());
-        expect(nodes, List.of(List.of("ZADD", "sorted", "1", member)), "element of 167");
-        expect(nodes, List.of(List.of("RPUSH", "list", member)), "element of 167");
+        expect(nodes, List.of(List.of("ZADD", "sorted", "1", member)), "bytes of memory");
+        expect(nodes, List.of(List.of("RPUSH", "list", member)), "bytes of memory");
 
         assertEquals(":1400", DiscardingClient.ask(nodes.getFirst().resp(), "DBSIZE"));
     }
@@ -186,8 +186,8 @@ class LargeRequestsTest {
         for (int part = 0; part < 21; part++)
             expect(nodes, List.of(List.of("EVAL", fill, "0", part + ":")), "$-1");
 
-        expect(nodes, List.of(List.of("ZUNIONSTORE", "copy", "1", "one")), "element of 167");
-        expect(nodes, List.of(List.of("ZUNIONSTORE", "copy", "1", "five")), "bytes of elements");
+        expect(nodes, List.of(List.of("ZUNIONSTORE", "copy", "1", "one")), "bytes of memory");
+        expect(nodes, List.of(List.of("ZUNIONSTORE", "copy", "1", "five")), "bytes of memory");
 
         assertEquals(":842", DiscardingClient.ask(nodes.getFirst().resp(), "DBSIZE"));
     }

@@ -141,6 +141,14 @@ public final class Block {
         return Arrays.copyOfRange(bytes, keyAt(index), valueAt(index));
     }
 
+    /// Returns the shortest prefix of the first key that is greater than all keys of the leaf before.
+    byte[] prefixAfter(Block left) {
+        int last = left.count - 1;
+        int common = Arrays.mismatch(left.bytes, left.keyAt(last), left.valueAt(last), bytes,
+                keyAt(0), valueAt(0));
+        return Arrays.copyOfRange(bytes, keyAt(0), keyAt(0) + common + 1);
+    }
+
     byte[] value(int index) {
         return Arrays.copyOfRange(bytes, valueAt(index), start(index + 1));
     }

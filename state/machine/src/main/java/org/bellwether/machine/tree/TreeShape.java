@@ -1,12 +1,14 @@
 package org.bellwether.machine.tree;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /// Splits and merges the blocks of a [Tree]. The blocks are a part of the state, so a change here is a new version of the
 /// state machine's rules.
 final class TreeShape {
+    /// The block, what it was made of, and its parts.
+    private static final int SPLIT_COPIES = 3;
+
     private final BlockStore store;
     private final Work work;
     private final int bytesMax;
@@ -113,6 +115,7 @@ final class TreeShape {
     private List<Block> split(Block block, Growth growth) {
         if (!isTooLarge(block)) return List.of(block);
         work.addBytes(block.length());
+        work.requireNodeMemory((long) SPLIT_COPIES * block.length());
         int countMin = countMin(block.level());
         int at = Math.clamp(switch (growth) {
             case AT_START -> 0;
@@ -137,8 +140,6 @@ final class TreeShape {
 
     /// Returns a short key that is greater than all keys on the left, and not greater than any on the right.
     private static byte[] separator(Block left, Block right) {
-        var first = right.key(0);
-        if (!right.isLeaf()) return first;
-        return Arrays.copyOf(first, Arrays.mismatch(left.key(left.count() - 1), first) + 1);
+        return right.isLeaf() ? right.prefixAfter(left) : right.key(0);
     }
 }

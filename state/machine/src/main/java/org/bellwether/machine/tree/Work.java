@@ -58,17 +58,13 @@ public final class Work {
     /// @throws WorkLimitException if the command holds too much
     public void hold(int objects, long bytes) {
         heldBytes += (long) OBJECT_BYTES * objects + bytes;
-        requireFree(0);
+        if (heldBytes > heldBytesMax)
+            throw new WorkLimitException("command", heldBytes, heldBytesMax, "bytes of memory");
+        budget.setCommandBytes(heldBytes + blockBytes);
     }
 
-    /// Checks that the command may use this much more memory for a moment.
-    ///
-    /// @throws WorkLimitException if it may not
-    public void requireFree(long bytes) {
-        long all = heldBytes + bytes;
-        if (all > heldBytesMax)
-            throw new WorkLimitException("command", all, heldBytesMax, "bytes of memory");
-        budget.setCommandBytes(heldBytes + blockBytes);
+    /// Checks that the node has this much more memory for a moment. It is no part of the command's limit.
+    void requireNodeMemory(long bytes) {
         budget.requireMemory(bytes);
     }
 

@@ -44,8 +44,6 @@ public final class StoredSortedSet {
     /// The keys and objects of one member in a new tree.
     private static final int LOAD_STEPS = 10;
     private static final int LOAD_OBJECTS = 6;
-    /// The two rows of a member can meet in one block, which is copied when it splits.
-    private static final int PUT_COPIES = 4;
     /// A command removes the entries of a range of up to this many members itself, until it has used this many steps.
     private static final int REMOVED_MEMBERS_MAX = 2_000;
     private static final int REMOVING_STEPS_MAX = 300_000;
@@ -235,7 +233,6 @@ public final class StoredSortedSet {
     /// @return whether the first half had an entry for the member
     private boolean put(byte[] member, double score) {
         var previous = tree.put(memberKey(member), memberValue(score));
-        work.requireFree((long) PUT_COPIES * member.length);
         tree.put(scoreKey(sortable(score), member), scoreValue(score));
         return previous != null;
     }
