@@ -11,9 +11,13 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
@@ -30,23 +34,23 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /// Three nodes in cgroups of exactly their `--memory-limit` take the largest requests of every kind,
-/// while one replica is paused now and then. At the start of each round, all idle clients begin at once. Each repeats
-/// its request until that succeeds. `-Dbellwether.memory.seconds` sets the time of each case.
+/// while one replica is paused now and then. In each round, all clients begin at once, and repeat their
+/// requests until one of the same kind has succeeded. `-Dbellwether.memory.seconds` sets the time of each case.
 @Tag("long")
 class ContainerLimitTest {
     private static final long SEED = Long.getLong("bellwether.fuzz.seed", 1);
     private static final Duration TIME = Duration
             .ofSeconds(Long.getLong("bellwether.memory.seconds", 600));
     private static final int CLIENTS = 50;
-    private static final Duration FIRST_BACKOFF = Duration.ofSeconds(10);
-    private static final Duration BACKOFF_MAX = Duration.ofSeconds(80);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(20);
+    /// For the kinds that have not yet succeeded in the second half.
+    private static final Duration OVERTIME = Duration.ofMinutes(5);
     private static final int PAUSE_EVERY_SECONDS = 120;
     private static final int PAUSE_SECONDS = 10;
 
     private final List<ConfinedNode> nodes = new ArrayList<>();
     private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
     private volatile boolean isSecondHalf;
-    private long roundNanos;
     @TempDir(factory = OnDisk.class)
     private Path dir;
 
@@ -104,16 +108,9 @@ class ContainerLimitTest {
         var leaders = leaders();
         for (var node : nodes)
             requests.listeners().forEach(listener -> clients.execute(() -> listen(listener, node)));
-        // The requests of larger nodes have four times as many keys.
-        roundNanos = TIME.toNanos() / (limitBytes < 1L << 30 ? 4 : 2);
-        long began = System.nanoTime();
-        for (int number = 0; number < CLIENTS; number++) {
-            var kind = tally.kindOf(number);
-            var own = new Random(random.nextLong());
-            clients.execute(() -> send(tally, kind, own, began));
-        }
+        clients.execute(() -> sendRounds(tally, random));
         try {
-            watchNodes();
+            watchNodes(tally);
         } finally {
             for (var node : nodes)
                 System.out.println(
@@ -133,10 +130,10 @@ class ContainerLimitTest {
         return lines;
     }
 
-    private void watchNodes() throws IOException, InterruptedException {
+    private void watchNodes(RequestTally tally) throws IOException, InterruptedException {
         long began = System.nanoTime();
         boolean isPaused = false;
-        for (long seconds = 0; seconds < TIME.toSeconds(); seconds = (System.nanoTime() - began)
+        for (long seconds = 0; !isOver(tally, seconds); seconds = (System.nanoTime() - began)
                 / 1_000_000_000) {
             isSecondHalf = 2 * seconds >= TIME.toSeconds();
             for (var node : nodes) {
@@ -153,18 +150,36 @@ class ContainerLimitTest {
         }
     }
 
-    private void send(RequestTally tally, RequestTally.Kind kind, Random random, long began) {
-        long backoffNanos = FIRST_BACKOFF.toNanos();
+    private static boolean isOver(RequestTally tally, long seconds) {
+        return seconds >= (tally.withoutLateSuccess().isEmpty() ? TIME : TIME.plus(OVERTIME))
+                .toSeconds();
+    }
+
+    private void sendRounds(RequestTally tally, Random random) {
         while (!clients.isShutdown()) {
+            Set<RequestTally.Kind> succeeded = ConcurrentHashMap.newKeySet();
+            try (var round = Executors.newVirtualThreadPerTaskExecutor()) {
+                for (int number = 0; number < CLIENTS; number++) {
+                    var kind = tally.kindOf(number);
+                    var own = new Random(random.nextLong());
+                    round.execute(() -> send(tally, kind, own, succeeded));
+                }
+            }
+        }
+    }
+
+    private void send(RequestTally tally, RequestTally.Kind kind, Random random,
+            Set<RequestTally.Kind> succeeded) {
+        do {
             var error = kind.requests.exchange(nodes.get(random.nextInt(nodes.size())));
             tally.end(kind, error, isSecondHalf);
-            LockSupport.parkNanos(error == null
-                    ? roundNanos - (System.nanoTime() - began) % roundNanos
-                    : random.nextLong(backoffNanos));
-            backoffNanos = error == null
-                    ? FIRST_BACKOFF.toNanos()
-                    : Math.min(2 * backoffNanos, BACKOFF_MAX.toNanos());
-        }
+            System.out.println(Instant.now() + " " + kind.requests.name + ": "
+                    + Objects.requireNonNullElse(error, "OK"));
+            if (error == null)
+                succeeded.add(kind);
+            else
+                LockSupport.parkNanos(random.nextLong(BACKOFF_MAX.toNanos()));
+        } while (!succeeded.contains(kind) && !clients.isShutdown());
     }
 
     private void listen(EncodedRequests listener, ConfinedNode node) {
