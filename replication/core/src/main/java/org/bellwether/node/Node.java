@@ -574,6 +574,8 @@ public final class Node {
             heaps.onHeartbeat(raft());
             delays.onHeartbeat(raft(), writes.takeBusyNanos());
         }
+        if (parts.state().machine().version() >= RulesVersion.V6)
+            driver().strain().onHeartbeat(raft());
         assembler.onHeartbeat(now);
         delays.add(grace.onHeartbeat(now));
         if (!grace.isActive(now)) {

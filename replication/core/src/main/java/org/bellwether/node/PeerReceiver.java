@@ -59,6 +59,7 @@ record PeerReceiver(NodeId self, NodeContext context, RaftDriver driver, Cluster
                 case PeerMessage.LeaseTimes times -> writes.received(times);
                 case PeerMessage.Stopping _ -> failures.stops(from);
                 case PeerMessage.RequestDropped _ -> failures.noteFailure();
+                case PeerMessage.LeaderStrained _ -> driver.strain().warnedBy(from);
                 case PeerMessage.Heaps known -> heaps.received(driver.core(), from, known);
                 case PeerMessage.LeaderBusy news -> delays.received(driver.core(), from, news);
             }

@@ -52,6 +52,7 @@ final class RaftDriver implements LogWriter.Owner {
     private final TermChanges terms;
     private final ClusterMonitor cluster;
     private final StateMaintenance maintenance;
+    private final LeaderStrain strain;
     private final int appendsInFlightMax;
     /// They arrived while too many entries waited to be applied.
     private final Deque<ReceivedAppend> postponed = new ArrayDeque<>();
@@ -81,10 +82,15 @@ final class RaftDriver implements LogWriter.Owner {
         this.terms = terms;
         this.cluster = cluster;
         this.maintenance = maintenance;
+        this.strain = new LeaderStrain(settings, context, transport);
     }
 
     Raft core() {
         return core;
+    }
+
+    LeaderStrain strain() {
+        return strain;
     }
 
     void handle(Event event) {
@@ -231,7 +237,7 @@ final class RaftDriver implements LogWriter.Owner {
         }
         applier.onTick();
         processPostponed();
-        handle(new Event.Tick());
+        if (!strain.skipsTick(core)) handle(new Event.Tick());
     }
 
     @Override

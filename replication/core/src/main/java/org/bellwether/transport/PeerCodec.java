@@ -62,6 +62,7 @@ public final class PeerCodec {
     static final int KEYS_READ = 56;
     static final int STOPPING = 57;
     static final int REQUEST_DROPPED = 58;
+    static final int LEADER_STRAINED = 59;
 
     /// Set in the version field of every report. The first release sends [PeerMessage.Health], [PeerMessage.Healths] and
     /// [PeerMessage.CorruptionReport] only to nodes that set it.
@@ -168,6 +169,7 @@ public final class PeerCodec {
             case PeerMessage.LeaseTimes leases -> encodeLeaseTimes(leases);
             case PeerMessage.Stopping _ -> finish(begin(32).u8(STOPPING), List.of());
             case PeerMessage.RequestDropped _ -> finish(begin(32).u8(REQUEST_DROPPED), List.of());
+            case PeerMessage.LeaderStrained _ -> finish(begin(32).u8(LEADER_STRAINED), List.of());
             case PeerMessage.LeaderBusy(int millis) ->
                 finish(begin(32).u8(LEADER_BUSY).i32(millis), List.of());
             case PeerMessage.Report(int versionMax, var newest) -> {
@@ -310,6 +312,7 @@ public final class PeerCodec {
                         () -> new PeerMessage.LeaseTime(in.i64(), in.natural(), in.natural())));
             case STOPPING -> new PeerMessage.Stopping();
             case REQUEST_DROPPED -> new PeerMessage.RequestDropped();
+            case LEADER_STRAINED -> new PeerMessage.LeaderStrained();
             case KEYS_READ -> new PeerMessage.KeysRead(readPayload(in, payloads));
             case LEADER_BUSY -> new PeerMessage.LeaderBusy(in.i32());
             default ->

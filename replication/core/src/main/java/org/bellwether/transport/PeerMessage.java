@@ -176,6 +176,10 @@ public sealed interface PeerMessage {
     /// version 6 of the rules.
     record RequestDropped() implements PeerMessage {}
 
+    /// The leader holds large requests, and may pause for garbage collection. Sent only under version 6
+    /// of the rules.
+    record LeaderStrained() implements PeerMessage {}
+
     /// The leader of this term has handed over, and executes no more renewals. Sent only under version 6
     /// of the rules.
     record LeaseTimes(long term, List<LeaseTime> times) implements PeerMessage {}

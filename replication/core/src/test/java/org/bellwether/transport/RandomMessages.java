@@ -105,6 +105,7 @@ final class RandomMessages {
         all.add(new PeerMessage.LeaderBusy(random.nextInt(60_000)));
         all.add(new PeerMessage.Stopping());
         all.add(new PeerMessage.RequestDropped());
+        all.add(new PeerMessage.LeaderStrained());
         all.add(new PeerMessage.LeaseTimes(7, List.of(new PeerMessage.LeaseTime(-3, 2, 9_000))));
         all.add(new PeerMessage.Notice(new byte[]{(byte) random.nextInt()}));
         all.add(new PeerMessage.KeysRead(new byte[Integer.BYTES * random.nextInt(9)]));

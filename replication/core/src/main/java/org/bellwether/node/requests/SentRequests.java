@@ -275,8 +275,9 @@ public final class SentRequests {
 
     /// See [PendingCall#postpone].
     public void postpone(long nanos) {
+        // Further than the leader, whose timeout must come first: it knows that nothing has happened.
         for (var forward : forwards.values())
-            PendingCall.postpone(forward.callers, nanos);
+            PendingCall.postpone(forward.callers, 2 * nanos);
         for (var claim : claims.values())
             claim.dueTick += Math.ceilDiv(nanos, config.tick().toNanos());
     }

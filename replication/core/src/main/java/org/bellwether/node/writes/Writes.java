@@ -579,10 +579,14 @@ public final class Writes {
                     : new Outcome.Overloaded(Busy.FULL,
                             "the leader's tables are congested; reads still work");
         }
+        boolean followsLarge = core.leader() != null
+                && forwarded.unansweredBytes() > limits.entryBytesMax();
         return appended.work() >= Limits.APPENDED_WORK_BYTES || executor != null && core.leads()
-                ? new Outcome.Overloaded(Busy.FULL,
-                        "the leader is still busy with earlier writes")
-                : new Outcome.Overloaded(Busy.NO_LEADER, "no leader accepted the write in time");
+                || followsLarge
+                        ? new Outcome.Overloaded(Busy.FULL,
+                                "the leader is still busy with earlier writes")
+                        : new Outcome.Overloaded(Busy.NO_LEADER,
+                                "no leader accepted the write in time");
     }
 
     /// Asks the leader to correct the membership if this node was started with other addresses.

@@ -1,0 +1,45 @@
+package org.bellwether.node;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.bellwether.memory.MemoryClaim;
+import org.bellwether.node.config.ClusterConfig;
+import org.bellwether.transport.PeerMessage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class LeaderStrainTest {
+    @Test
+    void aLeaderWithLargeRequestsGetsMoreThanTheLongestElectionTimeout_andIsThenReplaced(
+            @TempDir Path folder) throws Exception {
+        try (var cluster = new LocalCluster(folder, 3)) {
+            cluster.awaitReady();
+            var leader = cluster.leader();
+            var replica = cluster.replica();
+            var warnings = new CopyOnWriteArrayList<Long>();
+            // It falls silent after three warnings to each follower.
+            leader.transport.sendFilter = message -> {
+                if (warnings.size() == 6) return Optional.empty();
+                if (message instanceof PeerMessage.LeaderStrained) warnings.add(System.nanoTime());
+                return Optional.of(message);
+            };
+
+            leader.loop.execute(() -> new MemoryClaim(leader.node.memory()).hold(32 << 20));
+
+            LocalCluster.await("another leader", () -> {
+                var known = replica.knownLeader();
+                return known != null && !known.equals(leader.self.id());
+            });
+            // A busy machine only makes this longer.
+            var waited = Duration.ofNanos(System.nanoTime() - warnings.getFirst());
+            assertTrue(waited.dividedBy(ClusterConfig.DEFAULT.electionTimeout()) >= 3,
+                    waited::toString);
+        }
+    }
+}
