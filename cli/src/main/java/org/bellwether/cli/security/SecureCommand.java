@@ -5,7 +5,6 @@ import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.MembershipRequests;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
-import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.login.NodeOptions;
 import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.cli.serve.SecurityOptions;
@@ -65,9 +64,10 @@ public final class SecureCommand implements Runnable {
         if (authority != null) body.put("authority", authority.secretPem());
         var password = secrets.adminPassword();
         if (password != null) body.put("password", password);
-        var fields = NodeJson
-                .object(client.ask(Call.json("POST", SecurityStatus.PATH + "/enable", body)));
+        var generated = GeneratedPassword.addTo(body);
+        GeneratedPassword.send(client, Call.json("POST", SecurityStatus.PATH + "/enable", body),
+                generated);
         System.out.println("made a certificate authority and an administrator, shown only once: "
-                + SecurityOptions.describeAdmin(NodeJson.text(fields, "password")));
+                + SecurityOptions.describeAdmin(generated));
     }
 }

@@ -93,10 +93,10 @@ public final class UserCommand {
         }
 
         /// @param condition header that says whether the user must exist
-        void put(Map<String, Object> fields, String condition) {
-            var user = NodeJson.object(nodes.client()
-                    .ask(Call.json("PUT", pathOf(name), fields).withHeader(condition, "*")));
-            var password = NodeJson.text(user, "password");
+        void put(Map<String, Object> fields, String condition, boolean needsPassword) {
+            var password = needsPassword ? GeneratedPassword.addTo(fields) : "";
+            var user = GeneratedPassword.send(nodes.client(),
+                    Call.json("PUT", pathOf(name), fields).withHeader(condition, "*"), password);
             System.out.println("user " + name + (isEnabled(user) ? ": " : " (disabled): ")
                     + rights(user));
             if (!password.isEmpty()) System.out.println("shown only once: password " + password);
@@ -110,7 +110,7 @@ public final class UserCommand {
 
         @Override
         public void run() {
-            user.put(user.fields(), "If-None-Match");
+            user.put(user.fields(), "If-None-Match", true);
         }
     }
 
@@ -140,11 +140,10 @@ public final class UserCommand {
             if (enable && disable)
                 throw new Failure(Exit.USAGE, "use only one of --enable and --disable");
             if (enable || disable) fields.put("enabled", enable);
-            if (newPassword) fields.put("new_password", true);
-            if (fields.isEmpty())
+            if (fields.isEmpty() && !newPassword)
                 throw new Failure(Exit.USAGE, "nothing to change; see `bell help user set`");
             fields.put("keep_passwords", keepPasswords);
-            user.put(fields, "If-Match");
+            user.put(fields, "If-Match", newPassword);
         }
     }
 
