@@ -66,6 +66,7 @@ nav:
       - docs/production.md
       - docs/packages.md
       - docs/running-nodes.md
+      - docs/unattended-start.md
       - docs/membership.md
       - docs/security.md
       - docs/monitoring.md

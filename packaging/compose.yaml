@@ -1,11 +1,12 @@
 # Three nodes on one machine, to try Bellwether in containers. From this folder:
 #
-#   docker compose run --rm setup                       once: makes the certificate authority
-#   docker compose up -d
-#   docker compose run --rm n1 init --node n1:7401      once: creates the cluster, and prints the password of the user admin
+#   docker compose up -d                            the nodes create the cluster within seconds
+#   docker compose cp n1:/data/admin.password .     the password of the user admin
 #   docker compose cp n1:/data/ca.pem .
 #   redis-cli --tls --cacert ca.pem --user admin --askpass -p 6401 set greeting hello
-x-node: &node
+#
+# To declare users, settings and backups, see docs/unattended-start.md.
+x-container: &container
   image: localhost/bellwether:latest
   # A node that has halted or was removed must stay stopped, and Compose cannot tell that from a crash.
   restart: "no"
@@ -17,16 +18,21 @@ x-node: &node
   security_opt: ["no-new-privileges"]
   mem_limit: 1g
 
+x-node: &node
+  <<: *container
+  depends_on:
+    setup: {condition: service_completed_successfully}
+
 x-options: &options
+  BELLWETHER_BOOTSTRAP: "true"
   BELLWETHER_JOIN: n1:7401,n2:7401,n3:7401
   BELLWETHER_LISTEN: 0.0.0.0
   BELLWETHER_CA_KEY_FILE: /secrets/ca.key
 
 services:
   setup:
-    <<: *node
-    profiles: [setup]
-    command: [ca, create, /data]
+    <<: *container
+    command: [ca, create, --if-missing, /data]
     volumes: ["secrets:/data"]
   n1:
     <<: *node

@@ -76,6 +76,62 @@ groups:
           summary: "the disk of the {{ $labels.folder }} at {{ $labels.instance }} is full"
           runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherdiskfull
 
+      - alert: BellwetherStorageFull
+        # A node keeps a reserve, and a quota does not show in the free space.
+        expr: max by (job, node) (bellwether_node_trouble{trouble="disk_full"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} of {{ $labels.job }} has no space for more data"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherstoragefull
+
+      - alert: BellwetherWritesRejected
+        # The second line covers commands within scripts.
+        expr: >
+          sum by (job) (rate(bellwether_writes_without_space_total[3m])) > 0
+          or sum by (job) (rate(bellwether_redis_errors_total{code="OOM"}[3m])) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} rejects writes for lack of disk space or memory"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherwritesrejected
+
+      - alert: BellwetherWritesFail
+        expr: >
+          sum by (job, instance) (rate(bellwether_requests_total{operation="write",outcome=~"unavailable|unknown"}[3m]))
+          / sum by (job, instance) (rate(bellwether_requests_total{operation="write"}[3m])) > 0.05
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the writes at {{ $labels.instance }} fail or time out"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherwritesfail
+
+      - alert: BellwetherMemoryExhausted
+        expr: rate(bellwether_memory_rejections_total[3m]) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "the node at {{ $labels.instance }} rejects requests for lack of heap"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwethermemoryexhausted
+
+      - alert: BellwetherImportBlocksWrites
+        expr: >
+          max by (job) (bellwether_importing) > 0
+          and sum by (job) (rate(bellwether_requests_total{operation="write",outcome="refused"}[3m])) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} rejects writes because an import has not ended"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherimportblockswrites
+
+      - alert: BellwetherClusterFileOutOfSync
+        expr: bellwether_cluster_file_out_of_sync > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "the cluster file at {{ $labels.instance }} is not in effect"
+          runbook_url: file:///usr/share/doc/bellwether/docs/monitoring.md#bellwetherclusterfileoutofsync
+
       - alert: BellwetherOverMaxmemory
         expr: bellwether_stored_bytes > bellwether_stored_limit_bytes and bellwether_stored_limit_bytes > 0
         for: 2m

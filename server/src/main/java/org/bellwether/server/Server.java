@@ -3,6 +3,7 @@ package org.bellwether.server;
 import io.netty.channel.IoEventLoop;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -20,8 +21,6 @@ import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.Member;
-import org.bellwether.api.Outcome;
-import org.bellwether.api.Refusal;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.StoreFutures;
 import org.bellwether.archive.backups.BackupService;
@@ -59,6 +58,8 @@ import org.bellwether.resp.connection.RespNode;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.UncountedHeap;
+import org.bellwether.server.declared.ClusterFileWatch;
+import org.bellwether.server.declared.Declaration;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.FolderCluster;
 import org.bellwether.server.folder.NodeFolder;
@@ -100,6 +101,7 @@ public final class Server implements AutoCloseable {
     private final FrontEnds frontEnds = new FrontEnds();
     private final Metrics metrics;
     private final BackupService backups;
+    private final ClusterFileWatch clusterFile;
     private final RefusedWrites refusedOfJava = new RefusedWrites("Java callers");
     private final CompletableFuture<Void> started = new CompletableFuture<>();
 
@@ -171,7 +173,16 @@ public final class Server implements AutoCloseable {
         http.serveLoad(reports::load, reports::activity);
         Supplier<List<String>> returned = () -> transport.returnedNodes()
                 .warnings(System.nanoTime());
-        http.reportWarnings(returned);
+        this.clusterFile = new ClusterFileWatch(store, security, loop, config.dir());
+        http.reportWarnings(() -> {
+            var warnings = new ArrayList<>(returned.get());
+            if (clusterFile.isOutOfSync()) {
+                warnings.add("the cluster file of " + store.node().self().name()
+                        + " is not in effect; its log says why");
+            }
+            return warnings;
+        });
+        metrics.reportClusterFile(clusterFile::isOutOfSync);
         metrics.countReturnedNodes(() -> returned.get().size());
         metrics.countRefusedWritesOfJava(refusedOfJava);
         metrics.countRedisCommands(respBackend.node().statistics());
@@ -388,10 +399,12 @@ public final class Server implements AutoCloseable {
     ///
     /// @param callbacks completes the futures
     public StoreFutures client(Executor callbacks) {
-        return new StoreFutures(store, loop, callbacks, outcome -> {
-            if (outcome instanceof Outcome.Refused(Refusal.OverLimit over))
-                refusedOfJava.add(over.toString());
-        });
+        return new StoreFutures(store, loop, callbacks, refusedOfJava::addIfRefused);
+    }
+
+    /// Applies a cluster file now, and whenever it changes: see [ClusterFileWatch#start].
+    public void watchClusterFile(Supplier<Declaration> file) {
+        clusterFile.start(file);
     }
 
     /// Adds a follower, which is called on the event loop: [ChangeFeed]. Called off the loop; returns
@@ -443,6 +456,7 @@ public final class Server implements AutoCloseable {
     public synchronized void close() {
         if (closed) return;
         closed = true;
+        clusterFile.close();
         handOver();
         var quiet = new CompletableFuture<Void>();
         loop.execute(() -> {

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
@@ -23,8 +23,11 @@ import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.tls.NodeTls;
 import org.bellwether.http.HttpServer;
+import org.bellwether.http.exchange.JsonObject;
 import org.bellwether.http.routes.ClusterFounder;
 import org.bellwether.http.routes.NodeSecurity;
+import org.bellwether.node.bootstrap.BootstrapReply;
+import org.bellwether.node.bootstrap.EmptyNode;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.AccessFiles;
@@ -37,15 +40,13 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
     /// Time for the last reply to be sent, and for the sockets to close, before the event loop ends.
     private static final Duration LAST_REPLIES_MAX = Duration.ofMillis(200);
 
-    private final UUID id;
+    private final EmptyNode state;
     private final FirstNode first;
     private final ClusterSecurity security;
     private final EventLoops loops;
     private final IoEventLoop loop;
     private final HttpServer http;
     private final CompletableFuture<Void> founded = new CompletableFuture<>();
-    /// Used only on the event loop.
-    private boolean isFounding;
 
     /// Creates the data folder of a new cluster.
     public interface FirstNode {
@@ -56,20 +57,29 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
         @Nullable
         Authority authority();
 
-        /// Returns the password for the first administrator, unless `bell init` sends another; null for a random one.
-        @Nullable
-        String adminPassword();
+        /// Returns why the node is not ready, for clients.
+        String notReady();
 
         /// Called on a thread of its own, and never twice at the same time.
         ///
-        /// @param password of the first administrator; null for an open cluster
-        /// @return [Outcome.Applied], or the reason why there is no new cluster
-        Outcome found(@Nullable String password);
+        /// @param password of the first administrator; null for the node's own choice
+        InitResult found(@Nullable String password);
+    }
+
+    /// @param outcome   [Outcome.Applied], or the reason why there is no new cluster
+    /// @param generated the administrator's password; null if the operator has chosen it
+    public record InitResult(Outcome outcome, @Nullable String generated) {
+        /// Without the password.
+        @Override
+        public String toString() {
+            return outcome.toString();
+        }
     }
 
     /// With an authority, the node takes only requests of those that have its key.
-    private WaitingNode(ServerConfig config, Member self, FirstNode first) throws IOException {
-        this.id = self.id().uuid();
+    private WaitingNode(ServerConfig config, Member self, EmptyNode state, FirstNode first)
+            throws IOException {
+        this.state = state;
         this.first = first;
         var tls = new NodeTls(self.id(), config.endpoints().certificateNames(self));
         var certificate = config.security().certificate();
@@ -86,7 +96,8 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
         this.loops = EventLoops.open("waiting", 1);
         this.loop = loops.next();
         this.security = new ClusterSecurity(loop, record, config.dir());
-        this.http = HttpServer.ofWaitingNode(new WaitingStore(self, config.limits()), loop,
+        this.http = HttpServer.ofWaitingNode(
+                new WaitingStore(self, config.limits(), first.notReady()), loop,
                 BuildVersion.number(), new NodeSecurity(security, tls, _ -> false, () -> 0), this);
         http.allowBrowsers(config.endpoints().browsers());
     }
@@ -94,15 +105,16 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
     /// Opens the HTTP port.
     ///
     /// @param config with both addresses
-    /// @param id     the nonce with which this node asks to join
     /// @throws StartException if the port cannot be opened
-    public static WaitingNode open(ServerConfig config, UUID id, FirstNode first)
+    public static WaitingNode open(ServerConfig config, EmptyNode state, FirstNode first)
             throws StartException {
         var addresses = config.newNodeAddresses();
         WaitingNode node = null;
         try {
-            node = new WaitingNode(config, new Member(new NodeId(id), first.name(), false,
-                    addresses.peer(), addresses.http()), first);
+            node = new WaitingNode(config,
+                    new Member(new NodeId(state.reply().id()), first.name(), false,
+                            addresses.peer(), addresses.http()),
+                    state, first);
             node.http.bind(Objects.requireNonNull(config.http()), node.loops.openSockets(0));
             return node;
         } catch (IOException failed) {
@@ -112,13 +124,18 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
     }
 
     @Override
-    public UUID id() {
-        return id;
+    public JsonObject state() {
+        return json(state.reply());
     }
 
     @Override
-    public boolean isFounding() {
-        return isFounding;
+    public JsonObject reserve(UUID founder) {
+        return json(state.reserve(founder));
+    }
+
+    private static JsonObject json(BootstrapReply.Waiting reply) {
+        return new JsonObject().with("waiting_id", reply.id()).with("founding", reply.isBusy())
+                .with("join", reply.list()).with("reserved_by", reply.reservedBy());
     }
 
     @Override
@@ -127,30 +144,25 @@ public final class WaitingNode implements ClusterFounder, AutoCloseable {
     }
 
     @Override
-    public @Nullable String adminPassword() {
-        return first.adminPassword();
-    }
-
-    @Override
-    public void found(@Nullable String password, Consumer<? super Outcome> done) {
-        if (isFounding) {
+    public void found(@Nullable String password, BiConsumer<Outcome, @Nullable String> done) {
+        if (!state.beginCreating()) {
             done.accept(new Outcome.Refused(
-                    new Refusal.Conflict("the node is creating a cluster already")));
+                    new Refusal.Conflict("the node is creating or joining a cluster already")),
+                    null);
             return;
         }
-        // Set before other nodes are asked: of two nodes that create a cluster at the same time, at
-        // least one sees this of the other.
-        isFounding = true;
         Thread.ofVirtual().name("founding").start(() -> {
-            Outcome outcome = new Outcome.Overloaded(Busy.NOT_READY, "the node failed");
+            var attempt = new InitResult(new Outcome.Overloaded(Busy.NOT_READY, "the node failed"),
+                    null);
             try {
-                outcome = first.found(password);
+                attempt = first.found(password);
             } finally {
-                var result = outcome;
+                var result = attempt;
                 loop.execute(() -> {
-                    isFounding = result instanceof Outcome.Applied;
-                    done.accept(result);
-                    if (isFounding) founded.complete(null);
+                    boolean exists = result.outcome() instanceof Outcome.Applied;
+                    if (!exists) state.abandonCreating();
+                    done.accept(result.outcome(), result.generated());
+                    if (exists) founded.complete(null);
                 });
             }
         });

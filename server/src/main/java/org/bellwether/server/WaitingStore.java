@@ -27,12 +27,11 @@ import org.jspecify.annotations.Nullable;
 /// The store of a node that waits for a cluster: it has no data, and refuses every request.
 ///
 /// @param self the node, with a provisional ID
-record WaitingStore(Member self, Limits limits) implements KeyValueStore {
-    private static final String REASON = "the node waits for a cluster to join; `bell init` creates one";
+record WaitingStore(Member self, Limits limits, String reason) implements KeyValueStore {
     private static final ClusterId NO_CLUSTER = new ClusterId(new UUID(0, 0));
 
-    private static Outcome refusal() {
-        return new Outcome.Overloaded(Busy.NOT_READY, REASON);
+    private Outcome refusal() {
+        return new Outcome.Overloaded(Busy.NOT_READY, reason);
     }
 
     @Override
@@ -64,18 +63,18 @@ record WaitingStore(Member self, Limits limits) implements KeyValueStore {
     @Override
     public void compare(long index, Duration timeout, Consumer<? super Comparison> opened,
             Consumer<String> refused) {
-        refused.accept(REASON);
+        refused.accept(reason);
     }
 
     @Override
     public NodeView node() {
-        return new NodeView(self, false, null, 0, false, Revision.NONE, 0, null, REASON);
+        return new NodeView(self, false, null, 0, false, Revision.NONE, 0, null, reason);
     }
 
     @Override
     public ClusterView cluster() {
         return new ClusterView(NO_CLUSTER, 0, null, 0, false, List.of(), Duration.ZERO,
-                List.of(REASON));
+                List.of(reason));
     }
 
     @Override

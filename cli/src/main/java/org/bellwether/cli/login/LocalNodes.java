@@ -16,6 +16,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.server.folder.AccessFiles;
+import org.bellwether.server.folder.JoinFiles;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the node of a secure cluster on this machine. A user that may read its folder needs no password.
@@ -85,6 +86,8 @@ public final class LocalNodes {
             for (var descriptor : open) {
                 var file = target(descriptor);
                 if (file.endsWith(LOCK)) folders.add(file.resolve("../..").normalize());
+                // A node that waits for a cluster has no log yet.
+                if (file.endsWith(JoinFiles.NONCE)) folders.add(file.resolve("..").normalize());
             }
         } catch (IOException | DirectoryIteratorException notOurs) {
             // The process belongs to another user, or has ended.

@@ -13,6 +13,7 @@ import org.bellwether.cli.login.LocalNodes.LocalNode;
 import org.bellwether.cli.options.Addresses;
 import org.bellwether.cli.options.NodeUrl;
 import org.bellwether.cli.options.PasswordFile;
+import org.bellwether.cli.options.SecretFiles;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
@@ -61,6 +62,11 @@ public final class LoginOptions {
         boolean isImplicit = authorities == null && name.isEmpty();
         if (authorities == null && local != null)
             authorities = local.dir().resolve(AccessFiles.AUTHORITIES);
+        var caKey = path(variables, "BELLWETHER_CA_KEY_FILE");
+        if (isImplicit && local == null && caKey != null) {
+            return new ClientLogin(node, Credentials.ofAuthority(SecretFiles.readAuthority(caKey)),
+                    null, name);
+        }
         if (isImplicit) return new ClientLogin(node, implicit(local, wanted), authorities, name);
         var tls = authorities == null ? ClientTls.ofPublicAuthorities() : trusting(authorities);
         return new ClientLogin(node, name.isEmpty()

@@ -90,9 +90,14 @@ public final class ArchiveOptions {
     }
 
     static Instant timeOf(String text) {
+        return timeOf("--at", text);
+    }
+
+    /// @param option for the error message
+    public static Instant timeOf(String option, String text) {
         try {
             if (text.endsWith(AGO)) {
-                return Instant.now().minus(BackupSchedule.parseDuration("--at",
+                return Instant.now().minus(BackupSchedule.parseDuration(option,
                         text.substring(0, text.length() - AGO.length())));
             }
             var time = TIME.parseBest(text.replace(' ', 'T'), Instant::from, LocalDateTime::from);
@@ -101,7 +106,7 @@ public final class ArchiveOptions {
                     : Instant.from(time);
             return Instant.ofEpochMilli(instant.toEpochMilli());
         } catch (DateTimeException | IllegalArgumentException | ArithmeticException invalid) {
-            throw new Failure(Exit.USAGE, "--at expects a time such as 2026-03-01T14:05:59Z,"
+            throw new Failure(Exit.USAGE, option + " expects a time such as 2026-03-01T14:05:59Z,"
                     + " \"2026-03-01 15:05:59\" or \"10m ago\", got '" + text + "'");
         }
     }

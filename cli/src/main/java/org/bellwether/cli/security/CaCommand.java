@@ -44,19 +44,27 @@ public final class CaCommand {
                 description = "Output directory (default: the current directory).")
         private Path dir = Path.of(".");
 
+        @Option(names = "--if-missing",
+                description = "Keep an existing ca.key, and succeed, so that the command can run before every start.")
+        private boolean ifMissing;
+
         @Override
         public void run() {
             var key = dir.resolve(KEY_FILE).normalize();
             var certificate = dir.resolve(AccessFiles.AUTHORITIES).normalize();
+            boolean keeps = ifMissing && Files.exists(key);
             for (var file : List.of(key, certificate)) {
-                if (Files.exists(file))
+                if (Files.exists(file) && !keeps)
                     throw new Failure(Exit.NO, file + " exists already; nothing was changed");
             }
-            var authority = Certificates.createAuthority(System.currentTimeMillis());
+            var authority = keeps
+                    ? SecretFiles.readAuthority(key)
+                    : Certificates.createAuthority(System.currentTimeMillis());
             try {
                 Folders.create(dir);
-                AtomicFile.replace(key, authority.secretPem().getBytes(US_ASCII));
-                AccessFiles.writeCertificates(certificate, authority.certificatePem());
+                if (!keeps) AtomicFile.replace(key, authority.secretPem().getBytes(US_ASCII));
+                if (!Files.exists(certificate))
+                    AccessFiles.writeCertificates(certificate, authority.certificatePem());
             } catch (IOException broken) {
                 throw new Failure(Exit.USAGE,
                         "cannot write to " + dir + ": " + FailureReason.of(broken));

@@ -1,7 +1,5 @@
 package org.bellwether.cli.serve;
 
-import java.time.Duration;
-import java.util.List;
 import java.util.UUID;
 import org.bellwether.api.Address;
 import org.bellwether.api.Outcome;
@@ -9,93 +7,71 @@ import org.bellwether.api.Outcome.Busy;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.api.Revision;
-import org.bellwether.api.SecurityRecord;
-import org.bellwether.cli.client.HostNames;
-import org.bellwether.cli.client.NodeClient.Answer;
-import org.bellwether.cli.client.NodeClient.Call;
-import org.bellwether.cli.client.NodeJson;
-import org.bellwether.cli.client.ServerProblem;
 import org.bellwether.cli.terminal.Failure;
-import org.bellwether.cli.terminal.FailureReason;
 import org.bellwether.frontend.security.Authority;
-import org.bellwether.frontend.tls.InitialSecurity;
+import org.bellwether.node.bootstrap.BootstrapReply;
 import org.bellwether.server.WaitingNode;
-import org.bellwether.server.config.ServerConfig;
-import org.bellwether.server.config.StartException;
-import org.bellwether.server.folder.Bootstrap;
-import org.bellwether.server.folder.Bootstrap.Founder;
+import org.bellwether.server.WaitingNode.InitResult;
 import org.jspecify.annotations.Nullable;
 
 /// Creates a cluster when `bell init` asks this node to, but only if all nodes in `--join` are running
 /// and wait for a cluster, too. So a node that has lost its disk never creates a second cluster
 /// beside that of the others, and `bell init` succeeds only once.
 ///
-/// @param name     the name of this node in the new cluster
-/// @param contacts the nodes in `--join`, which may include this one
-/// @param id       identifies this node
-record Founding(ServerConfig config, String name, Contacts contacts,
-        UUID id) implements WaitingNode.FirstNode {
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+/// @param id identifies this node
+record Founding(NewNode node, UUID id) implements WaitingNode.FirstNode {
+    @Override
+    public String name() {
+        return node.nameAsFirst();
+    }
 
     @Override
     public @Nullable Authority authority() {
-        return contacts.authority();
+        return node.contacts().authority();
     }
 
     @Override
-    public @Nullable String adminPassword() {
-        return contacts.adminPassword();
+    public String notReady() {
+        return "the node waits for a cluster to join; " + (node.options().isEnabled()
+                ? "the log of the first node in --join says why"
+                : "`bell init` creates one");
     }
 
     @Override
-    public Outcome found(@Nullable String password) {
-        for (var node : HostNames.expand(contacts.nodes())) {
-            var refusal = refusalBecauseOf(node);
+    public InitResult found(@Nullable String password) {
+        if (node.options().restore() != null)
+            return conflict("this node has --restore-from, so it creates no empty cluster");
+        var listed = new ListedNodes(node.contacts());
+        for (var address : listed.addresses()) {
+            var refusal = refusalBecauseOf(address, listed.ask(address));
             if (refusal != null) return refusal;
         }
         try {
-            var addresses = config.newNodeAddresses();
-            Bootstrap.createCluster(List.of(new Founder(config.dir(), name, addresses.http(),
-                    addresses.peer(), addresses.resp())), Bootstrap.VOTERS_TARGET,
-                    security(password));
-            return new Outcome.Applied(Result.Done.DONE, Revision.NONE);
-        } catch (StartException broken) {
-            return unavailable(FailureReason.of(broken));
+            var generated = new ClusterCreation(node).create(password);
+            return new InitResult(new Outcome.Applied(Result.Done.DONE, Revision.NONE), generated);
+        } catch (Failure failed) {
+            return unavailable(String.valueOf(failed.getMessage()));
         }
     }
 
-    /// The other nodes have the key of the authority, so there is no invitation.
-    private SecurityRecord security(@Nullable String password) {
-        return password == null
-                ? SecurityRecord.NONE
-                : InitialSecurity.create(authority(), password, true, System.currentTimeMillis())
-                        .withoutInvitation();
+    private @Nullable InitResult refusalBecauseOf(Address address, BootstrapReply reply) {
+        return switch (reply) {
+            case BootstrapReply.NoReply(var detail) -> unavailable(
+                    "all nodes in --join must run, because one may belong to a cluster already: "
+                            + detail);
+            case BootstrapReply.InCluster(var detail) ->
+                conflict("there is a cluster already, which this node joins by itself: " + detail);
+            case BootstrapReply.Waiting other -> other.isBusy() && !other.id().equals(id)
+                    ? conflict(address + " is creating or joining a cluster")
+                    : null;
+        };
     }
 
-    private @Nullable Outcome refusalBecauseOf(Address node) {
-        Answer answer;
-        try {
-            answer = contacts.clientOf(node, TIMEOUT).ask(Call.get(InitCommand.PATH));
-        } catch (Failure unreachable) {
-            return unavailable("all nodes in --join must run, because one may belong to a cluster"
-                    + " already: " + unreachable.getMessage());
-        }
-        if (answer.status() != 200) {
-            return conflict("there is a cluster already, which this node joins by itself: "
-                    + ServerProblem.of(answer) + " (" + node + ")");
-        }
-        var state = NodeJson.object(answer.body());
-        boolean isOther = !NodeJson.text(state, "waiting_id").equals(id.toString());
-        return isOther && Boolean.TRUE.equals(state.get("founding"))
-                ? conflict(node + " is creating a cluster at the moment")
-                : null;
+    private static InitResult conflict(String why) {
+        return new InitResult(new Outcome.Refused(new Refusal.Conflict(why)), null);
     }
 
-    private static Outcome conflict(String why) {
-        return new Outcome.Refused(new Refusal.Conflict(why));
-    }
-
-    private static Outcome unavailable(String why) {
-        return new Outcome.Overloaded(Busy.NOT_READY, why);
+    private static InitResult unavailable(String why) {
+        return new InitResult(new Outcome.Overloaded(Busy.NOT_READY, why), null);
     }
 }

@@ -7,6 +7,8 @@ import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.login.NodeOptions;
 import org.bellwether.cli.options.PasswordFile;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,6 +30,17 @@ public final class InitCommand implements Runnable {
 
     @Override
     public void run() {
+        try {
+            init();
+        } catch (Failure failed) {
+            if (failed.exitCode() != Exit.UNKNOWN || passwordFile != null) throw failed;
+            throw new Failure(Exit.UNKNOWN,
+                    failed.getMessage() + "\nif the node has generated a password, it is in "
+                            + ClusterCreation.PASSWORD_FILE + " in its data directory");
+        }
+    }
+
+    private void init() {
         var answer = nodes.client().ask(passwordFile == null
                 ? Call.of("POST", PATH)
                 : Call.json("POST", PATH,

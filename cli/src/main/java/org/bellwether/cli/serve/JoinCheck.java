@@ -24,7 +24,8 @@ import org.slf4j.Logger;
 /// not stop the members of the real one.
 ///
 /// @param hasToken whether the node was given a token, which only secure clusters have
-record JoinCheck(Path dir, List<Address> contacts, boolean hasToken,
+/// @param mayBeAlone whether `--bootstrap` explains a cluster of one node
+record JoinCheck(Path dir, List<Address> contacts, boolean hasToken, boolean mayBeAlone,
         Logger log) implements FolderCluster.Check {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final String ADVICE = ". To join, stop the node and empty the folder, which"
@@ -41,6 +42,7 @@ record JoinCheck(Path dir, List<Address> contacts, boolean hasToken,
         }
         var other = hasToken && !cluster.isSecure() ? "the token" : findOtherCluster(cluster);
         if (other != null) return describe(cluster, other);
+        if (mayBeAlone) return null;
         log.warn("--join has no effect: {} holds cluster {}, which has no other node{}", dir,
                 cluster.id(), ADVICE);
         return null;

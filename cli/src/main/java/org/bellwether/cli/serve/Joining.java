@@ -1,5 +1,7 @@
 package org.bellwether.cli.serve;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,37 +24,42 @@ import org.bellwether.cli.client.NodeJson;
 import org.bellwether.cli.client.ServerProblem;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
+import org.bellwether.node.bootstrap.EmptyNode;
 import org.bellwether.server.WaitingNode;
 import org.bellwether.server.config.PublicAddresses;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.folder.Bootstrap;
+import org.bellwether.server.folder.JoinFiles;
+import org.bellwether.server.offline.BackupRestore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /// Asks a cluster to add this node, and creates its data folder from the answer.
 ///
 /// While no node of a cluster answers, this one waits and asks again, always with the same nonce, so
-/// that it joins only once. Meanwhile `bell init` can make it the first node of a new cluster.
+/// that it joins only once. Meanwhile `bell init` or `--bootstrap` can make it the first node
+/// of a new cluster.
 final class Joining {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
     private static final String NEEDS_TOKEN = "; `bell invite` prints the command with which a node joins";
 
+    private final NewNode node;
     private final ServerConfig config;
     private final String name;
     private final Contacts contacts;
     private final Logger log;
     private final NodeClient client;
     private @Nullable WaitingNode waiting;
+    /// Null unless this node is the one that creates the cluster.
+    private @Nullable UnattendedStart unattended;
 
-    /// @param config   with both addresses
-    /// @param name     empty to let the cluster choose one
-    /// @param contacts nodes of the cluster; this node may be one of them
-    Joining(ServerConfig config, String name, Contacts contacts, Logger log) {
-        this.config = contacts.isSecure() ? config.withAnyAddress() : config;
-        this.name = name;
-        this.contacts = contacts;
+    Joining(NewNode node, Logger log) {
+        this.node = node;
+        this.config = node.config();
+        this.name = node.name();
+        this.contacts = node.contacts();
         this.log = log;
         this.client = contacts.client(TIMEOUT);
     }
@@ -61,10 +68,18 @@ final class Joining {
     ///
     /// @throws Failure if the cluster refuses this node
     void join() throws StartException {
+        if (node.options().restore() != null) BackupRestore.discardUnfinished(config.dir());
         var nonce = nonce();
-        try {
-            var answer = ask(call(config.newNodeAddresses(), name, nonce), nonce);
+        var files = new JoinFiles(config.dir());
+        var state = new EmptyNode(nonce, contacts.nodes().stream().map(Address::toString).toList(),
+                files.reservation(), files::saveReservation);
+        // `bell` on this machine finds the data directory by this open file.
+        try (var _ = Files.newInputStream(config.dir().resolve(JoinFiles.NONCE))) {
+            var answer = ask(call(config.newNodeAddresses(), name, nonce), state);
             if (answer != null) createFolder(config.dir(), answer);
+        } catch (IOException broken) {
+            throw new StartException("cannot use " + config.dir() + ": " + broken.getMessage(),
+                    broken);
         } finally {
             if (waiting != null) waiting.close();
         }
@@ -90,19 +105,24 @@ final class Joining {
     }
 
     /// Returns the answer of a cluster, or null if this node has created one.
-    private @Nullable Answer ask(Call call, UUID nonce) throws StartException {
+    private @Nullable Answer ask(Call call, EmptyNode state) throws StartException {
         String logged = "";
         while (true) {
             Failure failure;
+            boolean retry = false;
             try {
+                long ticket = state.joinTicket();
                 var answer = client.ask(call);
-                if (answer.status() == 200) return answer;
-                failure = ServerProblem.failure(answer);
+                if (answer.status() == 200 && state.beginJoining(ticket)) return answer;
+                failure = answer.status() == 200
+                        ? new Failure(Exit.UNAVAILABLE, "a new cluster is being created")
+                        : ServerProblem.failure(answer);
             } catch (Failure failed) {
                 failure = failed;
+                // A TLS handshake also fails if the other node closes its port to start the cluster.
+                retry = node.options().isEnabled();
             }
-            boolean retry = failure.exitCode() == Exit.UNKNOWN
-                    || failure.exitCode() == Exit.UNAVAILABLE;
+            retry |= failure.exitCode() == Exit.UNKNOWN || failure.exitCode() == Exit.UNAVAILABLE;
             if (!retry) {
                 throw new Failure(failure.exitCode(), "could not join: " + String
                         .valueOf(failure.getMessage()).replace(Credentials.ADVICE, NEEDS_TOKEN));
@@ -115,16 +135,25 @@ final class Joining {
                 LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
                 continue;
             }
-            if (waiting == null) waiting = openWaitingNode(nonce);
+            if (waiting == null) waiting = openWaitingNode(state);
+            if (unattended != null && unattended.attempt()) return null;
             if (waiting.awaitFounded(RETRY_INTERVAL)) return null;
         }
     }
 
-    private WaitingNode openWaitingNode(UUID nonce) throws StartException {
-        var founder = new Founding(config, name.isEmpty() ? "n1" : name, contacts, nonce);
-        var opened = WaitingNode.open(config, nonce, founder);
-        log.info("waiting for a cluster to join. If there is none yet, create it once, with"
-                + " `bell init --node {}`", config.newNodeAddresses().http());
+    private WaitingNode openWaitingNode(EmptyNode state) throws StartException {
+        var self = config.newNodeAddresses().http();
+        var first = contacts.nodes().getFirst();
+        var opened = WaitingNode.open(config, state, new Founding(node, state.reply().id()));
+        if (!node.options().isEnabled()) {
+            log.info("waiting for a cluster to join. If there is none yet, create it once, with"
+                    + " `bell init --node {}`", self);
+        } else if (self.equals(first)) {
+            unattended = new UnattendedStart(node, state, log);
+        } else {
+            log.info("waiting for a cluster to join. If there is none yet, the node that advertises"
+                    + " {} creates it; this one advertises {}", first, self);
+        }
         return opened;
     }
 

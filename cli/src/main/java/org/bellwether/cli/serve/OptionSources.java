@@ -128,7 +128,7 @@ public final class OptionSources {
     /// A '#' within quotes or within a word, as in a path, does not begin a comment.
     ///
     /// @param line without spaces around it
-    private static String withoutComment(String line) {
+    static String withoutComment(String line) {
         var value = SavedText.strip(line.substring(line.indexOf('=') + 1));
         int openingQuote = line.length() - value.length();
         int closingQuote = openingQuote + SavedText.closingQuote(value);

@@ -66,15 +66,18 @@ public final class ServeCommand implements Runnable {
 
     @Option(names = "--join", split = ",", paramLabel = "HOST:PORT",
             converter = NodeUrl.Converter.class,
-            description = "Join a cluster through these HTTP addresses, if the data directory is empty. If a DNS name resolves to several IP addresses, all are tried. If no cluster exists yet, the node waits for `bell init`.")
+            description = "Join a cluster through these HTTP addresses, if the data directory is empty. If a DNS name resolves to several IP addresses, all are tried. If no cluster exists yet, the node waits for `bell init` or --bootstrap.")
     private List<NodeUrl> join = List.of();
+
+    @Mixin
+    private BootstrapOptions bootstrap = new BootstrapOptions();
 
     @Option(names = "--name", paramLabel = "NAME",
             description = "Short name of a new node (default: n1, or the next free name).")
     private String name = "";
 
     @Option(names = "--voters", paramLabel = "N", converter = Voters.class,
-            description = "With --new: target number of voters (default: 3). `bell voters` changes it later.")
+            description = "With --new or --bootstrap: target number of voters (default: 3). `bell voters` changes it later.")
     private @Nullable Integer voters;
 
     @Option(names = "--dead-after", paramLabel = "TIME", converter = DeadAfter.class,
@@ -230,8 +233,9 @@ public final class ServeCommand implements Runnable {
         if (fresh && !join.isEmpty())
             throw new Failure(Exit.USAGE,
                     "--new creates a cluster, and --join joins one; use only one of them");
-        if (voters != null && !fresh) {
-            throw new Failure(Exit.USAGE, "--voters needs --new;"
+        bootstrap.check(!join.isEmpty());
+        if (voters != null && !fresh && !bootstrap.isEnabled()) {
+            throw new Failure(Exit.USAGE, "--voters needs --new or --bootstrap;"
                     + " `bell voters N` changes the target of an existing cluster");
         }
         dir = folder();
@@ -246,6 +250,8 @@ public final class ServeCommand implements Runnable {
 
     private void serve(Logger log, LogOutput output, FolderOwner owner) throws StartException {
         boolean isNew = (fresh || !join.isEmpty()) && !Bootstrap.isNode(dir);
+        // A member starts despite a mistake in the file, which may have reached all nodes.
+        if (isNew) bootstrap.declaration();
         var contacts = isNew && !fresh ? security.contacts(join) : null;
         var host = chooseAddresses(isNew, contacts != null && contacts.isInvited());
         var etcdAddress = etcd.address(host);
@@ -260,7 +266,7 @@ public final class ServeCommand implements Runnable {
                 .add("--resp", resp.address()).add("--resp-cluster", respCluster.address())
                 .add("--resp-sentinel", respSentinel.address()).add("--etcd", etcdAddress);
         if (contacts != null) {
-            new Joining(config, name, contacts, log).join();
+            new Joining(new NewNode(config, name, contacts, bootstrap, votersTarget()), log).join();
         } else if (isNew) {
             createCluster(config);
         }
@@ -270,9 +276,11 @@ public final class ServeCommand implements Runnable {
             halt(log, output, why);
         }, isNew || join.isEmpty()
                 ? _ -> null
-                : new JoinCheck(dir, NodeUrl.addresses(join), hasToken(), log));
+                : new JoinCheck(dir, NodeUrl.addresses(join), hasToken(), bootstrap.isEnabled(),
+                        log));
         owner.ignoreSignals();
         if (host != null) ListenHost.remember(dir, host);
+        bootstrap.watchClusterFile(server);
         HeapSizer.start();
         var signals = StopSignals.install();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -341,9 +349,13 @@ public final class ServeCommand implements Runnable {
         return host;
     }
 
+    private int votersTarget() {
+        return voters == null ? Bootstrap.VOTERS_TARGET : voters;
+    }
+
     private void createCluster(ServerConfig config) throws StartException {
         var node = name.isEmpty() ? "n1" : name;
-        int target = voters == null ? Bootstrap.VOTERS_TARGET : voters;
+        int target = votersTarget();
         if (security.createsSecureCluster()) {
             System.out.println(security.createCluster(config, node, target));
         } else {

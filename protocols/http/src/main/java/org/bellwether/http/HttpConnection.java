@@ -384,6 +384,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         request.record(request.reply, server.port().requests());
         if (reply.excess != null && request.isWrite())
             server.port().refusedWrites().add(reply.excess.toString());
+        if (reply.status.equals(HttpResponseStatus.INSUFFICIENT_STORAGE))
+            server.port().refusedWrites().addWithoutSpace();
         if (request.dropped) return;
         if (request.endsAtClose(request.reply)) closeAfter(request);
         var ctx = context();

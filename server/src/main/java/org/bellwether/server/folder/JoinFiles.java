@@ -3,8 +3,10 @@ package org.bellwether.server.folder;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.UUID;
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// ID and its contacts. A node with a log has no nonce. If the log is lost, the node must not join
 /// again under the same ID, because its votes and the writes it acknowledged are lost too.
 public final class JoinFiles {
-    private static final String NONCE = "join.nonce";
+    public static final String NONCE = "join.nonce";
+    private static final String RESERVATION = "join.reserved";
     public static final String MEMBERSHIP = "seat";
 
     private final Path dir;
@@ -46,8 +49,32 @@ public final class JoinFiles {
         }
     }
 
+    /// Returns the nonce of the node that has reserved this one for a new cluster; null if none has.
+    public @Nullable UUID reservation() throws StartException {
+        var file = dir.resolve(RESERVATION);
+        try {
+            return UUID.fromString(Files.readString(file).strip());
+        } catch (NoSuchFileException none) {
+            return null;
+        } catch (IOException | IllegalArgumentException broken) {
+            throw new StartException("cannot use " + file + ": " + broken.getMessage(), broken);
+        }
+    }
+
+    /// Returns when the reservation is durable.
+    public void saveReservation(UUID founder) {
+        var file = dir.resolve(RESERVATION);
+        try {
+            AtomicFile.replace(file, (founder + "\n").getBytes(US_ASCII));
+        } catch (IOException broken) {
+            throw new UncheckedIOException("cannot write " + file + ": " + broken.getMessage(),
+                    broken);
+        }
+    }
+
     /// Called when the node has a log.
     void deleteNonce() throws IOException {
+        Files.deleteIfExists(dir.resolve(RESERVATION));
         if (Files.deleteIfExists(dir.resolve(NONCE))) Folders.sync(dir);
     }
 

@@ -27,6 +27,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.bellwether.frontend.connections.ClientPort;
@@ -113,6 +114,10 @@ public final class Metrics implements AutoCloseable {
     /// @param count of the nodes of a replaced cluster that have dialed this one lately; called on the loop
     public void countReturnedNodes(LongSupplier count) {
         node.countReturnedNodes(count);
+    }
+
+    public void reportClusterFile(BooleanSupplier isOutOfSync) {
+        node.reportClusterFile(isOutOfSync);
     }
 
     /// Adds the refused writes of the program that embeds this node to those of the ports.

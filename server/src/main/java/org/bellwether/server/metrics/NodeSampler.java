@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterView;
@@ -46,6 +47,7 @@ final class NodeSampler {
     private LongSupplier longestTurnNanos = () -> 0;
     private @Nullable ClientStatistics redisClients;
     private LongSupplier returnedNodes = () -> 0;
+    private BooleanSupplier isClusterFileOutOfSync = () -> false;
     private final DurationHistogram logSyncs = new DurationHistogram();
     private final Map<ClusterEvent.Kind, Long> events = new EnumMap<>(ClusterEvent.Kind.class);
 
@@ -61,6 +63,10 @@ final class NodeSampler {
 
     void countReturnedNodes(LongSupplier count) {
         returnedNodes = count;
+    }
+
+    void reportClusterFile(BooleanSupplier isOutOfSync) {
+        isClusterFileOutOfSync = isOutOfSync;
     }
 
     void countRefusedWrites(String protocol, RefusedWrites refused) {
@@ -156,6 +162,9 @@ final class NodeSampler {
         samples.gauge("bellwether_returned_nodes",
                 "Nodes from before a recovery that have dialed this node in the last 15 minutes.",
                 returnedNodes.getAsLong());
+        samples.gauge("bellwether_cluster_file_out_of_sync",
+                "Whether this node's cluster file is invalid, rejected or outdated.",
+                isClusterFileOutOfSync.getAsBoolean());
         // The others only know what the leader has told them.
         if (node.store().node().leads()) sampleCluster(samples, node.store().cluster());
         sampleQueues(samples);
@@ -169,6 +178,13 @@ final class NodeSampler {
                 "bellwether_writes_over_limit_total",
                 "Writes of this node's clients that a limit has refused.", refused.count(),
                 "protocol", protocol));
+        refusedWrites.forEach((protocol, refused) -> samples.counter(
+                "bellwether_writes_without_space_total",
+                "Writes of this node's clients that were rejected for lack of disk space or memory.",
+                refused.countWithoutSpace(), "protocol", protocol));
+        samples.gauge("bellwether_importing",
+                "Whether the cluster rejects writes until an import ends.",
+                node.store().settings().isImporting());
         for (var cause : UnknownOutcomes.Cause.values()) {
             samples.counter("bellwether_unknown_outcomes_total",
                     "Writes through this node whose outcome it could not find out.",

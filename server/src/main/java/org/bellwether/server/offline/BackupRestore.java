@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.api.Settings;
 import org.bellwether.archive.backups.BackupNote;
@@ -46,7 +47,13 @@ public final class BackupRestore {
     /// @param voters target for the number of voters
     /// @param isOpen whether the users and the certificate authority of the backup are left out
     /// @param holdsExpiry whether it begins as during an [import][Settings#IMPORT]
-    public record NewCluster(String name, int voters, boolean isOpen, boolean holdsExpiry) {
+    /// @param security changes the users and the CA that it inherits; may be called several times
+    public record NewCluster(String name, int voters, boolean isOpen, boolean holdsExpiry,
+            UnaryOperator<SecurityRecord> security) {
+        public NewCluster(String name, int voters, boolean isOpen, boolean holdsExpiry) {
+            this(name, voters, isOpen, holdsExpiry, UnaryOperator.identity());
+        }
+
         public NewCluster(String name, int voters, boolean isOpen) {
             this(name, voters, isOpen, false);
         }
@@ -165,7 +172,8 @@ public final class BackupRestore {
 
     private static Membership founding(Membership old, ServerConfig config, NewCluster as)
             throws StartException {
-        var security = as.isOpen() ? SecurityRecord.NONE : OfflineSecurity.inherit(old.security());
+        var security = as.security()
+                .apply(as.isOpen() ? SecurityRecord.NONE : OfflineSecurity.inherit(old.security()));
         var settings = SecuritySettings.of(security);
         var addresses = (settings != null && settings.required() ? config.withAnyAddress() : config)
                 .newNodeAddresses();
@@ -201,6 +209,11 @@ public final class BackupRestore {
         } catch (IOException broken) {
             throw new StartException("cannot use " + dir + ": " + broken.getMessage(), broken);
         }
+    }
+
+    /// Deletes what an interrupted restore has left, so that the node is empty again.
+    public static void discardUnfinished(Path dir) {
+        if (DataFolder.isRestoreUnfinished(dir)) removeFailedRestore(dir, false);
     }
 
     /// @param isNew whether the restore created the folder

@@ -64,7 +64,7 @@ class JoinCheckTest {
     private Server start(boolean hasToken) throws StartException {
         var log = new EventRecordingLogger(new SubstituteLogger("bell", logged, false), logged);
         return nodes.start(self, _ -> {},
-                new JoinCheck(self.dir(), List.of(contact.http()), hasToken, log));
+                new JoinCheck(self.dir(), List.of(contact.http()), hasToken, false, log));
     }
 
     private String awaitWarning() {

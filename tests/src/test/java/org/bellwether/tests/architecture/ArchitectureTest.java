@@ -116,6 +116,7 @@ class ArchitectureTest {
                     "redis.set", "redis.zset", "redis.geo", "redis.stream", "redis.bits",
                     "redis.hyperloglog", "redis.sort", "redis.dump"),
             module("transport").uses("fields", "raft", "storage", "api").outside(JDK, SLF4J),
+            module("node.bootstrap").uses("api").outside(JDK),
             module("node.loop").outside(JDK),
             module("node.config").uses("memory")
                     .uses("node.loop", "machine.tree", "log", "raft", "api")
@@ -292,7 +293,10 @@ class ArchitectureTest {
                             "node.log", "node.config", "transport", "machine", "machine.keyspace",
                             "storage.rocksdb", "storage", "log", "disk", "raft", "api")
                     .outside(JDK, SLF4J),
-            module("server").uses("memory").uses("node.redelivery", "legacy", "node.writes")
+            module("server.declared").uses("server.folder", "archive.backups", "frontend",
+                    "frontend.security", "frontend.tls", "api").outside(JDK, SLF4J),
+            module("server").uses("server.declared", "node.bootstrap").uses("memory")
+                    .uses("node.redelivery", "legacy", "node.writes")
                     .uses("archive.exporting", "archive.backups", "http.exchange",
                             "resp.statistics")
                     .uses("redis", "machine.call", "request", "server.folder", "server.config",
@@ -346,6 +350,8 @@ class ArchitectureTest {
             cliPart("cli.login").uses("cli.dev", "cli.client", "cli.options", "server.folder",
                     "frontend.tls"),
             commands("cli.serve").uses("memory")
+                    .uses("node.bootstrap", "server.declared", "server.offline", "archive.backups",
+                            "archive.backups.format", "archive.backups.store", "raft")
                     .uses("server", "server.folder", "server.config", "frontend.tls",
                             "frontend.security", "text", "frontend", "etcd")
                     .outside(SLF4J),

@@ -14,8 +14,6 @@ import javax.naming.ldap.LdapName;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Command;
-import org.bellwether.api.Outcome;
-import org.bellwether.api.Refusal;
 import org.bellwether.frontend.connections.CancellableCall;
 import org.bellwether.frontend.connections.ClientConnection;
 import org.bellwether.frontend.connections.ClientQuota;
@@ -135,8 +133,7 @@ final class RpcClient implements ClientConnection {
         addMemory(size);
         writes.write(command, Ack.QUORUM, timeout, new CancellableCall(call.hasEnded(), outcome -> {
             addMemory(-size);
-            if (outcome instanceof Outcome.Refused(Refusal.OverLimit over))
-                server.port().refusedWrites().add(over.toString());
+            server.port().refusedWrites().addIfRefused(outcome);
             call.accept(outcome);
         }));
     }

@@ -1,5 +1,7 @@
 package org.bellwether.frontend.connections;
 
+import org.bellwether.api.Outcome;
+import org.bellwether.api.Refusal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,6 +13,7 @@ public final class RefusedWrites {
     private final String clients;
     private final RateLimitedLogger lines = new RateLimitedLogger(log);
     private long count;
+    private long withoutSpace;
 
     /// @param clients for messages, such as `HTTP clients`
     public RefusedWrites(String clients) {
@@ -22,6 +25,21 @@ public final class RefusedWrites {
         count++;
         lines.warn("a limit has refused a write of {} ({} since the start): {}", clients, count,
                 excess);
+    }
+
+    /// Counts the outcome of a write if it is such a refusal.
+    public void addIfRefused(Outcome outcome) {
+        if (outcome instanceof Outcome.Refused(Refusal.OverLimit over)) add(over.toString());
+        if (outcome instanceof Outcome.Refused(Refusal.StorageFull _)) addWithoutSpace();
+    }
+
+    /// Counts a [Refusal.StorageFull], apart from the writes that are too large.
+    public void addWithoutSpace() {
+        withoutSpace++;
+    }
+
+    public long countWithoutSpace() {
+        return withoutSpace;
     }
 
     /// Returns the number of refused writes since the start.

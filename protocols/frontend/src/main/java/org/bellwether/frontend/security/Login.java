@@ -10,6 +10,9 @@ public final class Login {
     /// For clients that have not logged in.
     public static final Login NONE = new Login("", Access.NOTHING);
 
+    /// The name under which the audit log has the changes of the cluster file.
+    public static final Login CLUSTER_FILE = new Login("+cluster-file", Access.EVERYTHING);
+
     private final String user;
     private Access access;
     private boolean ended;

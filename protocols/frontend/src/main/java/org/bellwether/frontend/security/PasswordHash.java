@@ -44,6 +44,11 @@ public record PasswordHash(Bytes salt, int rounds, Bytes hash) {
     public static PasswordHash of(String digest) {
         byte[] salt = new byte[SALT_BYTES];
         RANDOM.nextBytes(salt);
+        return of(digest, salt);
+    }
+
+    /// Like [#of(String)], for a hash that all nodes must compute alike.
+    public static PasswordHash of(String digest, byte[] salt) {
         return new PasswordHash(Bytes.wrap(salt), ROUNDS,
                 Bytes.wrap(derive(digest, salt, ROUNDS)));
     }

@@ -1,28 +1,29 @@
 package org.bellwether.http.routes;
 
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.bellwether.api.Outcome;
+import org.bellwether.http.exchange.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// A node that waits for a cluster, and can create one. Called on the event loop.
 public interface ClusterFounder {
-    /// Returns an ID by which the node recognises itself among the nodes that it asks.
-    UUID id();
+    /// Returns what other waiting nodes must know about this one.
+    JsonObject state();
 
-    /// Whether the node is creating a cluster at the moment.
-    boolean isFounding();
+    /// Agrees that the node with this ID creates the cluster, unless another one came first.
+    ///
+    /// @return the [#state] after that
+    /// @throws java.io.UncheckedIOException if the reservation cannot be saved
+    JsonObject reserve(UUID founder);
 
     /// Whether the node has a certificate authority, so that its cluster will be secure.
     boolean isSecure();
 
-    /// Returns the password that the node was given for the first administrator; null if there is none.
-    @Nullable
-    String adminPassword();
-
     /// Creates a cluster with this node as its first one.
     ///
-    /// @param password of the first administrator; null for an open cluster
-    /// @param done     called on the event loop; [Outcome.Applied] if the cluster exists
-    void found(@Nullable String password, Consumer<? super Outcome> done);
+    /// @param password of the first administrator; null for the node's own choice
+    /// @param done     called on the event loop, with [Outcome.Applied] if the cluster exists, and
+    ///                 with the password if it was generated
+    void found(@Nullable String password, BiConsumer<Outcome, @Nullable String> done);
 }

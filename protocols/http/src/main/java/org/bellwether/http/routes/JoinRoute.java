@@ -127,7 +127,7 @@ public final class JoinRoute {
         return Base64.getEncoder().encodeToString(bytes.array());
     }
 
-    private static UUID uuid(String text) {
+    static UUID uuid(String text) {
         try {
             return UUID.fromString(text);
         } catch (IllegalArgumentException invalid) {

@@ -1,9 +1,9 @@
 package org.bellwether.http.routes;
 
 import io.netty.handler.codec.http.HttpMethod;
+import java.io.UncheckedIOException;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
-import org.bellwether.frontend.security.Secrets;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
@@ -27,6 +27,8 @@ public final class WaitingRoutes {
                 this::cluster);
         routes.remove(MembershipRoutes.INIT)
                 .add(HttpMethod.GET, MembershipRoutes.INIT, RouteAccess.ADMIN, this::state)
+                .addWithParameters(HttpMethod.PUT, MembershipRoutes.INIT, RouteAccess.ADMIN,
+                        this::reserve)
                 .addWithParameters(HttpMethod.POST, MembershipRoutes.INIT, RouteAccess.ADMIN,
                         this::found);
     }
@@ -36,21 +38,29 @@ public final class WaitingRoutes {
     }
 
     private void state(Exchange exchange) {
-        exchange.answer(new JsonObject().with("waiting_id", founder.id())
-                .with("founding", founder.isFounding()).reply());
+        exchange.answer(founder.state().reply());
+    }
+
+    private void reserve(Exchange exchange) {
+        var parameters = new Parameters(exchange);
+        var id = JoinRoute.uuid(parameters.required("nonce"));
+        parameters.remainingOptions(store);
+        try {
+            exchange.answer(founder.reserve(id).reply());
+        } catch (UncheckedIOException broken) {
+            exchange.answer(ProblemResponse.notReady(String.valueOf(broken.getMessage())));
+        }
     }
 
     private void found(Exchange exchange) {
         new Parameters(exchange).remainingOptions(store);
         var chosen = SecretsBody.parse(exchange.body(), "password").password();
-        if (chosen == null) chosen = founder.adminPassword();
         if (chosen != null && !founder.isSecure()) {
             throw BadRequest.of("a cluster with a password needs a certificate authority: start the"
                     + " nodes with --ca-key-file, which `bell ca create` makes");
         }
-        var generated = chosen == null && founder.isSecure() ? Secrets.random() : null;
-        founder.found(chosen == null ? generated : chosen,
-                outcome -> exchange.answer(outcome instanceof Outcome.Applied
+        founder.found(chosen,
+                (outcome, generated) -> exchange.answer(outcome instanceof Outcome.Applied
                         ? new JsonObject().with("done", true).withPresent("password", generated)
                                 .reply()
                         : ProblemResponse.of(outcome)));

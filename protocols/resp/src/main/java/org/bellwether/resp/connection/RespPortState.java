@@ -188,6 +188,7 @@ public final class RespPortState {
         answered.add(request, errors > 0 && !request.hasPartlyFailed(), nowNanos);
         var excess = errors == 0 ? null : request.excessOfWrite();
         if (excess != null) clientPort.refusedWrites().add(excess);
+        if (errors > 0 && request.lacksSpace()) clientPort.refusedWrites().addWithoutSpace();
         clientPort.requests().record(operation,
                 errors == 0 ? Ending.OK : request.failure(), nowNanos - request.arrivedNanos());
     }

@@ -401,6 +401,11 @@ public final class RespRequest implements ReadCaller, PatientCaller {
                         : excess;
     }
 
+    /// Whether the store has refused this write because it is full.
+    boolean lacksSpace() {
+        return outcome instanceof Outcome.Refused(Refusal.StorageFull _);
+    }
+
     /// Whether the client is still connected.
     public boolean isWanted() {
         return connection.isOpen();

@@ -1,0 +1,83 @@
+package org.bellwether.cli.serve;
+
+import java.nio.file.Path;
+import java.util.UUID;
+import org.bellwether.api.ClusterId;
+import org.bellwether.archive.backups.RestorePoint;
+import org.bellwether.cli.options.ArchiveOptions;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.Server;
+import org.bellwether.server.declared.Declaration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/// Options of `bell serve` for a start without an operator.
+final class BootstrapOptions {
+    @Option(names = "--bootstrap",
+            description = "Create the cluster without `bell init`, once all nodes in --join run and are empty. Give every node the same list of all advertised HTTP addresses. It can stay set.")
+    private boolean isEnabled;
+
+    @Option(names = "--cluster-file", paramLabel = "FILE",
+            description = "File that declares users, settings, the number of voters and the backup schedule. It is applied whenever it changes.")
+    private @Nullable Path clusterFile;
+
+    @Option(names = "--restore-from", paramLabel = "LOCATION",
+            description = "With --bootstrap: create the cluster from a backup file, or from the scheduled backups in a directory or at an s3:// URL. Ignored unless all nodes are empty.")
+    private @Nullable String restoreFrom;
+
+    @Option(names = "--restore-at", paramLabel = "TIME",
+            description = "With --restore-from: the point in time, such as 2026-03-01T14:05:59Z (default: the latest).")
+    private @Nullable String restoreAt;
+
+    @Option(names = "--restore-cluster", paramLabel = "ID",
+            description = "With --restore-from: the cluster to restore, if there are backups of several.")
+    private @Nullable UUID restoreCluster;
+
+    @Option(names = "--restore-key-file", paramLabel = "FILE",
+            description = "With --restore-from: the encryption key of the backups (default: that of the schedule in --cluster-file).")
+    private @Nullable Path restoreKeyFile;
+
+    boolean isEnabled() {
+        return isEnabled;
+    }
+
+    /// @throws Failure if an option lacks another one
+    void check(boolean hasJoin) {
+        if (isEnabled && !hasJoin)
+            throw new Failure(Exit.USAGE,
+                    "--bootstrap needs --join with the addresses of all nodes");
+        if (restoreFrom != null && !isEnabled)
+            throw new Failure(Exit.USAGE, "--restore-from needs --bootstrap");
+        if (restoreFrom == null
+                && (restoreAt != null || restoreCluster != null || restoreKeyFile != null)) {
+            throw new Failure(Exit.USAGE,
+                    "--restore-at, --restore-cluster and --restore-key-file need --restore-from");
+        }
+    }
+
+    /// Returns null if there is nothing to restore.
+    RestorePoint.@Nullable Wish restore() {
+        if (restoreFrom == null) return null;
+        return new RestorePoint.Wish(ArchiveOptions.locationOf(restoreFrom),
+                restoreCluster == null ? null : new ClusterId(restoreCluster),
+                restoreAt == null ? null : ArchiveOptions.timeOf("--restore-at", restoreAt),
+                restoreKeyFile);
+    }
+
+    /// Returns what the cluster file says now.
+    ///
+    /// @throws Failure if it is invalid
+    Declaration declaration() {
+        try {
+            return clusterFile == null ? Declaration.EMPTY : ClusterFile.read(clusterFile);
+        } catch (IllegalArgumentException invalid) {
+            throw new Failure(Exit.USAGE, String.valueOf(invalid.getMessage()));
+        }
+    }
+
+    void watchClusterFile(Server server) {
+        var file = clusterFile;
+        if (file != null) server.watchClusterFile(() -> ClusterFile.read(file));
+    }
+}

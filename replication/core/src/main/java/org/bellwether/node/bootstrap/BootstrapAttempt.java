@@ -1,0 +1,111 @@
+package org.bellwether.node.bootstrap;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.bellwether.api.Address;
+import org.jspecify.annotations.Nullable;
+
+/// One attempt of the first listed node to create the cluster. The caller performs each step, and
+/// passes its result back.
+///
+/// The node asks *all* listed nodes twice. A majority is not enough, because the last copy of the
+/// data may be on any one. One round is not enough either: data can move to a node that has answered,
+/// from one that loses its disk before it answers. Two rounds with the same IDs prove that all disks
+/// were empty at one time (the double collect of Afek et al., "Atomic Snapshots of Shared Memory").
+///
+/// The second round also reserves each node, durably. The new cluster acknowledges writes before the
+/// others have joined. If its only disk is lost then, their reservations prevent a second cluster.
+public final class BootstrapAttempt {
+    private final EmptyNode self;
+    private final BootstrapReply.Waiting own;
+    private final List<Address> nodes;
+    /// From the first round, in the order of the nodes.
+    private final List<UUID> ids = new ArrayList<>();
+    private int next;
+    private boolean isReserving;
+
+    /// What the caller does next.
+    public sealed interface Action {}
+
+    /// Get the node's [EmptyNode#reply], and call [#onReply].
+    public record AskNode(Address node) implements Action {}
+
+    /// Look for backups of an earlier cluster, and call [#onBackups].
+    public record CheckBackups() implements Action {}
+
+    /// Get the result of the node's [EmptyNode#reserve], and call [#onReply].
+    public record ReserveNode(Address node, UUID founder) implements Action {}
+
+    /// Create or restore the cluster. Call [EmptyNode#abandonCreating] if that fails.
+    public record CreateCluster() implements Action {}
+
+    /// Try to join, and begin another attempt later.
+    public record RetryLater(String reason) implements Action {}
+
+    /// @param nodes the addresses of all listed nodes, beginning with this one
+    public BootstrapAttempt(EmptyNode self, List<Address> nodes) {
+        this.self = self;
+        this.own = self.reply();
+        this.nodes = List.copyOf(nodes);
+    }
+
+    public Action begin() {
+        return new AskNode(nodes.getFirst());
+    }
+
+    public Action onReply(BootstrapReply reply) {
+        return switch (reply) {
+            case BootstrapReply.NoReply(var detail) ->
+                giveUp("all nodes in --join must run, because one may have data: " + detail);
+            case BootstrapReply.InCluster(var detail) -> giveUp(detail
+                    + "; if that cluster has lost its quorum, run `bell recover` there");
+            case BootstrapReply.Waiting waiting -> onWaiting(waiting);
+        };
+    }
+
+    private Action onWaiting(BootstrapReply.Waiting node) {
+        var obstacle = obstacleIn(node);
+        if (obstacle != null) return giveUp(nodes.get(next) + " " + obstacle);
+        next++;
+        if (isReserving) return reserveNext();
+        ids.add(node.id());
+        return next < nodes.size() ? new AskNode(nodes.get(next)) : new CheckBackups();
+    }
+
+    private @Nullable String obstacleIn(BootstrapReply.Waiting node) {
+        if (next == 0 && !node.id().equals(own.id()))
+            return "is this node's advertised address, but another node answers there";
+        if (!node.list().equals(own.list()))
+            return "has another list in --join: " + String.join(",", node.list());
+        if (node.isBusy()) return "is creating or joining a cluster";
+        if (node.reservedBy() != null && !node.reservedBy().equals(own.id())) {
+            return "was reserved for an earlier cluster, whose first node has lost its data. To"
+                    + " start again, empty the data directories of all nodes";
+        }
+        return isReserving && !node.id().equals(ids.get(next)) ? "has just been replaced" : null;
+    }
+
+    /// @param obstacle null if the backups allow a new cluster
+    public Action onBackups(@Nullable String obstacle) {
+        if (obstacle != null) return giveUp(obstacle);
+        if (!self.beginCreating()) return giveUp("`bell init` is creating a cluster");
+        isReserving = true;
+        next = 0;
+        return reserveNext();
+    }
+
+    private Action reserveNext() {
+        // Several addresses can lead to this node.
+        while (next < nodes.size() && ids.get(next).equals(own.id()))
+            next++;
+        return next < nodes.size()
+                ? new ReserveNode(nodes.get(next), own.id())
+                : new CreateCluster();
+    }
+
+    private Action giveUp(String reason) {
+        if (isReserving) self.abandonCreating();
+        return new RetryLater(reason);
+    }
+}

@@ -1,0 +1,21 @@
+package org.bellwether.node.bootstrap;
+
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// What a listed node answers when it is asked whether it is empty.
+public sealed interface BootstrapReply {
+    /// @param id         changes whenever the node loses its disk
+    /// @param list       the node's `--join`
+    /// @param isBusy     whether it is creating or joining a cluster
+    /// @param reservedBy the ID of the node that has reserved it; null if none has
+    record Waiting(UUID id, List<String> list, boolean isBusy,
+            @Nullable UUID reservedBy) implements BootstrapReply {}
+
+    /// The node has data of a cluster.
+    record InCluster(String detail) implements BootstrapReply {}
+
+    /// The node may have data of a cluster.
+    record NoReply(String detail) implements BootstrapReply {}
+}

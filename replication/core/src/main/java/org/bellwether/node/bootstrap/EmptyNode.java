@@ -1,0 +1,74 @@
+package org.bellwether.node.bootstrap;
+
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The state of a node without data. It either creates a cluster or joins one, and answers the
+/// [BootstrapAttempt] of the first listed node meanwhile. Thread-safe.
+public final class EmptyNode {
+    private final UUID id;
+    private final List<String> list;
+    private final Consumer<UUID> saveReservation;
+    private @Nullable UUID reservedBy;
+    private long reservations;
+    private boolean isBusy;
+
+    /// @param id              stored on the node's disk
+    /// @param reservedBy      the saved reservation; null if there is none
+    /// @param saveReservation returns when the reservation is durable, or throws
+    public EmptyNode(UUID id, List<String> list, @Nullable UUID reservedBy,
+            Consumer<UUID> saveReservation) {
+        this.id = id;
+        this.list = List.copyOf(list);
+        this.reservedBy = reservedBy;
+        this.saveReservation = saveReservation;
+    }
+
+    public synchronized BootstrapReply.Waiting reply() {
+        return new BootstrapReply.Waiting(id, list, isBusy, reservedBy);
+    }
+
+    /// Agrees that the node with this ID creates the cluster. A disk agrees to only one ID.
+    public synchronized BootstrapReply.Waiting reserve(UUID founder) {
+        if (!isBusy && reservedBy == null) {
+            saveReservation.accept(founder);
+            reservedBy = founder;
+        }
+        reservations++;
+        return reply();
+    }
+
+    /// Returns the argument for [#beginJoining]. Called before each request to join.
+    public synchronized long joinTicket() {
+        return reservations;
+    }
+
+    /// Called when a cluster has accepted this node. An answer from before a reservation may come
+    /// from a cluster that has lost all its disks since.
+    ///
+    /// @return false if the node must ask again
+    public synchronized boolean beginJoining(long ticket) {
+        return ticket == reservations && becomeBusy();
+    }
+
+    /// Called before the last question to the other nodes. So of two nodes that create a cluster at
+    /// the same time, at least one sees that the other is busy.
+    ///
+    /// @return false if the node is creating or joining a cluster already
+    public synchronized boolean beginCreating() {
+        return becomeBusy();
+    }
+
+    /// Called after a successful [#beginCreating] that has led to no cluster.
+    public synchronized void abandonCreating() {
+        isBusy = false;
+    }
+
+    private boolean becomeBusy() {
+        if (isBusy) return false;
+        isBusy = true;
+        return true;
+    }
+}

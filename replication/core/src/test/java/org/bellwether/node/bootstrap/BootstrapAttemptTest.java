@@ -1,0 +1,60 @@
+package org.bellwether.node.bootstrap;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.UUID;
+import org.bellwether.api.Address;
+import org.junit.jupiter.api.Test;
+
+/// The cases that the simulation does not reach.
+class BootstrapAttemptTest {
+    private static final Address A = new Address("a", 1);
+    private static final Address B = new Address("b", 1);
+
+    private final EmptyNode first = node(1);
+    private final EmptyNode second = node(2);
+    private final BootstrapAttempt attempt = new BootstrapAttempt(first, List.of(A, B));
+
+    private static EmptyNode node(int id) {
+        return new EmptyNode(new UUID(0, id), List.of("a:1", "b:1"), null, _ -> {});
+    }
+
+    private BootstrapAttempt.Action reserve(EmptyNode other) {
+        var step = assertInstanceOf(BootstrapAttempt.ReserveNode.class, attempt.onBackups(null));
+        return attempt.onReply(other.reserve(step.founder()));
+    }
+
+    @Test
+    void diskThatIsReplacedBetweenTheRoundsEndsTheAttempt() {
+        attempt.onReply(first.reply());
+        attempt.onReply(second.reply());
+        assertEquals(new BootstrapAttempt.RetryLater("b:1 has just been replaced"),
+                reserve(node(3)));
+        assertTrue(first.beginJoining(first.joinTicket()));
+    }
+
+    @Test
+    void initOnAnotherNodeEndsTheAttempt() {
+        attempt.onReply(first.reply());
+        attempt.onReply(second.reply());
+        assertTrue(second.beginCreating());
+        assertInstanceOf(BootstrapAttempt.RetryLater.class, reserve(second));
+        assertNull(second.reply().reservedBy());
+    }
+
+    @Test
+    void nodeWithACopiedAddressCreatesNothing() {
+        assertInstanceOf(BootstrapAttempt.RetryLater.class, attempt.onReply(second.reply()));
+    }
+
+    @Test
+    void nodeMayBeListedUnderTwoAddresses() {
+        attempt.onReply(first.reply());
+        attempt.onReply(first.reply());
+        assertInstanceOf(BootstrapAttempt.CreateCluster.class, attempt.onBackups(null));
+    }
+}

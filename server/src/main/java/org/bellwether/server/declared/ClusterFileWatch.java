@@ -1,0 +1,135 @@
+package org.bellwether.server.declared;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.OutcomeException;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.server.folder.AtomicFile;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies a node's cluster file whenever its content changes, on a thread of its own.
+///
+/// A new version reaches the nodes one after another. So each node remembers in its data directory
+/// which version it has dealt with: an old copy undoes nothing, even after a failover or a restart.
+public final class ClusterFileWatch implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ClusterFileWatch.class);
+    private static final String APPLIED = "cluster-file.applied";
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
+    /// Each attempt may hash all passwords.
+    private static final int CHECKS_AFTER_REFUSAL = 30;
+
+    private final DeclarationWriter writer;
+    private final Path appliedFile;
+    private volatile @Nullable Thread thread;
+    private volatile @Nullable String problem;
+
+    // Used only by the thread.
+    private @Nullable Declaration lastRead;
+    /// Of `lastRead`; empty until it is needed.
+    private String fingerprint = "";
+    private int checksToSkip;
+    /// Whether a failed attempt may have overwritten a part of the version that the cluster names.
+    private boolean isUnfinished;
+
+    /// @param dir the node's data directory
+    public ClusterFileWatch(KeyValueStore store, ClusterSecurity security, Executor loop,
+            Path dir) {
+        this.writer = new DeclarationWriter(store, security, loop);
+        this.appliedFile = dir.resolve(APPLIED);
+    }
+
+    /// @param file reads the file, or throws an [IllegalArgumentException] that says what is wrong
+    public void start(Supplier<Declaration> file) {
+        thread = Thread.ofPlatform().daemon().name("cluster-file").start(() -> {
+            try {
+                while (true) {
+                    check(file);
+                    Thread.sleep(INTERVAL);
+                }
+            } catch (InterruptedException | RejectedExecutionException stopped) {
+                // The next start completes an unfinished change.
+            }
+        });
+    }
+
+    /// Whether this node's file is invalid, was rejected, or differs from the one that was last applied.
+    public boolean isOutOfSync() {
+        return problem != null;
+    }
+
+    void check(Supplier<Declaration> file) throws InterruptedException {
+        try {
+            var read = file.get();
+            if (!read.equals(lastRead)) {
+                // A file that is being written lacks users, so two reads must agree.
+                lastRead = read;
+                fingerprint = "";
+                checksToSkip = 0;
+            } else if (checksToSkip > 0) {
+                checksToSkip--;
+            } else {
+                applyIfNew(read);
+            }
+        } catch (OutcomeException failed) {
+            if (failed.outcome() instanceof Outcome.Refused) checksToSkip = CHECKS_AFTER_REFUSAL;
+            report(failed.getMessage());
+        } catch (IllegalArgumentException invalid) {
+            report(invalid.getMessage());
+        } catch (IOException broken) {
+            report("cannot use " + appliedFile + ": " + broken.getClass().getSimpleName());
+        }
+    }
+
+    private void applyIfNew(Declaration wanted) throws InterruptedException, IOException {
+        var cluster = writer.readyCluster();
+        if (cluster == null) return;
+        if (fingerprint.isEmpty()) fingerprint = wanted.fingerprint(cluster);
+        if (!Files.exists(appliedFile)
+                || !Files.readString(appliedFile, ISO_8859_1).equals(fingerprint)) {
+            writer.catchUp();
+            if (isUnfinished || !writer.isApplied(fingerprint)) {
+                // If this attempt fails and the operator reverts the file, that is a change too.
+                Files.deleteIfExists(appliedFile);
+                isUnfinished = true;
+                writer.apply(wanted, fingerprint);
+                isUnfinished = false;
+                log.info("applied the cluster file");
+            }
+            AtomicFile.replace(appliedFile, fingerprint.getBytes(ISO_8859_1));
+        }
+        report(writer.isApplied(fingerprint)
+                ? null
+                : "another node has applied a different version");
+    }
+
+    private void report(@Nullable String current) {
+        if (current != null && !current.equals(problem))
+            log.warn("the cluster file is not in effect: {}", current);
+        if (current == null && problem != null) log.info("the cluster file is in effect");
+        problem = current;
+    }
+
+    @Override
+    public void close() {
+        var running = thread;
+        if (running == null) return;
+        running.interrupt();
+        try {
+            var _ = running.join(CLOSE_MAX);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package org.bellwether.server.declared;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.bellwether.api.ClusterId;
+import org.bellwether.api.Command;
+import org.bellwether.api.Consistency;
+import org.bellwether.api.KeyValueStore;
+import org.bellwether.api.NoteEdit;
+import org.bellwether.api.Outcome;
+import org.bellwether.api.OutcomeException;
+import org.bellwether.api.Refusal;
+import org.bellwether.api.Setting;
+import org.bellwether.api.SettingsEdit;
+import org.bellwether.archive.backups.BackupNote;
+import org.bellwether.archive.backups.BackupSchedule;
+import org.bellwether.frontend.Capability;
+import org.bellwether.frontend.security.ClusterSecurity;
+import org.bellwether.frontend.security.Login;
+import org.bellwether.frontend.security.SecuritySettings;
+import org.bellwether.frontend.security.SettingsChange;
+import org.bellwether.frontend.security.UserStore;
+import org.bellwether.frontend.tls.InitialSecurity;
+import org.jspecify.annotations.Nullable;
+
+/// Makes a cluster match a [Declaration], by the requests that an administrator would send.
+///
+/// A note of the cluster has the fingerprint of the last declaration, and the items that it manages.
+/// The note is changed before and after the other writes, each time by compare-and-set. So a crash
+/// forgets no item, and a node notices if another one has applied another file meanwhile.
+///
+/// All methods block, and throw an [OutcomeException] if a request fails.
+final class DeclarationWriter {
+    private static final String NOTE = "cluster-file";
+    private static final String UNFINISHED = "applying ";
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Outcome OVERTAKEN = new Outcome.Overloaded(Outcome.Busy.NOT_READY,
+            "another node or an administrator is changing the cluster");
+
+    private final KeyValueStore store;
+    private final UserStore audited;
+    private final Executor loop;
+
+    DeclarationWriter(KeyValueStore store, ClusterSecurity security, Executor loop) {
+        this.store = store;
+        this.audited = new UserStore(store, security, Login.CLUSTER_FILE,
+                InetAddress.getLoopbackAddress());
+        this.loop = loop;
+    }
+
+    /// Returns null while the node cannot serve requests.
+    @Nullable
+    ClusterId readyCluster() throws InterruptedException {
+        return get(() -> store.node().notReady() == null) ? get(() -> store.cluster().id()) : null;
+    }
+
+    /// Whether this declaration was the last one, as far as this node knows.
+    boolean isApplied(String fingerprint) throws InterruptedException {
+        return note().startsWith(fingerprint);
+    }
+
+    void catchUp() throws InterruptedException {
+        perform(done -> store.awaitCaughtUp(Consistency.LINEARIZABLE, TIMEOUT, done));
+    }
+
+    /// Called after [#catchUp].
+    void apply(Declaration wanted, String fingerprint) throws InterruptedException {
+        if (!get(() -> Capability.CLUSTER_SETTINGS.isIn(store)))
+            throw refusal("the cluster version is too old; run `bell upgrade`");
+        if (!wanted.users().isEmpty() && get(store::security).version() == 0)
+            throw refusal("users need a secure cluster; run `bell secure`");
+        var before = note();
+        var managed = new TreeSet<>(wanted.items());
+        before.lines().skip(1).forEach(managed::add);
+        var unfinished = noteOf(UNFINISHED + fingerprint, managed);
+        replaceNote(before, unfinished);
+        applySettings(wanted, managed);
+        applyVoters(wanted.voters());
+        if (managed.contains(Declaration.BACKUPS)) applyBackups(wanted.backups());
+        applyUsers(wanted, managed);
+        replaceNote(unfinished, noteOf(fingerprint, wanted.items()));
+        catchUp();
+    }
+
+    private void applySettings(Declaration wanted, Set<String> managed)
+            throws InterruptedException {
+        var current = get(store::settings);
+        var changes = new EnumMap<Setting, String>(Setting.class);
+        for (var setting : Setting.values()) {
+            var value = wanted.settings().getOrDefault(setting, setting.defaultValue());
+            if (managed.contains(Declaration.itemOf(setting))
+                    && !value.equals(current.get(setting)))
+                changes.put(setting, value);
+        }
+        if (!changes.isEmpty())
+            perform(done -> audited.configure(new SettingsEdit(changes), TIMEOUT, done));
+    }
+
+    private void applyVoters(@Nullable Integer voters) throws InterruptedException {
+        if (voters == null || voters == get(store::cluster).votersTarget()) return;
+        var change = new Command.SetVoters(voters);
+        perform(done -> audited.write(change, TIMEOUT, done));
+    }
+
+    private void applyBackups(@Nullable BackupSchedule schedule) throws InterruptedException {
+        var current = BackupNote.of(get(store::settings));
+        boolean isSame = current == null
+                ? schedule == null
+                : current.schedule().equals(schedule)
+                        && current.belongsTo(get(store::cluster).id());
+        if (isSame) return;
+        BackupNote.Edit edit = schedule == null
+                ? _ -> null
+                : BackupNote.scheduling(schedule, store);
+        var detail = schedule == null ? "off" : "schedule " + schedule.fields();
+        perform(done -> BackupNote.change(store, edit, TIMEOUT, (outcome, _) -> {
+            audited.recordChange("backups", detail, outcome);
+            done.accept(outcome);
+        }));
+    }
+
+    private void applyUsers(Declaration wanted, Set<String> managed) throws InterruptedException {
+        var before = SecuritySettings.of(get(store::security));
+        if (before == null) return;
+        var dropped = new HashSet<>(managed);
+        dropped.removeAll(wanted.items());
+        var kept = before;
+        for (var user : before.users()) {
+            // Every secure cluster begins with this user, whatever its file says.
+            if (dropped.contains(Declaration.itemOf(user))
+                    && !user.name().equals(InitialSecurity.ADMIN))
+                kept = kept.without(user.name());
+        }
+        var after = wanted.addUsersTo(kept);
+        if (after.equals(before)) return;
+        // Passwords cannot be hashed on the loop, so a concurrent change needs a new attempt.
+        var isOvertaken = new AtomicBoolean();
+        perform(done -> SettingsChange.make(audited, TIMEOUT, current -> {
+            isOvertaken.set(!current.equals(before));
+            return isOvertaken.get() ? current : after;
+        }, outcome -> done.accept(isOvertaken.get() ? OVERTAKEN : outcome)));
+    }
+
+    private String note() throws InterruptedException {
+        return get(store::settings).note(NOTE);
+    }
+
+    private static String noteOf(String firstLine, Set<String> items) {
+        return firstLine + "\n" + String.join("\n", items);
+    }
+
+    private void replaceNote(String expected, String value) throws InterruptedException {
+        if (value.equals(expected)) return;
+        Outcome outcome = call(
+                done -> store.write(new NoteEdit(NOTE, expected, value), TIMEOUT, done));
+        if (outcome instanceof Outcome.Refused(Refusal.Conflict _)) {
+            // Nodes with the same file work side by side.
+            catchUp();
+            if (!note().equals(value)) throw new OutcomeException(OVERTAKEN);
+        } else if (!(outcome instanceof Outcome.Applied)) {
+            throw new OutcomeException(outcome);
+        }
+    }
+
+    private static OutcomeException refusal(String why) {
+        return new OutcomeException(new Outcome.Refused(new Refusal.Conflict(why)));
+    }
+
+    private void perform(Consumer<Consumer<Outcome>> request) throws InterruptedException {
+        var outcome = call(request);
+        if (!(outcome instanceof Outcome.Applied)) throw new OutcomeException(outcome);
+    }
+
+    private <T> T get(Supplier<T> read) throws InterruptedException {
+        return call(done -> done.accept(read.get()));
+    }
+
+    /// Each request has a timeout, and the node interrupts this thread when it stops.
+    private <T> T call(Consumer<Consumer<T>> request) throws InterruptedException {
+        var result = new ArrayBlockingQueue<T>(1);
+        loop.execute(() -> request.accept(result::add));
+        return result.take();
+    }
+}
