@@ -1,9 +1,12 @@
 package org.bellwether.server;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,6 +25,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.bellwether.api.Address;
+import org.bellwether.api.Consistency;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.Bootstrap.Founder;
@@ -47,7 +51,7 @@ class MetricsTest {
 
     @BeforeAll
     void start(@TempDir Path dir) throws Exception {
-        int port = Ports.row(4);
+        int port = Ports.row(6);
         var founders = new ArrayList<Founder>();
         for (var name : List.of("n1", "n2")) {
             founders.add(new Founder(dir.resolve(name), name, new Address("127.0.0.1", port++),
@@ -55,13 +59,21 @@ class MetricsTest {
         }
         Bootstrap.createCluster(founders);
         for (var founder : founders) {
-            servers.add(Server.start(new ServerConfig(founder.dir(), null, null, false), why -> {
+            var resp = new Address("127.0.0.1", port++);
+            var config = new ServerConfig(founder.dir(), null, null, false)
+                    .withResp(resp, null, Consistency.LINEARIZABLE, null);
+            servers.add(Server.start(config, why -> {
                 throw new AssertionError(why);
             }));
         }
         for (var server : servers)
             while (get(server, "/readyz").statusCode() != 200)
                 LockSupport.parkNanos(1_000_000);
+        // The series of Redis errors begins with the first one.
+        try (var redis = new Socket(InetAddress.getLoopbackAddress(), port - 1)) {
+            redis.getOutputStream().write("NONSENSE\r\n".getBytes(US_ASCII));
+            assertEquals('-', redis.getInputStream().read());
+        }
         // These series begin when the leader has heard its peer.
         for (var series : List.of("bellwether_peer_lag_bytes", "bellwether_peer_lag_seconds"))
             while (!get(leader(), "/metrics").body().contains(series))
