@@ -11,40 +11,47 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A setting of the whole cluster. Names and values are those of Redis's `CONFIG SET`.
+/// The comments of the constants are also the text of `docs/reference/settings.md`.
 public enum Setting {
-    /// Entries in each node's `ACL LOG`.
+    /// Maximum number of entries in each node's `ACL LOG`.
     ACLLOG_MAX_LEN("128", text -> number(text, 0, 10_000)),
-    /// Whether changes are kept for watches: `on`, `off`, or `auto` for the keys that a request needs.
+    /// Whether changes are recorded for watches and for reads at past revisions: `on`, `off`, or
+    /// `auto` to record only the keys that a request needs.
     HISTORY("auto", text -> oneOf(List.of("auto", "on", "off"), text)),
-    /// The prefixes of the keys whose changes may be kept; empty for all.
+    /// Key prefixes whose changes may be recorded, separated by spaces; empty for all keys.
     HISTORY_PREFIXES("", Setting::prefixes),
-    /// For how many seconds a change is kept.
+    /// Retention of recorded changes, in seconds.
     HISTORY_SECONDS("300", text -> number(text, 1, Integer.MAX_VALUE)),
-    /// The limit for the bytes of one prefix's kept changes. All together may take four times as many.
+    /// Size limit for the history of one prefix, in bytes or like `64mb`. All histories together
+    /// may use four times as much.
     HISTORY_SIZE("67108864", text -> number(size(text), 1 << 20, Long.MAX_VALUE)),
-    /// Milliseconds from which a command is an event for `LATENCY LATEST`; 0 for none.
+    /// Commands that take at least this many milliseconds appear in `LATENCY LATEST`; 0 disables
+    /// it.
     LATENCY_MONITOR_THRESHOLD("0", text -> number(text, 0, Integer.MAX_VALUE)),
-    /// The limit for the stored bytes; 0 for none.
+    /// Size limit for the stored data, in bytes or like `2gb`; 0 for no limit. To limit a node's
+    /// RAM, use its option `--memory-limit`.
     MAXMEMORY("0", Setting::size),
-    /// The databases whose keys may be evicted; empty for all.
+    /// Numbers of the databases whose keys may be evicted; empty for all databases.
     MAXMEMORY_DATABASES("", Setting::databases),
-    /// Which keys are evicted first; see [#POLICIES].
+    /// Eviction policy when `maxmemory` is reached: one of [#POLICIES].
     MAXMEMORY_POLICY("noeviction", Setting::policy),
-    /// The prefixes of the keys that may be evicted; empty for all.
+    /// Key prefixes that may be evicted, separated by spaces; empty for all keys.
     MAXMEMORY_PREFIXES("", Setting::prefixes),
-    /// How carefully keys are chosen for eviction.
+    /// Sample size for eviction, 1 to 64. Larger samples are more accurate, and use more CPU.
     MAXMEMORY_SAMPLES("5", text -> number(text, 1, 64)),
-    /// The letters of the keyspace notifications that are sent.
+    /// Keyspace notifications to publish, with the same letters as in Redis; empty for none.
     NOTIFY_KEYSPACE_EVENTS("", Setting::eventClasses),
-    /// The oldest server that must load what `SYNC` and `PSYNC` send; see [#RDB_FORMATS].
+    /// The oldest server that must load the snapshots sent to `redis-cli --rdb` and to Redis
+    /// replicas: one of [#RDB_FORMATS].
     RDB_FORMAT("redis-7.0", Setting::rdbFormat),
-    /// The prefixes of the lists whose popped elements return if a node fails; empty for none.
+    /// Key prefixes of the lists whose popped jobs are redelivered if a node fails, separated by
+    /// spaces; empty for none.
     REDELIVER_PREFIXES("", Setting::prefixes),
-    /// Microseconds from which a command enters the slow log; -1 for none.
+    /// Commands that take at least this many microseconds enter the slow log; -1 disables it.
     SLOWLOG_LOG_SLOWER_THAN("10000", text -> number(text, -1, Long.MAX_VALUE)),
-    /// Entries in each node's slow log.
+    /// Maximum number of entries in each node's slow log, which also holds at most 4 MiB.
     SLOWLOG_MAX_LEN("128", text -> number(text, 0, Integer.MAX_VALUE)),
-    /// Seconds after which an idle Redis client is disconnected; 0 for never.
+    /// Seconds after which an idle Redis client is disconnected; 0 disables the timeout.
     TIMEOUT("0", text -> number(text, 0, Integer.MAX_VALUE));
 
     /// The values of [#MAXMEMORY_POLICY].

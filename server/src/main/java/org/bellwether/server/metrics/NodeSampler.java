@@ -86,10 +86,10 @@ final class NodeSampler {
     }
 
     private static void sampleMemory(Samples samples, MemoryAccount account) {
-        samples.gauge("bellwether_memory_budget_bytes", "Heap that all uses may take together.",
+        samples.gauge("bellwether_memory_budget_bytes", "Heap budget that all uses share.",
                 account.budget().sharedBytes());
         for (var use : MemoryUse.values())
-            samples.gauge("bellwether_memory_used_bytes", "Heap that one use takes.",
+            samples.gauge("bellwether_memory_used_bytes", "Heap in use, by purpose.",
                     account.bytes(use), "use", use.label());
         samples.counter("bellwether_memory_waits_total",
                 "Times that a large request has waited for memory.", account.waits());
@@ -99,18 +99,20 @@ final class NodeSampler {
 
     private static void sampleRedelivery(Samples samples, Redelivery.Figures figures) {
         samples.gauge("bellwether_redelivery_kept_pops",
-                "Pops in the whole cluster that are neither confirmed nor returned.",
+                "Pops in the whole cluster that await confirmation or redelivery.",
                 figures.keptPops());
-        samples.gauge("bellwether_redelivery_kept_bytes", "Size of the kept pops.",
+        samples.gauge("bellwether_redelivery_kept_bytes",
+                "Size of the pops that await confirmation or redelivery.",
                 figures.keptBytes());
         samples.counter("bellwether_redelivery_confirmed_pops_total",
                 "Pops that this node has confirmed.", figures.confirmed());
         samples.counter("bellwether_redelivery_returned_pops_total",
-                "Pops whose elements this node has returned to their lists.", figures.returned());
+                "Pops that this node has returned to their lists for redelivery.",
+                figures.returned());
     }
 
     private static void sampleHistories(Samples samples, HistoryFigures figures) {
-        samples.gauge("bellwether_histories", "Number of histories of changes.",
+        samples.gauge("bellwether_histories", "Number of change histories for watches.",
                 figures.histories());
         samples.gauge("bellwether_history_watched_prefixes",
                 "Prefixes and keys that have their own history because of a watch.",
@@ -134,16 +136,16 @@ final class NodeSampler {
                 "Time between scheduled backups; 0 without a schedule.",
                 note == null ? 0 : note.schedule().every().toSeconds());
         samples.gauge("bellwether_backup_age_seconds",
-                "Age of the last checked backup, or of a schedule that has none yet; 0 without a schedule.",
+                "Age of the last verified backup, or of a schedule that has none yet; 0 without a schedule.",
                 note == null ? 0 : note.age(store.clusterMillis()).toSeconds());
         samples.gauge("bellwether_backup_failing",
-                "Whether uploads of backups fail, are overdue or have stopped with a recovery, or their chain is broken.",
+                "Whether backup uploads fail, are overdue or were stopped by a recovery, or the backup chain is broken.",
                 note != null && note.health(store.cluster().id()).isFailure());
         samples.gauge("bellwether_backup_chain_broken",
-                "Whether the backups lack objects or entries, and no new full backup is checked yet.",
+                "Whether the backups lack objects or entries, and no new full backup is verified yet.",
                 note != null && note.isChainBroken());
         samples.gauge("bellwether_backup_last_gap_timestamp_seconds",
-                "When the chain of backups was last found broken, since 1970; 0 if never.",
+                "Unix time at which the backup chain was last found broken; 0 if never.",
                 note == null
                         ? 0
                         : Duration.ofMillis(note.number(BackupNote.Field.GAP)).toSeconds());
@@ -160,7 +162,7 @@ final class NodeSampler {
         samples.gauge("bellwether_members", "Number of nodes in the membership.",
                 node.store().cluster().members().size());
         samples.gauge("bellwether_returned_nodes",
-                "Nodes from before a recovery that have dialed this node in the last 15 minutes.",
+                "Nodes from before a recovery that have connected to this node in the last 15 minutes.",
                 returnedNodes.getAsLong());
         samples.gauge("bellwether_cluster_file_out_of_sync",
                 "Whether this node's cluster file is invalid, rejected or outdated.",
@@ -176,7 +178,8 @@ final class NodeSampler {
         ports.forEach((protocol, port) -> samplePort(samples, protocol, port));
         refusedWrites.forEach((protocol, refused) -> samples.counter(
                 "bellwether_writes_over_limit_total",
-                "Writes of this node's clients that a limit has refused.", refused.count(),
+                "Writes and scripts of this node's clients that exceeded a limit. The log names the limit, at most once a minute.",
+                refused.count(),
                 "protocol", protocol));
         refusedWrites.forEach((protocol, refused) -> samples.counter(
                 "bellwether_writes_without_space_total",
@@ -187,20 +190,20 @@ final class NodeSampler {
                 node.store().settings().isImporting());
         for (var cause : UnknownOutcomes.Cause.values()) {
             samples.counter("bellwether_unknown_outcomes_total",
-                    "Writes through this node whose outcome it could not find out.",
+                    "Writes through this node whose outcome is unknown.",
                     node.unknownOutcomes(cause), "cause", label(cause));
         }
         samples.histogram("bellwether_loop_delay_seconds",
-                "How late the event loop ran a timer: by the rest of a long turn, or by a pause.",
+                "Event loop lag: how late a timer ran, because of a long task or a pause.",
                 loopDelay.snapshot());
         samples.gauge("bellwether_loop_delay_max_seconds",
-                "Longest delay of the event loop in the last 30 to 60 seconds.",
+                "Maximum event loop lag in the last 30 to 60 seconds.",
                 loopDelay.maxNanos() / NANOS);
         samples.gauge("bellwether_loop_turn_max_seconds",
-                "Longest turn of the event loop in the last 30 to 60 seconds, without waiting.",
+                "Longest event loop iteration in the last 30 to 60 seconds, without idle time; usually below 20 ms.",
                 longestTurnNanos.getAsLong() / NANOS);
         samples.histogram("bellwether_log_sync_duration_seconds",
-                "Time to write a batch of log entries and make it durable.", logSyncs.snapshot());
+                "Time to write and fsync a batch of log entries.", logSyncs.snapshot());
         for (var kind : ClusterEvent.Kind.values()) {
             samples.counter("bellwether_events_total",
                     "Events that this node saw, as in /v1/cluster/events.",
@@ -215,10 +218,11 @@ final class NodeSampler {
                 "node", view.self().name(), "version", version);
         samples.gauge("bellwether_ready", "Whether this node can serve requests.",
                 view.notReady() == null);
-        samples.gauge("bellwether_leader", "Whether this node leads.", view.leads());
+        samples.gauge("bellwether_leader", "Whether this node is the leader.", view.leads());
         samples.gauge("bellwether_leader_known",
                 "Whether this node knows a leader that can serve requests.", view.leaderServes());
-        samples.gauge("bellwether_term", "The term; each election begins a new one.", view.term());
+        samples.gauge("bellwether_term", "The Raft term; each election begins a new one.",
+                view.term());
         samples.gauge("bellwether_applied_index", "The last log entry that this node has applied.",
                 view.appliedIndex());
         samples.gauge("bellwether_revision", "Revision of the store on this node.",
@@ -226,7 +230,7 @@ final class NodeSampler {
         var staleness = view.staleness();
         if (staleness != null) {
             samples.gauge("bellwether_staleness_seconds",
-                    "This node shows every write that was acknowledged longer ago than this.",
+                    "Maximum staleness of local reads: this node has every write that was acknowledged longer ago.",
                     seconds(staleness));
         }
         var sizes = new ArrayList<Long>();
@@ -254,7 +258,7 @@ final class NodeSampler {
         for (var peer : cluster.members()) {
             for (var trouble : Trouble.values()) {
                 samples.gauge("bellwether_node_trouble",
-                        "Whether a node has this trouble, as the leader reports it.",
+                        "Whether a node has this problem. Only on the leader.",
                         peer.troubles().contains(trouble), "node", peer.member().name(),
                         "trouble", label(trouble));
             }
@@ -263,29 +267,31 @@ final class NodeSampler {
     }
 
     private static void sampleVoters(Samples samples, ClusterView cluster) {
-        samples.gauge("bellwether_voters", "Number of voters, as the leader reports it.",
+        samples.gauge("bellwether_voters", "Number of voters. Only on the leader.",
                 cluster.members().stream().filter(peer -> peer.member().voter()).count());
         samples.gauge("bellwether_failures_tolerated",
-                "How many more voters may fail before writes stop, as the leader reports it.",
+                "How many more voters may fail before writes stop. Only on the leader.",
                 cluster.failuresTolerated());
     }
 
     private static void samplePeer(Samples samples, Peer peer) {
         var name = peer.member().name();
         samples.gauge("bellwether_peer_up",
-                "Whether the leader has heard the node within the last 2 seconds.", peer.isUp(),
+                "Whether the leader has heard from the peer in the last 2 seconds. Only on the leader.",
+                peer.isUp(),
                 "peer", name);
         samples.gauge("bellwether_peer_lag_entries",
-                "Committed log entries that the node has not applied, as the leader reports it.",
+                "Replication lag: committed entries that the peer has not applied. Only on the leader.",
                 peer.lag(), "peer", name);
         if (peer.lagBytes() >= 0) {
-            samples.gauge("bellwether_peer_lag_bytes", "Size of these entries.", peer.lagBytes(),
+            samples.gauge("bellwether_peer_lag_bytes",
+                    "Replication lag in bytes. Only on the leader.", peer.lagBytes(),
                     "peer", name);
         }
         var caughtUp = peer.sinceLevel();
         if (caughtUp != null) {
             samples.gauge("bellwether_peer_lag_seconds",
-                    "Time since the node had applied everything, as the leader reports it.",
+                    "Replication lag: time since the peer was last caught up. Only on the leader.",
                     seconds(caughtUp), "peer", name);
         }
     }
@@ -301,14 +307,14 @@ final class NodeSampler {
     }
 
     private static void sampleQueue(Samples samples, String queue, int length) {
-        samples.gauge("bellwether_queue_length", "Work that waits in this node.", length, "queue",
+        samples.gauge("bellwether_queue_length", "Length of an internal queue.", length, "queue",
                 queue);
     }
 
     private static void samplePort(Samples samples, String protocol, ClientPort<?> port) {
-        samples.gauge("bellwether_connections", "Open connections of clients.",
+        samples.gauge("bellwether_connections", "Open client connections.",
                 port.connectionCount(), "protocol", protocol);
-        samples.gauge("bellwether_connections_limit", "Connections that may be open.",
+        samples.gauge("bellwether_connections_limit", "Maximum number of client connections.",
                 port.connectionsMax(), "protocol", protocol);
         samples.counter("bellwether_connections_accepted_total", "Accepted connections.",
                 port.accepted(), "protocol", protocol);
@@ -318,16 +324,17 @@ final class NodeSampler {
         samples.gauge("bellwether_client_memory_bytes",
                 "Memory for requests, and for replies that clients have not read.",
                 port.memory().bytes(), "protocol", protocol);
-        samples.gauge("bellwether_client_memory_limit_bytes", "Limit of that memory.",
+        samples.gauge("bellwether_client_memory_limit_bytes",
+                "Memory limit for requests and unread replies.",
                 port.memory().bytesMax(), "protocol", protocol);
         for (var operation : Operation.values()) {
             for (var ending : Ending.values()) {
-                samples.counter("bellwether_requests_total", "Answered requests.",
+                samples.counter("bellwether_requests_total", "Completed requests.",
                         port.requests().count(operation, ending), "protocol", protocol,
                         "operation", label(operation), "outcome", label(ending));
             }
             samples.histogram("bellwether_request_duration_seconds",
-                    "Time from the arrival of a request to its reply.",
+                    "Request latency, from the arrival of a whole request to its reply.",
                     port.requests().durations(operation), "protocol", protocol, "operation",
                     label(operation));
         }

@@ -26,9 +26,10 @@ final class RedisSampler {
                         Long::sum));
         errors.forEach((code, count) -> samples.counter("bellwether_redis_errors_total",
                 "Error replies to Redis clients, by their first word.", count, "code", code));
-        samples.counter("bellwether_redis_slow_commands_total", "Entries of the slow log.",
+        samples.counter("bellwether_redis_slow_commands_total",
+                "Commands that entered the slow log.",
                 clients.slowLog().total());
-        var lookups = "Strings that Redis clients have read, or not found.";
+        var lookups = "Hits and misses of string reads by Redis clients.";
         samples.counter("bellwether_redis_lookups_total", lookups, clients.counters().hits,
                 "result", "hit");
         samples.counter("bellwether_redis_lookups_total", lookups, clients.counters().misses,
@@ -41,7 +42,7 @@ final class RedisSampler {
 
     private static void sample(Samples samples, String command, CommandCounters figures) {
         var name = "bellwether_redis_commands_total";
-        var help = "Commands of Redis clients.";
+        var help = "Redis commands, as in INFO commandstats. The outcome is ok, failed or rejected.";
         samples.counter(name, help, figures.calls() - figures.failed(), "command", command,
                 "outcome", "ok");
         if (figures.failed() > 0)
@@ -61,7 +62,7 @@ final class RedisSampler {
         if (usage == null) return;
         samples.gauge("bellwether_stored_bytes", "Size of the data, as maxmemory counts it.",
                 usage.bytes());
-        samples.gauge("bellwether_expiring_keys", "Keys with an expiry time, in all databases.",
+        samples.gauge("bellwether_expiring_keys", "Keys with a TTL, in all databases.",
                 usage.expiring().stream().mapToLong(Long::longValue).sum());
     }
 }

@@ -35,16 +35,18 @@ final class StorageSampler {
         if (process != null) {
             samples.gauge("process_resident_memory_bytes", "Physical memory of the process.",
                     process.residentBytes());
-            samples.counter("process_cpu_seconds_total", "Processor time of the process.",
+            samples.counter("process_cpu_seconds_total", "CPU time of the process.",
                     process.userSeconds() + process.systemSeconds());
         }
         memory.forEach((part, bytes) -> {
             if (part.equals("limit")) {
                 samples.gauge("bellwether_memory_limit_bytes",
-                        "Memory that the node uses at most.", bytes);
+                        "Memory limit of the node. Compare it with process_resident_memory_bytes.",
+                        bytes);
             } else {
                 samples.gauge("bellwether_memory_part_limit_bytes",
-                        "Limit for one use of the memory. The row cache is in the heap.", bytes,
+                        "Memory limit of one part of the node. The heap includes the row cache.",
+                        bytes,
                         "part", part);
             }
         });
@@ -70,11 +72,11 @@ final class StorageSampler {
         try {
             var disk = Files.getFileStore(path);
             samples.gauge("bellwether_disk_free_bytes",
-                    "Free space on the disk of this folder.", disk.getUsableSpace(), "folder",
+                    "Free space on the disk of this directory.", disk.getUsableSpace(), "folder",
                     folder);
-            samples.gauge("bellwether_disk_size_bytes", "Size of the disk of this folder.",
+            samples.gauge("bellwether_disk_size_bytes", "Size of the disk of this directory.",
                     disk.getTotalSpace(), "folder", folder);
-            samples.gauge("bellwether_disk_used_bytes", "Size of the files in this folder.",
+            samples.gauge("bellwether_disk_used_bytes", "Size of the files in this directory.",
                     size(path), "folder", folder);
         } catch (IOException unreadable) {
             log.debug("no figures of {}: {}", path, unreadable.toString());
@@ -99,7 +101,7 @@ final class StorageSampler {
         samples.gauge("bellwether_rocksdb_memtable_bytes",
                 "Commits that RocksDB holds in memory and has not written to files.",
                 statistics.memtableBytes());
-        samples.gauge("bellwether_rocksdb_block_cache_bytes", "Cached blocks of files.",
+        samples.gauge("bellwether_rocksdb_block_cache_bytes", "Size of RocksDB's block cache.",
                 statistics.blockCacheBytes());
         samples.gauge("bellwether_rocksdb_pending_compaction_bytes",
                 "Estimated size of the files that RocksDB must still compact.",

@@ -72,10 +72,14 @@ final class ClusterSurface implements AutoCloseable {
         return new Address("127.0.0.1", ports + offset);
     }
 
+    String metricsPage() {
+        return ask(Call.get("/metrics")).text();
+    }
+
     /// Returns the type and the labels of each of our own metrics.
     SortedSet<String> metrics() {
         var lines = new TreeSet<String>();
-        for (var line : ask(Call.get("/metrics")).text().lines().toList()) {
+        for (var line : metricsPage().lines().toList()) {
             if (line.startsWith("# TYPE bellwether_")) lines.add(line.replace("# TYPE ", ""));
             if (!line.startsWith("bellwether_")) continue;
             LABEL.matcher(line).results().forEach(label -> lines

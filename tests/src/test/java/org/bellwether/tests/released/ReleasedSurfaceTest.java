@@ -14,11 +14,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.bellwether.api.KeyValueStore;
 import org.bellwether.cli.CommandLineSurface;
+import org.bellwether.cli.OptionsReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The files in `resources/released` list everything that users may rely on, one item a line. To remove or
 /// rename an item breaks a promise (CONTRIBUTING.md, *Promises to users*); a new item needs a new line.
+/// [ReferencePages] describes the same items to users.
 class ReleasedSurfaceTest {
     @Test
     void javaApi() throws Exception {
@@ -85,9 +87,18 @@ class ReleasedSurfaceTest {
     }
 
     @Test
+    void referencePages() {
+        assertAll(() -> ReferencePages.check("options.md", OptionsReference.page()),
+                () -> ReferencePages.check("settings.md", ReferencePages.settings()),
+                () -> ReferencePages.check("redis-commands.md", ReferencePages.redisCommands()));
+    }
+
+    @Test
     void answersOfACluster(@TempDir Path dir) throws Exception {
         try (var cluster = new ClusterSurface(dir)) {
             assertAll(() -> compare("metrics.txt", cluster.metrics()),
+                    () -> ReferencePages.check("metrics.md",
+                            MetricsReference.page(cluster.metricsPage())),
                     () -> compare("redis-fields.txt", cluster.redisFields()),
                     () -> compare("http-session-fields.txt",
                             cluster.httpFields(read("http-session.txt"))));
