@@ -1,0 +1,17 @@
+name: Set up the build
+description: Installs JDK 25, Maven and micromamba in a Debian container. The scripts in .ci install the rest.
+runs:
+  using: composite
+  steps:
+    - shell: bash
+      run: |
+        git config --global --add safe.directory '*'
+        apt-get update -qq
+        apt-get install -qq --no-install-recommends maven
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: 25
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        init-shell: none
