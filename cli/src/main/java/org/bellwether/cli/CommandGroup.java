@@ -57,8 +57,9 @@ record CommandGroup(String heading, List<Class<?>> commands) {
             of("Back up and repair", BackupsCommand.class, BackupCommand.class,
                     RestoreCommand.class, VerifyCommand.class, CheckCommand.class,
                     RecoverCommand.class),
-            of("Other commands", SimulateCommand.class, VersionCommand.class,
-                    RehearseCommand.class));
+            of("Other commands", CompletionCommand.class, SimulateCommand.class,
+                    VersionCommand.class,
+                    RehearseCommand.class, ManPagesCommand.class));
 
     private static CommandGroup of(String heading, Class<?>... commands) {
         return new CommandGroup(heading, List.of(commands));

@@ -2,12 +2,20 @@ package org.bellwether.cli;
 
 import java.util.List;
 import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /// The output of `--help`, with commands grouped by task, and options by topic.
 final class GroupedHelp extends Help {
     GroupedHelp(CommandSpec command, ColorScheme colors) {
         super(command, colors);
+    }
+
+    /// Returns an option or an argument as the manual writes it, such as `--dir DIR`.
+    static String label(ArgSpec argument) {
+        var name = argument instanceof OptionSpec option ? option.longestName() : "";
+        return (argument.arity().max() > 0 ? name + " " + argument.paramLabel() : name).strip();
     }
 
     @Override
@@ -55,7 +63,7 @@ final class GroupedHelp extends Help {
         for (var command : commands) {
             var visible = subcommands().get(Bell.name(command));
             if (visible == null) continue;
-            text.append("  %-10s%s%n".formatted(Bell.name(command),
+            text.append("  %-12s%s%n".formatted(Bell.name(command),
                     visible.commandSpec().usageMessage().description()[0]));
         }
         return text.toString();

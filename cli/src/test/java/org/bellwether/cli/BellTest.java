@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.bellwether.cli.terminal.Exit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /// The commands and the help of `bell`.
@@ -62,6 +66,32 @@ class BellTest {
         var help = Typed.run(Exit.OK, "serve", "--help");
         assertFalse(help.contains("\n" + OptionGroup.GENERAL + ":"),
                 "add the new option to OptionGroup.ofServe:\n" + help);
+    }
+
+    @Test
+    void bashCompletesCommandsAndOptions(@TempDir Path dir) throws IOException {
+        var script = Files.writeString(dir.resolve("bell"), Typed.run(Exit.OK, "completion") + """
+
+                press_tab() {
+                  COMP_LINE="$*" COMP_WORDS=("$@") COMP_CWORD=$(($# - 1))
+                  _complete_bell
+                  echo "${COMPREPLY[*]}"
+                }
+                press_tab bell tra
+                press_tab bell backups schedule --keep-d
+                """);
+        var bash = new ProcessBuilder("bash", script.toString()).start();
+        assertEquals(List.of("transfer", "--keep-daily"), bash.inputReader().readAllLines());
+    }
+
+    @Test
+    void eachVisibleCommandHasAManPage(@TempDir Path dir) throws IOException {
+        Typed.run(Exit.OK, "man-pages", dir.toString());
+        assertTrue(Files.readString(dir.resolve("bell.1")).contains("bell\\-serve(1)"));
+        assertTrue(
+                Files.readString(dir.resolve("bell-user-add.1")).contains("\\-\\-prefix PREFIX"));
+        assertTrue(Files.readString(dir.resolve("bell-list.1")).contains("like \\ex0a"));
+        assertFalse(Files.exists(dir.resolve("bell-rehearse.1")));
     }
 
     @Test

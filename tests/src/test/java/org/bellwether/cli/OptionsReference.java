@@ -5,7 +5,6 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /// Makes `docs/reference/options.md` from the help texts.
 public final class OptionsReference {
@@ -65,9 +64,7 @@ public final class OptionsReference {
         if (rows.isEmpty()) return;
         page.append("\n| ").append(heading).append(" | Description |\n|---|---|\n");
         for (var row : rows) {
-            var name = row instanceof OptionSpec option ? option.longestName() : "";
-            var value = row.arity().max() > 0 ? row.paramLabel() : "";
-            page.append("| `%s` | %s |\n".formatted((name + " " + value).strip(),
+            page.append("| `%s` | %s |\n".formatted(GroupedHelp.label(row),
                     markdown(row.description()).replace("|", "\\|")));
         }
     }

@@ -69,6 +69,7 @@ class PackageIT {
         run("tar", "-C", folder.toString(), "--strip-components", "1", "-xzf",
                 built(".tar.gz").toString());
         expectManual(folder, "/opt/bellwether");
+        expectShellSupport(folder);
         var bell = folder.resolve("bin/bell").toString();
         int port = Ports.row(30);
         var http = "127.0.0.1:" + port;
@@ -89,6 +90,7 @@ class PackageIT {
     void debianPackageHasTheManual_andKeepsAHaltedNodeStopped(@TempDir Path dir) throws Exception {
         run("dpkg-deb", "--extract", deb().toString(), dir.toString());
         expectManual(Path.of(dir + MANUAL), MANUAL);
+        expectShellSupport(dir.resolve("usr"));
         var unit = Files.readString(dir.resolve("lib/systemd/system/bellwether.service"));
         assertContains("\nRestartPreventExitStatus=" + Exit.REMOVED + " " + Exit.HALTED + "\n",
                 unit);
@@ -96,6 +98,12 @@ class PackageIT {
         assertFalse(pages.isEmpty());
         pages.forEach(page -> assertTrue(Files.isRegularFile(Path.of(dir + page.group(1))),
                 page.group()));
+    }
+
+    private static void expectShellSupport(Path prefix) throws Exception {
+        assertContains("--memory-limit",
+                Files.readString(prefix.resolve("share/bash-completion/completions/bell")));
+        assertContains(".TH BELL-SERVE 1", run("zcat", prefix + "/share/man/man1/bell-serve.1.gz"));
     }
 
     /// @param installed where the folder is on a user's machine
