@@ -86,6 +86,7 @@
     <hash4j.version>0.31.0</hash4j.version>
     <avaje.jsonb.version>3.11</avaje.jsonb.version>
     <rocksdb.version>10.10.1.1</rocksdb.version>
+    <rocksdb.platform>linux64</rocksdb.platform>
     <jmh.version>1.37</jmh.version>
     <async.profiler.version>4.4</async.profiler.version>
     <ratis.version>3.3.0</ratis.version>
@@ -187,13 +188,13 @@
         <artifactId>java-uuid-generator</artifactId>
         <version>${uuid.generator.version}</version>
       </dependency>
-      <!-- Tables that are larger than memory. The classifier selects the jar for Linux with glibc only (x86-64,
-           arm64 and three others): 29 MB instead of 84. Version 11 has no such jar. -->
+      <!-- Tables that are larger than memory. The classifier selects the jar for one operating system, with all its
+           CPUs: 29 MB for Linux with glibc, instead of 84. Version 11 has no such jars. -->
       <dependency>
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
-        <classifier>linux64</classifier>
+        <classifier>${rocksdb.platform}</classifier>
       </dependency>
       <!-- The messages of etcd's clients, and their JSON form. -->
       <dependency>
@@ -581,6 +582,18 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>macos</id>
+      <activation>
+        <os>
+          <family>mac</family>
+        </os>
+      </activation>
+      <properties>
+        <rocksdb.platform>osx</rocksdb.platform>
+      </properties>
+    </profile>
+
     <!-- For build/jvm.sh. In Maven's JVM, Error Prone does not see the links in Markdown comments. -->
     <profile>
       <id>in-process</id>

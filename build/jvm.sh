@@ -9,6 +9,7 @@ find_jdk() {
   local candidate home="${HOME:-/nonexistent}" # services may run without HOME
   for candidate in "${JAVA_HOME:-}" /usr/lib/jvm/*25* /opt/*25* /opt/java/* /usr/local/*25* \
     "$home"/.sdkman/candidates/java/25* "$home"/.jdks/*25* "$home"/.local/share/mise/installs/java/*25* \
+    {/opt/homebrew,/usr/local}/opt/openjdk*/libexec/openjdk.jdk/Contents/Home \
     /Library/Java/JavaVirtualMachines/*25*/Contents/Home; do
     if [ -n "$candidate" ] && is_jdk_25 "$candidate"; then
       echo "$candidate"
@@ -212,7 +213,7 @@ run_bell() { # JDK JAR ARGUMENT …
   # Keys and values on the command line are UTF-8, also if no locale is set.
   case "${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" in
     *UTF-8* | *utf8* | *utf-8*) ;;
-    *) export LC_ALL=C.UTF-8 ;;
+    *) if [[ "$OSTYPE" = darwin* ]]; then export LC_ALL=en_US.UTF-8; else export LC_ALL=C.UTF-8; fi ;;
   esac
 
   cache="$(aot_cache "$jar")"

@@ -33,7 +33,7 @@
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
-      <classifier>linux64</classifier>
+      <classifier>${rocksdb.platform}</classifier>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -143,6 +143,11 @@ public final class DevCommand implements Runnable {
                     dir + " contains a cluster; for --from, choose another --dir,"
                             + " or delete it with --fresh");
         }
+        if (found == null && storage == null && !StorageKind.ROCKSDB.isSupported()) {
+            System.out.println(
+                    "this build has no RocksDB library for this platform; using --storage memory");
+            storage = StorageKind.MEMORY;
+        }
         var base = found == null
                 ? new DevLayout(point == null ? NODES : 1, 7401, 6401, 7501)
                 : found;

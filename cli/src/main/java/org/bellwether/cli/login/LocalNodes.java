@@ -2,8 +2,6 @@ package org.bellwether.cli.login;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,24 +80,11 @@ public final class LocalNodes {
 
     private static List<Path> foldersOf(long pid) {
         var folders = new ArrayList<Path>();
-        try (var open = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "fd"))) {
-            for (var descriptor : open) {
-                var file = target(descriptor);
-                if (file.endsWith(LOCK)) folders.add(file.resolve("../..").normalize());
-                // A node that waits for a cluster has no log yet.
-                if (file.endsWith(JoinFiles.NONCE)) folders.add(file.resolve("..").normalize());
-            }
-        } catch (IOException | DirectoryIteratorException notOurs) {
-            // The process belongs to another user, or has ended.
+        for (var file : OpenFiles.of(pid)) {
+            if (file.endsWith(LOCK)) folders.add(file.resolve("../..").normalize());
+            // A node that waits for a cluster has no log yet.
+            if (file.endsWith(JoinFiles.NONCE)) folders.add(file.resolve("..").normalize());
         }
         return folders;
-    }
-
-    private static Path target(Path descriptor) {
-        try {
-            return Files.readSymbolicLink(descriptor);
-        } catch (IOException closed) {
-            return descriptor;
-        }
     }
 }

@@ -1,6 +1,7 @@
 package org.bellwether.server.config;
 
 import java.util.Locale;
+import org.bellwether.storage.rocksdb.NativeLibrary;
 
 /// Where a node stores its tables.
 public enum StorageKind {
@@ -20,6 +21,11 @@ public enum StorageKind {
     /// The tables are saved after this many bytes of log entries.
     long flushBytes() {
         return flushBytes;
+    }
+
+    /// Whether this build supports the engine on this operating system and CPU.
+    public boolean isSupported() {
+        return this != ROCKSDB || NativeLibrary.isBundled();
     }
 
     /// The name on the command line.

@@ -12,6 +12,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -198,6 +199,12 @@ class LauncherTest {
     /// @param jdk its programs come first on the path
     private static String run(Path checkout, Path jdk, Map<String, String> environment,
             String... args) throws Exception {
+        return run(0, checkout, jdk, environment, args);
+    }
+
+    private static String run(int exitCode, Path checkout, Path jdk,
+            Map<String, String> environment,
+            String... args) throws Exception {
         var command = new ArrayList<>(List.of("bash", checkout.resolve("bell").toString()));
         command.addAll(List.of(args));
         var script = new ProcessBuilder(command).redirectErrorStream(true);
@@ -209,7 +216,7 @@ class LauncherTest {
         script.environment().putAll(environment);
         var process = script.start();
         var said = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(0, process.waitFor(), said);
+        assertEquals(exitCode, process.waitFor(), said);
         return said;
     }
 
@@ -221,8 +228,35 @@ class LauncherTest {
         assertEquals("ran\n", run(dir, dir, Map.of(), "version"));
         Files.setLastModifiedTime(source, FileTime.from(Instant.now()));
         var said = run(dir, dir, Map.of(), "version");
-        assertTrue(said.contains("building") && said.endsWith("\nran\n"), said);
+        assertTrue(said.contains("\n  [2/19] api\n") && said.endsWith("\nran\n"), said);
         assertEquals("ran\n", run(dir, dir, Map.of(), "version"));
+    }
+
+    @Test
+    void aMissingToolIsOneLineWithTheCommandThatInstallsIt(@TempDir Path dir) throws Exception {
+        checkout(dir);
+        var tools = Files.createDirectory(dir.resolve("tools"));
+        for (var name : List.of("dirname", "grep", "tr"))
+            program(tools.resolve(name), "PATH=/usr/bin:/bin exec " + name + " \"$@\"");
+        var mac = Map.of("PATH", tools.toString(), "OSTYPE", "darwin24");
+        assertEquals("bell: Maven was not found. Install it with: brew install maven\n",
+                run(2, dir, dir, mac, "dev"));
+
+        // The search would find the JDK that runs this test.
+        Files.writeString(dir.resolve("build/jvm.sh"), "is_jdk_25() { false; }\n",
+                StandardOpenOption.APPEND);
+        var said = run(2, dir, dir, Map.of("PATH", tools.toString(), "OSTYPE", "linux-gnu"), "dev");
+        assertTrue(said.matches("bell: JDK 25 was not found.*: sdk install java 25.*\n"), said);
+    }
+
+    @Test
+    void aFailedBuildShowsItsErrors(@TempDir Path dir) throws Exception {
+        checkout(dir);
+        program(dir.resolve("bin/mvn"),
+                "echo '[INFO] noise'; echo '[ERROR] A.java: broken'; exit 1");
+        var said = run(2, dir, dir, Map.of(), "dev");
+        assertTrue(said.contains("A.java: broken") && said.endsWith("build.log\n"), said);
+        assertFalse(said.contains("noise"), said);
     }
 
     /// As for a user who does not own the checkout.
@@ -247,7 +281,11 @@ class LauncherTest {
             Files.copy(Path.of("..", file), dir.resolve(file));
         Files.createFile(dir.resolve("pom.xml"));
         fakeJdk(dir, "case \"$*\" in *rehearse*) ;; *) echo ran ;; esac");
-        program(dir.resolve("bin/mvn"), "echo jar >cli/target/bell.jar");
+        program(dir.resolve("bin/javac"), "");
+        program(dir.resolve("bin/mvn"), """
+                echo '[INFO] -----< org.bellwether:bellwether-api >-----'
+                echo '[INFO] Building Bellwether api 1.0     [2/19]'
+                echo jar >cli/target/bell.jar""");
         return Files.createFile(dir.resolve("api/src/main/A.java"));
     }
 }

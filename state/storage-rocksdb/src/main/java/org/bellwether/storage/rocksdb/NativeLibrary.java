@@ -7,16 +7,27 @@ import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
+import org.rocksdb.util.Environment;
 
 /// Loads RocksDB's native library, which must be a file in a folder that allows execution. By default, RocksDB
 /// unpacks 15 MB into the temporary folder under a new name for every process, and a killed process leaves the file
 /// there. Therefore the library is kept in the folder of the tables under a fixed name; the temporary folder is the
 /// fallback.
-final class NativeLibrary {
+public final class NativeLibrary {
     private static final String FOLDER = "native";
     private static boolean loaded;
 
     private NativeLibrary() {}
+
+    /// Whether this build includes the library for this operating system and CPU.
+    public static boolean isBundled() {
+        try {
+            return RocksDB.class
+                    .getResource("/" + Environment.getJniLibraryFileName("rocksdb")) != null;
+        } catch (UnsupportedOperationException unknownPlatform) {
+            return false;
+        }
+    }
 
     /// @throws StorageException if the library cannot be loaded from either folder; the message says why, and what to
     ///                          do
@@ -26,11 +37,18 @@ final class NativeLibrary {
         var first = tryLoad(own);
         var second = first == null ? null : tryLoad(null);
         if (first != null && second != null) {
+            if (!isBundled()) {
+                throw new StorageException("this build has no RocksDB library for "
+                        + System.getProperty("os.name")
+                        + " on " + System.getProperty("os.arch")
+                        + ". Build Bellwether on the system that runs it (Linux with glibc, or macOS),"
+                        + " or create the node with --storage memory", second);
+            }
             var failed = new StorageException("cannot load RocksDB's native library, neither from "
                     + own + " (" + first.getMessage() + ") nor from "
                     + System.getProperty("java.io.tmpdir") + " (" + second.getMessage()
                     + "). One of the two must be writable and not mounted noexec; -Djava.io.tmpdir="
-                    + " changes the second one. RocksDB needs Linux with glibc.", second);
+                    + " changes the second one.", second);
             failed.addSuppressed(first);
             throw failed;
         }
@@ -46,7 +64,7 @@ final class NativeLibrary {
             NativeLibraryLoader.getInstance()
                     .loadLibrary(folder == null ? null : folder.toString());
             return null;
-        } catch (IOException | UnsatisfiedLinkError | RuntimeException failed) {
+        } catch (IOException | LinkageError | RuntimeException failed) {
             return failed;
         }
     }
