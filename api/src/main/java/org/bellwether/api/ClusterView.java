@@ -76,7 +76,7 @@ public record ClusterView(ClusterId id, long term, @Nullable NodeId leader, int 
         FAR_BEHIND("it is far behind"),
         /// Its process stands still for at least two thirds of the time: because of other processes, the limit of its container,
         /// or a heap that is too small.
-        SLOW_PROCESSOR("it gets too little processor time");
+        SLOW_PROCESSOR("it gets too little CPU time");
 
         private final String text;
 

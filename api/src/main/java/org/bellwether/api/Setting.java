@@ -155,7 +155,7 @@ public enum Setting {
             throw new IllegalArgumentException("a prefix is UTF-8 without control characters");
         var prefixes = words(text);
         if (prefixes.stream().anyMatch(prefix -> prefix.endsWith("*")))
-            throw new IllegalArgumentException("a prefix is no pattern: leave out the *");
+            throw new IllegalArgumentException("a prefix is not a pattern: omit the *");
         return String.join(" ", new TreeSet<>(prefixes));
     }
 

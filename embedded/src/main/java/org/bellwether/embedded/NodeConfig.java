@@ -121,7 +121,7 @@ public final class NodeConfig {
     /// @throws IllegalArgumentException if it is less than 32 MiB
     public NodeConfig tableMemory(long bytes) {
         if (bytes < MemoryBudget.TABLES_BYTES_MIN) {
-            throw new IllegalArgumentException("the tables need at least "
+            throw new IllegalArgumentException("the storage engine needs at least "
                     + MemoryBudget.TABLES_BYTES_MIN + " bytes, got " + bytes);
         }
         var copy = copy();

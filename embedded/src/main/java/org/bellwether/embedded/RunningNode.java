@@ -142,9 +142,10 @@ final class RunningNode implements EmbeddedNode {
     private static NodeStartException failure(StartException refused) {
         return new NodeStartException(refused.exposed() == null
                 ? refused.getMessage()
-                : refused.exposed() + " can be reached by other machines, and the cluster is"
-                        + " open to everybody; NodeConfig.secure creates a secure one, and"
-                        + " NodeConfig.insecure() allows the address",
+                : refused.exposed()
+                        + " can be reached by other machines, and the cluster has no authentication; "
+                        + "NodeConfig.secure creates a secure one, and NodeConfig.insecure() allows "
+                        + "the address",
                 refused);
     }
 

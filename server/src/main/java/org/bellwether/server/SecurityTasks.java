@@ -87,7 +87,8 @@ final class SecurityTasks implements AutoCloseable {
         try {
             AccessFiles.of(settings, folder.http()).write(folder.dir());
         } catch (IOException broken) {
-            log.warn("cannot write the login for `bell` on this machine: {}", broken.toString());
+            log.warn("cannot write the credentials for `bell` on this machine: {}",
+                    broken.toString());
         }
     }
 

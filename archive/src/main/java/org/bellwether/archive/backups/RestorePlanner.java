@@ -96,7 +96,7 @@ final class RestorePlanner {
         if (closest == null) return message;
         return message + (closest.lastIndex() < all.end().index()
                 ? advice()
-                : ". Leave out --at for the newest");
+                : ". Omit --at for the latest");
     }
 
     /// Reads all objects of the time that it names, so that the operator's next command succeeds.

@@ -66,7 +66,7 @@ public record RedisUrl(boolean hasTls, List<Address> hosts, Endpoint.Account acc
             return URLDecoder.decode(text.replace("+", "%2B"), UTF_8);
         } catch (IllegalArgumentException invalid) {
             throw new IllegalArgumentException(
-                    "a % in the login of the URL must be written as %25");
+                    "a % in the credentials of the URL must be written as %25");
         }
     }
 

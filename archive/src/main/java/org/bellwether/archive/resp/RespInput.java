@@ -126,7 +126,7 @@ public final class RespInput {
 
     private static ProtocolException unexpected(String line) {
         return new ProtocolException(
-                "this is no reply of a Redis server: " + Words.shown(line.getBytes(ISO_8859_1)));
+                "this is not a reply of a Redis server: " + Words.shown(line.getBytes(ISO_8859_1)));
     }
 
     private static long numberIn(String line) throws ProtocolException {

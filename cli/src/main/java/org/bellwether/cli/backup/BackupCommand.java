@@ -82,7 +82,7 @@ public final class BackupCommand implements Runnable {
         try {
             return BackupFile.check(file);
         } catch (BackupFile.DamagedException damaged) {
-            throw new Failure(Exit.NO, "damaged backup " + file + ": " + damaged.what());
+            throw new Failure(Exit.NO, "corrupt backup " + file + ": " + damaged.what());
         }
     }
 
@@ -100,7 +100,7 @@ public final class BackupCommand implements Runnable {
             warnIfStale(stream);
         } catch (BackupFile.DamagedException damaged) {
             throw new Failure(Exit.UNAVAILABLE, "no backup: the data from " + stream.node()
-                    + " is damaged: " + damaged.what());
+                    + " is corrupt: " + damaged.what());
         }
     }
 

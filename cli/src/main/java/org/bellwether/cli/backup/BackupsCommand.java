@@ -60,7 +60,7 @@ public final class BackupsCommand implements Runnable {
                 : ", encrypted with " + field.apply("key_file")));
         System.out.println("a full one every %s from %s UTC, the log every %s"
                 .formatted(field.apply("every"), field.apply("at"), field.apply("log_every")));
-        System.out.println("kept: every moment of %s, and %s daily and %s weekly backups"
+        System.out.println("kept: point-in-time recovery for %s, and %s daily and %s weekly backups"
                 .formatted(field.apply("keep"), field.apply("keep_daily"),
                         field.apply("keep_weekly")));
     }

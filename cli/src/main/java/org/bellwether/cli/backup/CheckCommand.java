@@ -25,8 +25,8 @@ public final class CheckCommand implements Runnable {
             System.out.println(report.summary());
             report.findings().forEach(System.out::println);
             if (!report.findings().isEmpty())
-                throw new Failure(Exit.NO, "damage found: " + report.findings().size());
-            System.out.println("no damage found");
+                throw new Failure(Exit.NO, "corruption found: " + report.findings().size());
+            System.out.println("no corruption found");
         } catch (StartException refused) {
             throw new Failure(Exit.USAGE, FailureReason.of(refused));
         }

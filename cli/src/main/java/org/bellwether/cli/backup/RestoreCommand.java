@@ -109,7 +109,7 @@ public final class RestoreCommand implements Runnable {
             if (isGood(backup, refused)) {
                 throw new Failure(Exit.UNAVAILABLE, "cannot restore into " + dir + ": "
                         + innermost(refused).getMessage() + "; the backup " + backup
-                        + " is not damaged");
+                        + " is not corrupt");
             }
             throw new Failure(Exit.USAGE, FailureReason.of(refused));
         }

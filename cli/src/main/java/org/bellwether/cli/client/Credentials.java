@@ -29,7 +29,7 @@ public record Credentials(@Nullable ClientTls tls, List<String> authorizations,
     /// For an open cluster, which has neither TLS nor users.
     public static final Credentials NONE = new Credentials(null, List.of(), Plaintext.ANYWHERE);
     /// Advice that is added to the error if a node refuses a request without a login.
-    public static final String ADVICE = "; run `bell` on the machine of a node, as the user that owns its folder"
+    public static final String ADVICE = "; run `bell` on the machine of a node, as the user that owns its data directory"
             + " (sudo) and with BELLWETHER_DIR if that is not the default one, or add --ca FILE and --user NAME";
 
     /// For the machine of a node.

@@ -6,8 +6,8 @@ import org.bellwether.cli.client.NodeClient.Call;
 public final class MembershipRequests {
     public static final String MEMBERS = "/v1/cluster/members/";
     /// Printed when a node of a secure cluster is removed.
-    public static final String KEEPS_KEY = "its folder still has the key of the cluster's certificate authority,"
-            + " with which a program can act as a node or an administrator. Erase the folder; if it may"
+    public static final String KEEPS_KEY = "its data directory still has the key of the cluster's certificate authority,"
+            + " with which an attacker can act as a node or an administrator. Erase the directory; if it may"
             + " have been copied, run `bell ca rotate`";
 
     private MembershipRequests() {}

@@ -206,7 +206,7 @@ public final class NodeClient {
     private static String reason(IOException broken) {
         if (AuthenticatedHttp.isWithoutTls(broken))
             return "does not use TLS, so it is not of this cluster; nothing was sent."
-                    + " An open cluster is asked with --node http://HOST:PORT, and without a login";
+                    + " For an insecure cluster, use --node http://HOST:PORT without credentials";
         if (AuthenticatedHttp.isUntrusted(broken))
             return "cannot prove that it is of this cluster: " + broken.getMessage()
                     + "; --ca FILE names the cluster's ca.pem";

@@ -42,6 +42,6 @@ public final class LockCommand implements Callable<Integer> {
             throw new Failure(Exit.NO, "another process holds " + Printable.line(name));
         var code = new GuardedRun(lock, ttl).run(command);
         if (code != null) return code;
-        throw new Failure(Exit.UNKNOWN, "the lock was lost, so the command was ended");
+        throw new Failure(Exit.UNKNOWN, "the lock was lost, so the command was terminated");
     }
 }

@@ -179,7 +179,7 @@ final class DevCluster {
             var process = entry.getValue();
             if (process.isAlive() || process.exitValue() != Exit.REMOVED) return false;
             System.out.println(DevLayout.name(entry.getKey())
-                    + " was removed from the cluster; its folder " + folder(entry.getKey())
+                    + " was removed from the cluster; its data directory " + folder(entry.getKey())
                     + " is not used again");
             removed.add(entry.getKey());
             DevRestartCommand.storeExitCode(folder(entry.getKey()), Exit.REMOVED);

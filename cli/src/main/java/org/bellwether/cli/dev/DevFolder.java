@@ -104,7 +104,7 @@ public final class DevFolder implements AutoCloseable {
         for (var name : names()) {
             if (!OURS.matcher(name).matches())
                 throw new Failure(Exit.USAGE,
-                        "--fresh deletes only files of `bell dev`, but the folder contains "
+                        "--fresh deletes only files of `bell dev`, but the directory contains "
                                 + dir.resolve(name));
         }
     }

@@ -99,7 +99,7 @@ record DevLayout(int nodes, int httpPort, int respPort, int peerPort, StorageKin
 
     /// Says why a node in the folder does not run with the others.
     static String foreign(Path dir, int number, String cluster) {
-        return "%s belongs to another cluster (%s), so it is not started; its folder is %s"
+        return "%s belongs to another cluster (%s), so it is not started; its data directory is %s"
                 .formatted(name(number), cluster, folder(dir, number));
     }
 

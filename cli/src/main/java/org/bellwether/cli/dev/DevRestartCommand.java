@@ -137,11 +137,11 @@ final class DevRestartCommand implements Runnable {
 
     private Failure ended(Path folder, int code) {
         if (code == Exit.REMOVED) {
-            return new Failure(code, node + " was removed from the cluster; its folder "
+            return new Failure(code, node + " was removed from the cluster; its data directory "
                     + folder + " is not used again");
         }
         return new Failure(code == Exit.HALTED ? code : Exit.USAGE, node
-                + " did not start, it ended with exit code " + code + "; its log ends with: "
+                + " did not start, it exited with code " + code + "; its log ends with: "
                 + NodeProcess.lastWords(folder));
     }
 

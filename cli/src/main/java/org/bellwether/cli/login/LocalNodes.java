@@ -59,7 +59,7 @@ public final class LocalNodes {
             return null;
         } catch (IOException broken) {
             throw new Failure(Exit.USAGE,
-                    "cannot read the login in " + dir + ": " + FailureReason.of(broken));
+                    "cannot read the credentials in " + dir + ": " + FailureReason.of(broken));
         }
     }
 

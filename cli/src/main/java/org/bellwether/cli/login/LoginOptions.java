@@ -90,8 +90,9 @@ public final class LoginOptions {
         try {
             return local == null ? Credentials.NONE : Credentials.ofNode(local.files());
         } catch (IllegalArgumentException garbled) {
-            throw new Failure(Exit.USAGE, AccessFiles.AUTHORITIES + " in the node's folder: "
-                    + garbled.getMessage() + "; the node writes it again when it starts");
+            throw new Failure(Exit.USAGE,
+                    AccessFiles.AUTHORITIES + " in the node's data directory: "
+                            + garbled.getMessage() + "; the node writes it again when it starts");
         }
     }
 

@@ -55,7 +55,8 @@ public final class SettingsCommand implements Runnable {
     private static Setting settingOf(String word) {
         var setting = Setting.named(word);
         if (setting != null) return setting;
-        throw new Failure(Exit.USAGE, "'" + Printable.line(word) + "' is no setting; they are "
+        throw new Failure(Exit.USAGE, "'" + Printable.line(word)
+                + "' is not a setting; the settings are "
                 + Stream.of(Setting.values()).map(Setting::word).collect(Collectors.joining(", ")));
     }
 

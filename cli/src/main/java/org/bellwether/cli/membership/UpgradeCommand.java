@@ -27,8 +27,9 @@ public final class UpgradeCommand implements Runnable {
         var client = nodes.clientOf(Address.parse(leader.http()));
         var answer = client.ask(Call.of("POST", "/v1/cluster/upgrade"));
         if (answer.status() == 404) {
-            throw new Failure(Exit.NO, leader.name() + " leads and runs an older program: start the"
-                    + " new one there first; nothing was changed");
+            throw new Failure(Exit.NO,
+                    leader.name() + " is the leader, and runs an older binary: start the"
+                            + " new one there first; nothing was changed");
         }
         if (answer.status() != 200) throw ServerProblem.failure(answer);
         var rules = ClusterStatus.of(client.ask(Call.get("/v1/cluster"))).rules();

@@ -132,7 +132,7 @@ public final class CaCommand {
             }
             SecurityStatus.awaitAllNodes(client, "bell ca rotate");
             if (prepare) {
-                System.out.println("all nodes have the new authority, and still trust the old one."
+                System.out.println("all nodes have the new CA, and still trust the old one."
                         + " Give the clients the output of `bell ca show`, then run `bell ca rotate`");
             } else {
                 MembershipRequests.ask(client, Call.of("POST", PATH + "?finish=true"));
@@ -140,7 +140,7 @@ public final class CaCommand {
             }
             if (wasPrepared) {
                 System.out
-                        .println("warning: this authority was prepared earlier, so each folder and"
+                        .println("warning: this CA was prepared earlier, so each data directory and"
                                 + " backup since then has its key. If one may be stolen, "
                                 + (prepare
                                         ? "run `bell ca rotate --cancel` first"
@@ -152,7 +152,7 @@ public final class CaCommand {
             if (prepare || keyFile != null)
                 throw new Failure(Exit.USAGE, "--cancel takes neither --prepare nor --ca-key-file");
             MembershipRequests.ask(client, Call.of("POST", PATH + "?cancel=true"));
-            System.out.println("no new authority is prepared; the present one stays in effect");
+            System.out.println("no new CA is prepared; the current one stays in effect");
         }
     }
 

@@ -33,12 +33,12 @@ public final class SecureCommand implements Runnable {
     public void run() {
         var client = nodes.client();
         switch (ClusterStatus.of(client.ask(Call.get("/v1/cluster"))).security()) {
-            case "" -> throw new Failure(Exit.NO, "this node runs an older program: start the new"
+            case "" -> throw new Failure(Exit.NO, "this node runs an older binary: start the new"
                     + " one on every node first; nothing was changed");
             case "off" -> enable(client);
             default -> {
                 if (secrets.isGiven()) {
-                    throw new Failure(Exit.NO, "this cluster has users and an authority already;"
+                    throw new Failure(Exit.NO, "this cluster has users and a CA already;"
                             + " `bell user set` and `bell ca rotate` change them");
                 }
             }
@@ -49,7 +49,7 @@ public final class SecureCommand implements Runnable {
             MembershipRequests.ask(client, Call.of("POST", SecurityStatus.PATH + "/require"));
         }
         System.out.println(require || status.required()
-                ? "the cluster is secure: nodes and clients must use TLS, and clients must log in"
+                ? "the cluster is secure: nodes and clients must use TLS, and clients must authenticate"
                 : """
                         the cluster is still open: TLS and a login are possible, but not required
                           connections to this node without TLS or without a login: %d

@@ -86,7 +86,7 @@ public final class UserCommand {
             for (var prefix : all) {
                 if (prefix.endsWith("*")) {
                     throw new Failure(Exit.USAGE, "'" + prefix + "' is a prefix, not a pattern:"
-                            + " leave out the *; '' stands for all");
+                            + " omit the *; '' stands for all");
                 }
             }
             return all;
@@ -204,6 +204,6 @@ public final class UserCommand {
         }
         var acl = NodeJson.text(user, "acl");
         if (!acl.isEmpty()) words.add("ACL " + Printable.line(acl));
-        return words.isEmpty() ? "no rights" : String.join(", ", words);
+        return words.isEmpty() ? "no permissions" : String.join(", ", words);
     }
 }

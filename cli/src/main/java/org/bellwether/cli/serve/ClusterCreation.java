@@ -126,7 +126,7 @@ final class ClusterCreation {
         if (file != null) {
             if (wish.at() != null || wish.cluster() != null) {
                 throw new Failure(Exit.USAGE,
-                        file + " is a single backup: leave out --restore-at and --restore-cluster");
+                        file + " is a single backup: omit --restore-at and --restore-cluster");
             }
             restore(new RestoreSource.OfFile(file));
             return;

@@ -172,7 +172,7 @@ final class ClusterFile {
 
     private static List<Rule> rulesFor(String prefix, Right... rights) {
         require(!prefix.endsWith("*"),
-                "a prefix is not a pattern: leave out the *; \"\" matches all");
+                "a prefix is not a pattern: omit the *; \"\" matches all");
         return Stream.of(rights).map(right -> new Rule(right, Bytes.utf8(prefix))).toList();
     }
 

@@ -229,6 +229,6 @@ public final class OptionSources {
         }
         return unknown.isEmpty()
                 ? null
-                : "ignored unknown variables: " + String.join(", ", unknown);
+                : "ignored unknown environment variables: " + String.join(", ", unknown);
     }
 }

@@ -34,10 +34,10 @@ public final class FailureReason {
 
     private static @Nullable String kind(Exception failed) {
         return switch (failed) {
-            case NoSuchFileException _ -> "no such file or folder";
+            case NoSuchFileException _ -> "no such file or directory";
             case AccessDeniedException _ -> "permission denied";
             case FileAlreadyExistsException _ -> "it already exists";
-            case NotDirectoryException _ -> "not a folder";
+            case NotDirectoryException _ -> "not a directory";
             case FileSystemException other when other.getReason() == null ->
                 other.getClass().getSimpleName();
             default -> null;

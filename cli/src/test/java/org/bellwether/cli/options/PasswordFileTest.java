@@ -91,7 +91,7 @@ class PasswordFileTest {
             refused(limit, file(LONGEST + "x" + end));
         refused("there is no password in ", file(""));
         refused("there is no password in ", file("\r\nx"));
-        refused("no such file or folder", dir.resolve("none"));
+        refused("no such file or directory", dir.resolve("none"));
     }
 
     private void refused(String why, Path file) {

@@ -165,7 +165,7 @@ class OptionSourcesTest {
         var file = file("http = a:1", "http = a:1");
         assertEquals(file + ", line 2: http is set twice, also in " + file + ", line 1",
                 refusal(Map.of(), "--config=" + file));
-        assertEquals("cannot read /no/such (no such file or folder)",
+        assertEquals("cannot read /no/such (no such file or directory)",
                 refusal(Map.of("BELLWETHER_CONFIG", "/no/such")).replace("/no/such: ", ""));
     }
 
@@ -180,8 +180,9 @@ class OptionSourcesTest {
 
     @Test
     void unknownVariablesAreOneWarning() {
-        assertEquals("ignored unknown variables: BELLWETHER_HTPP (did you mean BELLWETHER_HTTP?),"
-                + " BELLWETHER_QQQ",
+        assertEquals(
+                "ignored unknown environment variables: BELLWETHER_HTPP (did you mean BELLWETHER_HTTP?),"
+                        + " BELLWETHER_QQQ",
                 sources(Map.of("BELLWETHER_HTPP", "a:1", "BELLWETHER_QQQ", "")).warning());
     }
 }

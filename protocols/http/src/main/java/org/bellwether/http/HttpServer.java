@@ -185,7 +185,7 @@ public final class HttpServer implements FrontEnd {
                 exchange -> {
                     boolean begun = page.render(exchange.headers().get(HttpHeaderNames.ACCEPT),
                             (type, text) -> exchange.answer(text.length == 0
-                                    ? ProblemResponse.notReady("the figures could not be read")
+                                    ? ProblemResponse.notReady("the metrics could not be read")
                                     : new Reply(HttpResponseStatus.OK, AsciiString.of(type),
                                             text)));
                     if (!begun)

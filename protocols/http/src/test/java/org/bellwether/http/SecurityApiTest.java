@@ -51,7 +51,7 @@ class SecurityApiTest {
             assertEquals(false, json(server.get("/v1/security")).get("required"));
 
             json(ask(server, "POST", "/v1/security/require", "", admin));
-            assertRefused(401, "log in", server.get("/v1/security"));
+            assertRefused(401, "authenticate", server.get("/v1/security"));
             var state = json(ask(server, "GET", "/v1/security", "", admin));
             assertEquals(true, state.get("required"));
             assertEquals(List.of(), state.get("missing"));

@@ -81,7 +81,7 @@ final class BallotFile implements AutoCloseable {
         int version = FileHeader.version(header, BallotSlot.MAGIC);
         if (version != 0 && version != FileHeader.VERSION) {
             throw new DamagedLogException(NAME, at, "format version " + version
-                    + "; this program reads version " + FileHeader.VERSION);
+                    + "; this binary reads version " + FileHeader.VERSION);
         }
         return BallotSlot.decode(header);
     }

@@ -86,7 +86,7 @@ record LogBase(Identity identity, Position position, long offset, int checksum, 
             if (version == 0)
                 throw damaged(0, "the file, which says where the log begins, cannot be read");
             if (version != FileHeader.VERSION || header.getShort(6) != BYTES) {
-                throw damaged(0, "format version " + version + "; this program reads version "
+                throw damaged(0, "format version " + version + "; this binary reads version "
                         + FileHeader.VERSION);
             }
             int membershipBytes = header.getInt(MEMBERSHIP_LENGTH);

@@ -51,7 +51,7 @@ public final class LogCheck {
             slot = ballot.slot();
             if (ballot.staleCopyAt() >= 0) {
                 findings.add(new Finding(BallotFile.NAME, ballot.staleCopyAt(),
-                        "this copy is older than the other, or damaged; the next start repairs it"));
+                        "this copy is older than the other, or corrupt; the next start repairs it"));
             }
             if (ballot.unexpectedByteAt() >= 0) {
                 findings.add(new Finding(BallotFile.NAME, ballot.unexpectedByteAt(),

@@ -30,7 +30,7 @@ final class NewLog {
             throws IOException {
         if (!bootstrap.position().equals(new Position(0, 1)))
             throw new IllegalArgumentException("not a bootstrap entry: " + bootstrap);
-        if (exists(disk.names())) throw new IOException("there is already a log in this folder");
+        if (exists(disk.names())) throw new IOException("there is already a log in this directory");
         deleteUnfinished(disk);
         var header = new SegmentHeader(identity, 0, Position.NONE, 0,
                 config.segmentBytes());

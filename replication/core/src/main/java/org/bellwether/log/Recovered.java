@@ -34,7 +34,7 @@ public record Recovered(Ballot ballot, Position base, List<Position> termStarts,
     public Recovered committedThrough(long index) {
         if (index <= commitIndex) return this;
         if (index > last.index()) {
-            throw new IllegalStateException("the tables have applied entry " + index
+            throw new IllegalStateException("the storage engine has applied entry " + index
                     + ", but the log ends at " + last);
         }
         return new Recovered(ballot, base, termStarts, last, index,

@@ -61,7 +61,7 @@ record SegmentHeader(Identity identity, long baseOffset, Position previous, int 
             throw new DamagedLogException(name, 0, "the segment's header cannot be read");
         if (version != FileHeader.VERSION || header.getShort(6) != BYTES) {
             throw new DamagedLogException(name, 0, "format version " + version
-                    + "; this program reads version " + FileHeader.VERSION);
+                    + "; this binary reads version " + FileHeader.VERSION);
         }
         long firstIndex = header.getLong(FIRST_INDEX);
         if (firstIndex < 1 || firstIndex != firstIndex(name)) {

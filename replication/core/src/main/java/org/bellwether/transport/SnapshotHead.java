@@ -33,7 +33,7 @@ public record SnapshotHead(long term, Entry membership, CommitMetadata metadata)
         int version = in.u8();
         if (version != VERSION) {
             throw new IllegalArgumentException("a snapshot's head of version " + version
-                    + "; this program reads version " + VERSION);
+                    + "; this binary reads version " + VERSION);
         }
         var head = read(in);
         in.end("a snapshot's head");

@@ -479,7 +479,7 @@ class LogDamageTest {
             FileHeader.seal(ByteBuffer.wrap(header));
             System.arraycopy(header, 0, bytes, 0, header.length);
             assertContains(refusal(disk, IDENTITY),
-                    name + ", offset 0: format version 2; this program reads version 1");
+                    name + ", offset 0: format version 2; this binary reads version 1");
         }
     }
 

@@ -595,6 +595,6 @@ class SegmentedLogTest {
 
     @Test
     void emptyFolderHasNoLog() {
-        assertEquals("there is no log in this folder", refusal(new CrashDisk(1), IDENTITY));
+        assertEquals("there is no log in this directory", refusal(new CrashDisk(1), IDENTITY));
     }
 }

@@ -44,7 +44,7 @@ class DownNodeTest {
     /// Leaves out the troubles that a busy machine causes.
     private static List<String> texts(RunningNode at, Kind kind, String node) {
         return at.events(kind).stream().map(ClusterEvent::text)
-                .filter(text -> text.startsWith(node) && !text.contains("processor")
+                .filter(text -> text.startsWith(node) && !text.contains("CPU")
                         && !text.contains("disk"))
                 .toList();
     }

@@ -20,7 +20,7 @@ public final class StartException extends Exception {
     /// Refuses an address that other machines can reach.
     static StartException exposed(Address address) {
         var refused = new StartException(address + " can be reached by other machines, and this"
-                + " cluster is open to everybody. `bell serve --new --listen HOST` creates a secure one, `bell"
+                + " cluster has no authentication. `bell serve --new --listen HOST` creates a secure one, `bell"
                 + " secure` changes this one, and --insecure allows the address");
         refused.exposed = address;
         return refused;

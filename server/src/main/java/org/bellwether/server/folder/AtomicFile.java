@@ -38,7 +38,7 @@ public final class AtomicFile implements AutoCloseable {
 
     public static AtomicFile create(Path file) throws IOException {
         var whole = file.toAbsolutePath();
-        var folder = Objects.requireNonNull(whole.getParent(), "a file is in a folder");
+        var folder = Objects.requireNonNull(whole.getParent(), "a file is in a directory");
         removeLeftovers(folder, whole);
         var part = whole.resolveSibling(whole.getFileName() + "." + UUID.randomUUID() + SUFFIX);
         var channel = FileChannel.open(part, Set.of(StandardOpenOption.CREATE_NEW,

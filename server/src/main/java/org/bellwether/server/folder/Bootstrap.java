@@ -194,8 +194,8 @@ public final class Bootstrap {
         refuseUnfinishedCommand(dir);
         if (Files.exists(dir.resolve(Tables.FOLDER))) {
             throw new StartException(dir
-                    + " holds the tables of a node, and no log; nothing was changed. If the log is lost,"
-                    + " remove this node from its cluster, and join again with an empty folder");
+                    + " holds the data of a node, and no log; nothing was changed. If the log is lost,"
+                    + " remove this node from its cluster, and join again with an empty data directory");
         }
     }
 

@@ -95,7 +95,7 @@ public final class JoinFiles {
         int length = content.length - 4;
         byte[] encoded = length < 0 ? new byte[0] : Arrays.copyOf(content, length);
         if (length < 0 || ByteBuffer.wrap(content).getInt(length) != crcOf(encoded))
-            throw new IOException(file + " is damaged: it fails its checksum");
+            throw new IOException(file + " is corrupt: it fails its checksum");
         var list = Membership.decode(encoded);
         var self = list.find(identity.node());
         return self == null ? null : new JoinRecord(self, list.members(), list.security());

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Tells the operator what to do about a broken data folder. Advises to discard the folder only if
 /// its content is damaged: on a single node that loses everything since the last backup.
 public final class RecoveryAdvice {
-    private static final String CHECK = "`bell check` finds out whether anything is damaged";
-    private static final String EMPTY_FOLDER = ", and join again with an empty folder";
+    private static final String CHECK = "`bell check` finds out whether anything is corrupt";
+    private static final String EMPTY_FOLDER = ", and join again with an empty data directory";
     private static final String BACKUP = "; if it is the only one, restore a backup";
 
     private RecoveryAdvice() {}
@@ -26,17 +26,17 @@ public final class RecoveryAdvice {
             // Nothing was changed, and nothing is damaged.
             case StorageCongestedException _ -> null;
             case StorageDamagedException _ ->
-                "the tables are damaged: `bell check` lists the damage. Remove this node from the"
+                "the stored data is corrupt: `bell check` lists the corruption. Remove this node from the"
                         + " cluster" + EMPTY_FOLDER + BACKUP;
             case StorageException tables ->
-                "the tables could not be read or written: " + tables.getMessage()
+                "the stored data could not be read or written: " + tables.getMessage()
                         + ". The data on the disk is unchanged: correct the cause, and start the node"
                         + " again; " + CHECK;
             case LostEntriesException _ ->
-                "keep this folder: it has entries that a majority of the nodes has lost,"
+                "keep this directory: it has entries that a majority of the nodes has lost,"
                         + " including acknowledged writes. Stop the other nodes before they accept"
                         + " more writes, and find out what happened to their disks. `bell backup"
-                        + " --dir` saves the data of this folder; `bell recover` creates a new"
+                        + " --dir` saves the data of this directory; `bell recover` creates a new"
                         + " cluster from it";
             case DuplicateNodeException _ -> forDuplicate(null);
             default -> null;
@@ -47,8 +47,8 @@ public final class RecoveryAdvice {
     ///
     /// @param http where the other process serves HTTP clients; null if that is unknown
     public static String forDuplicate(@Nullable Address http) {
-        return "one of the two data folders is a copy of the other, and only one of them can be used."
-                + " To add a node, join with an empty folder: `bell serve --join "
+        return "one of the two data directories is a copy of the other, and only one of them can be used."
+                + " To add a node, join with an empty data directory: `bell serve --join "
                 + (http == null ? "HOST:PORT" : http) + " --dir NEW_FOLDER`. To move the node, stop"
                 + " the other process first";
     }
@@ -63,7 +63,7 @@ public final class RecoveryAdvice {
     }
 
     private static String forDamage() {
-        return ". `bell check` lists the damage. If a file was not mounted, or not copied with the"
+        return ". `bell check` lists the corruption. If a file was not mounted, or not copied with the"
                 + " rest, put it back. Otherwise remove the node from its cluster"
                 + EMPTY_FOLDER + BACKUP;
     }
@@ -74,7 +74,7 @@ public final class RecoveryAdvice {
             return ". " + afterReplacement(dir);
         }
         return ". " + dir + " still has the data as of its removal. If that cluster is lost, `bell"
-                + " recover` creates a new one from this data; otherwise the folder can be deleted";
+                + " recover` creates a new one from this data; otherwise the directory can be deleted";
     }
 
     /// Advice for a node whose cluster `bell recover` has replaced.
@@ -87,7 +87,7 @@ public final class RecoveryAdvice {
     /// Advice for tables that do not belong to the log beside them.
     public static String forMismatchedTables(Object tables) {
         return ". If " + tables
-                + " was not mounted, or not copied with the rest, put the right tables"
+                + " was not mounted, or not copied with the rest, put the correct data"
                 + " there. Otherwise remove the node from its cluster" + EMPTY_FOLDER;
     }
 }

@@ -48,7 +48,7 @@ public record Tables(Storage storage, @Nullable FolderDisk disk) implements Auto
                 }
             };
         } catch (StorageException | IOException refused) {
-            throw new StartException("cannot open the tables in " + folder + ": "
+            throw new StartException("cannot open the storage engine in " + folder + ": "
                     + refused.getMessage(), refused);
         }
     }
@@ -64,7 +64,8 @@ public record Tables(Storage storage, @Nullable FolderDisk disk) implements Auto
         try {
             return new FolderDisk(folder);
         } catch (IOException refused) {
-            throw new StartException("cannot open the tables: " + refused.getMessage(), refused);
+            throw new StartException("cannot open the storage engine: " + refused.getMessage(),
+                    refused);
         }
     }
 
@@ -72,9 +73,9 @@ public record Tables(Storage storage, @Nullable FolderDisk disk) implements Auto
             throws StartException, IOException {
         var found = kindOf(folder);
         if (found != null && found != kind) {
-            throw new StartException("the tables in " + folder + " are of --storage "
+            throw new StartException("the data in " + folder + " is of --storage "
                     + found.label() + ", not " + kind.label()
-                    + "; a node keeps the kind of storage with which it was created");
+                    + "; a node keeps the storage engine with which it was created");
         }
     }
 

@@ -43,8 +43,8 @@ public final class TablesOwner {
             // The file is damaged; see below.
         }
         throw new IOException("file '" + NAME + "' in " + tables
-                + ", which names the cluster of the"
-                + " tables, is damaged, or of a later version; if the tables are this node's, remove it");
+                + ", which names the cluster of the data, is corrupt, or of a later version; "
+                + "if the data is this node's, remove it");
     }
 
     /// The file is durable when this returns.
@@ -58,10 +58,11 @@ public final class TablesOwner {
         try {
             theirs = read(tables);
         } catch (IOException unknown) {
-            throw new StartException("cannot open the tables: " + unknown.getMessage(), unknown);
+            throw new StartException("cannot open the storage engine: " + unknown.getMessage(),
+                    unknown);
         }
         if (theirs != null && !theirs.equals(ours)) {
-            throw new StartException("the tables in " + tables + " belong to cluster " + theirs
+            throw new StartException("the data in " + tables + " belongs to cluster " + theirs
                     + ", but the log belongs to cluster " + ours
                     + RecoveryAdvice.forMismatchedTables(tables));
         }

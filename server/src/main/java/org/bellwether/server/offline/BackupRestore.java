@@ -203,7 +203,7 @@ public final class BackupRestore {
                         + (done ? "an earlier restore created it" : "nothing was changed"));
             }
             if (Files.exists(dir.resolve(Tables.FOLDER)) && !DataFolder.isRestoreUnfinished(dir)) {
-                throw new StartException(dir + " holds the tables of a node, and no log;"
+                throw new StartException(dir + " holds the data of a node, and no log;"
                         + " nothing was changed");
             }
         } catch (IOException broken) {

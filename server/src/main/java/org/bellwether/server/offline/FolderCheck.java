@@ -91,8 +91,8 @@ public final class FolderCheck {
         var folder = dir.resolve(Tables.FOLDER);
         var kind = Tables.kindOf(folder);
         if (kind == null) {
-            if (Files.exists(folder)) return new Found("no tables yet in tables/", 0, Bytes.EMPTY);
-            return new Found("no tables yet", 0, Bytes.EMPTY);
+            if (Files.exists(folder)) return new Found("no data yet in tables/", 0, Bytes.EMPTY);
+            return new Found("no data yet", 0, Bytes.EMPTY);
         }
         return switch (kind) {
             case ROCKSDB -> {
@@ -100,16 +100,16 @@ public final class FolderCheck {
                 for (var finding : found.findings())
                     findings.add("tables/" + finding);
                 yield new Found(
-                        "tables on RocksDB, durable as of entry " + found.metadata().appliedIndex(),
+                        "data on RocksDB, durable as of entry " + found.metadata().appliedIndex(),
                         found.metadata().appliedIndex(), found.origin());
             }
             case MEMORY -> {
                 try (var disk = new FolderDisk(folder); var storage = new MemoryStorage(disk)) {
-                    yield new Found("tables in memory, saved as of entry " + storage.appliedIndex(),
+                    yield new Found("data in memory, saved as of entry " + storage.appliedIndex(),
                             storage.appliedIndex(), storage.origin());
                 } catch (StorageException damaged) {
                     findings.add("tables/" + damaged.getMessage());
-                    yield new Found("tables in memory", 0, Bytes.EMPTY);
+                    yield new Found("data in memory", 0, Bytes.EMPTY);
                 }
             }
         };
@@ -119,10 +119,10 @@ public final class FolderCheck {
     private void compareWithLog(Found tables) {
         if (!findings.isEmpty() || !belongToThisCluster(tables)) return;
         if (tables.applied() < log.base()) {
-            findings.add("tables/: they contain the log up to entry " + tables.applied()
+            findings.add("tables/: it contains the log up to entry " + tables.applied()
                     + ", but the log begins at " + (log.base() + 1));
         } else if (tables.applied() > log.last() && !isRestartedBy(tables)) {
-            findings.add("tables/: they contain the log up to entry " + tables.applied()
+            findings.add("tables/: it contains the log up to entry " + tables.applied()
                     + ", but the log ends at " + log.last());
         }
     }
@@ -131,7 +131,7 @@ public final class FolderCheck {
         try {
             var theirs = TablesOwner.read(dir.resolve(Tables.FOLDER));
             if (theirs != null && !theirs.equals(log.identity().cluster())) {
-                findings.add("tables/: they are of cluster " + theirs);
+                findings.add("tables/: it belongs to cluster " + theirs);
                 return false;
             }
         } catch (IOException damaged) {
@@ -142,9 +142,9 @@ public final class FolderCheck {
             var origin = SnapshotHead.decode(tables.origin());
             var theirs = Membership.decode(origin.membership().payload()).cluster();
             if (theirs.equals(log.identity().cluster())) return true;
-            findings.add("tables/: they are of cluster " + theirs);
+            findings.add("tables/: it belongs to cluster " + theirs);
         } catch (IllegalArgumentException damaged) {
-            findings.add("tables/: their origin cannot be read: " + damaged.getMessage());
+            findings.add("tables/: its origin cannot be read: " + damaged.getMessage());
         }
         return false;
     }
@@ -173,7 +173,7 @@ public final class FolderCheck {
         var notes = new StringBuilder();
         int kept = WrongTablesFolder.countIn(dir);
         if (kept > 0) {
-            notes.append("; copies of wrong tables in ").append(WrongTablesFolder.NAME)
+            notes.append("; copies of diverged data in ").append(WrongTablesFolder.NAME)
                     .append("/: ").append(kept);
         }
         if (Files.exists(dir.resolve(DataFolder.OLD_LOG)))

@@ -24,7 +24,7 @@ public final class ReturnedNodes {
     String add(Hello hello, long nowNanos) {
         var warning = "a node of the old cluster " + hello.cluster() + " has returned at "
                 + LogSanitizer.printable(hello.returnAddress().toString())
-                + ", and was told to stop. Disable its service. Its folder may have writes that this cluster lacks";
+                + ", and was told to stop. Disable its service. Its data directory may have writes that this cluster lacks";
         forgetOld(nowNanos);
         if (visits.size() < nodesMax || visits.containsKey(hello.from()))
             visits.put(hello.from(), new Visit(warning, nowNanos));

@@ -167,7 +167,8 @@ class BackupFileTest {
                 new Address("127.0.0.1", port + 1), false).withStorage(StorageKind.MEMORY);
         var refused = assertThrows(StartException.class, () -> Server.start(config, _ -> {
         }).close());
-        assertTrue(String.valueOf(refused.getMessage()).contains("the tables belong to cluster"),
+        assertTrue(
+                String.valueOf(refused.getMessage()).contains("the stored data belongs to cluster"),
                 refused::getMessage);
     }
 

@@ -86,8 +86,8 @@ class FolderCheckTest {
                 java.nio.file.StandardCopyOption.REPLACE_EXISTING);
         var findings = FolderCheck.run(folder).findings();
         assertEquals(1, findings.size(), findings::toString);
-        assertTrue(findings.getFirst().contains("they are of cluster"), findings::toString);
-        assertRefused(folder, "the tables belong to cluster");
+        assertTrue(findings.getFirst().contains("it belongs to cluster"), findings::toString);
+        assertRefused(folder, "the stored data belongs to cluster");
     }
 
     /// Tables that were not mounted or not copied must not look like an empty cluster.
@@ -108,7 +108,7 @@ class FolderCheckTest {
         assertEquals(1, findings.size(), findings::toString);
         assertTrue(findings.getFirst().contains("up to entry 0, but the log begins at 3"),
                 findings::toString);
-        assertRefused(folder, "they are not this log's tables");
+        assertRefused(folder, "the data does not belong to this log");
     }
 
     /// The tables have the same applied index and no origin, so only the file that names their
@@ -126,8 +126,8 @@ class FolderCheckTest {
         Files.move(other.resolve(Tables.FOLDER), ours);
         var findings = FolderCheck.run(node).findings();
         assertEquals(1, findings.size(), findings::toString);
-        assertTrue(findings.getFirst().contains("they are of cluster"), findings::toString);
-        assertRefused(node, "belong to cluster");
+        assertTrue(findings.getFirst().contains("it belongs to cluster"), findings::toString);
+        assertRefused(node, "belongs to cluster");
         assertThrows(StartException.class,
                 () -> FolderBackup.write(node, dir.resolve("b.backup")));
         assertThrows(StartException.class, () -> ClusterRecovery.recover(node, StorageKind.MEMORY));
@@ -147,8 +147,8 @@ class FolderCheckTest {
         assertEquals(said, Files.readString(owner));
         for (var bad : List.of("", said + "x", said.replace("version 1", "version 3"))) {
             Files.writeString(owner, bad);
-            assertTrue(FolderCheck.run(node).findings().getFirst().contains("is damaged"));
-            assertRefused(node, "if the tables are this node's, remove it");
+            assertTrue(FolderCheck.run(node).findings().getFirst().contains("is corrupt"));
+            assertRefused(node, "if the data is this node's, remove it");
         }
     }
 

@@ -99,7 +99,7 @@ class DevAddTest {
         assertTrue(refused.contains("no node of " + dir + " answers"), refused);
         try (var _ = new ServerSocket(ports, 1, InetAddress.getLoopbackAddress())) {
             var ended = expectStart(Exit.USAGE, "dev", "restart", "n1", "--dir", dir.toString());
-            assertTrue(ended.contains("n1 did not start, it ended with exit code 2"), ended);
+            assertTrue(ended.contains("n1 did not start, it exited with code 2"), ended);
             assertTrue(ended.contains("the port is in use"), ended);
         }
         try {

@@ -157,7 +157,7 @@ class SecureCommandsTest {
         file("app", passwordIn(bell("user add app --prefix app: --read shared:")));
         assertContains("exists already", bell(Exit.NO, 2, "user add app"));
         assertContains("no user", bell(Exit.NO, 2, "user set other --admin"));
-        assertContains("leave out the *", bell(Exit.USAGE, 1, "user add other --read a*"));
+        assertContains("omit the *", bell(Exit.USAGE, 1, "user add other --read a*"));
         assertContains("read app:*, read shared:*, write app:*, channel app:*", bell("user list"));
         bell("put app:1 one" + as("app", "app"));
         assertContains("may not", bell(Exit.USAGE, 1, "put shared:1 one" + as("app", "app")));

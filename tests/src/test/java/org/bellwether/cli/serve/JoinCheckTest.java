@@ -83,7 +83,7 @@ class JoinCheckTest {
         nodes.start(contact);
         var refusal = assertThrows(StartException.class, () -> start(false)).getMessage();
         assertTrue(refusal.contains(contact.http() + " is of another cluster")
-                && refusal.contains("empty the folder"), refusal);
+                && refusal.contains("empty the directory"), refusal);
     }
 
     @Test

@@ -73,7 +73,7 @@ class BackupTest {
                 var said = Typed.run(Exit.OK, "backup", backup.toString(), "--node", http(3));
                 assertTrue(said.contains("revision 3, 3 keys"), said);
                 assertTrue(Typed.run(Exit.USAGE, "backup", dir.resolve("no/b").toString(),
-                        "--node", http(3)).contains("no such file or folder"));
+                        "--node", http(3)).contains("no such file or directory"));
                 Typed.run(Exit.OK, "put", "k1", "later", "--node", http(0));
                 assertTrue(Typed.run(Exit.USAGE, "backup", backup.toString(), "--node", http(0))
                         .contains("already exists"));
@@ -124,8 +124,8 @@ class BackupTest {
         var offline = dir.resolve("offline.backup").toString();
         assertTrue(Typed.run(Exit.OK, "backup", offline, "--dir", folder).contains("1 keys"));
         assertTrue(Typed.run(Exit.USAGE, "backup", dir.resolve("no/b").toString(), "--dir", folder)
-                .contains("no such file or folder"));
-        assertTrue(Typed.run(Exit.OK, "check", "--dir", folder).contains("no damage"));
+                .contains("no such file or directory"));
+        assertTrue(Typed.run(Exit.OK, "check", "--dir", folder).contains("no corruption"));
         assertTrue(Typed.run(Exit.OK, "recover", "--force", "--dir", folder).contains("1 keys"));
         assertTrue(Typed.run(Exit.OK, "recover", "--force", "--dir", folder).contains("1 keys"),
                 "a folder can be recovered again");
@@ -241,7 +241,7 @@ class BackupTest {
         try (var command = BellProcess.startIn(disk.before(8), restore)) {
             assertEquals(Exit.UNAVAILABLE, command.awaitExit(), command::text);
             assertTrue(command.text().contains("No space left on device"), command::text);
-            assertTrue(command.text().contains("the backup " + backup + " is not damaged"),
+            assertTrue(command.text().contains("the backup " + backup + " is not corrupt"),
                     command::text);
             assertFalse(command.text().contains("not a whole backup"), command::text);
         }
@@ -263,7 +263,7 @@ class BackupTest {
         bytes[bytes.length - 12] ^= 1;
         Files.write(backup, bytes);
         var said = Typed.run(Exit.NO, "backup", backup.toString(), "--check");
-        assertTrue(said.contains("damaged backup " + backup + ": offset "), said);
+        assertTrue(said.contains("corrupt backup " + backup + ": offset "), said);
         assertFalse(said.contains("no backup"), said);
         var restored = dir.resolve("r");
         said = Typed.run(Exit.USAGE, "restore", backup.toString(), "--dir", restored.toString());

@@ -81,7 +81,7 @@ class SingleNodeBackupsTest extends SingleNodeFixture {
             client.set("count", "0");
             Await.until("the warning",
                     () -> bell(Exit.OK, "status").contains("warning: backups fail"));
-            assertSays("there is no folder " + folder, bell(Exit.NO, "backups"));
+            assertSays("there is no directory " + folder, bell(Exit.NO, "backups"));
             assertSays("rdb_last_bgsave_status:err", client.info("persistence"));
             var during = Restores.now();
             for (int i = 0; i < 2 * mebibytes; i++)

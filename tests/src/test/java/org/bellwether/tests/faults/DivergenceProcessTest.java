@@ -32,7 +32,8 @@ class DivergenceProcessTest {
             TamperedFolder.misapply(cluster.folder(3), "key17", "other");
             try (var traffic = new Traffic(cluster, 12)) {
                 cluster.start(3);
-                Await.until("the repair", () -> events(cluster).contains("fetched anew"));
+                Await.until("the repair",
+                        () -> events(cluster).contains("replaced from a snapshot"));
                 traffic.awaitAcknowledged(50, cluster.nodes());
             }
             cluster.awaitReady(3);

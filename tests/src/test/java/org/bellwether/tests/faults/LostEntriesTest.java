@@ -54,7 +54,7 @@ class LostEntriesTest {
                 assertEquals(Exit.HALTED, witness.awaitExit(), witness::text);
                 var said = witness.text();
                 assertTrue(said.contains("the node halted: the leader has lost entries "), said);
-                assertTrue(said.contains("keep this folder"), said);
+                assertTrue(said.contains("keep this directory"), said);
                 assertFalse(said.contains("Exception"), said);
             }
         }

@@ -258,7 +258,7 @@ class GrowAndShrinkTest {
 
             delete(cluster.folder(2).resolve("log"));
             assertEquals(Exit.USAGE, expectRefusal(cluster, 2,
-                    "holds the tables of a node, and no log; nothing was changed"));
+                    "holds the data of a node, and no log; nothing was changed"));
             delete(cluster.folder(2).resolve("tables"));
             assertEquals(Exit.NO, expectRefusal(cluster, 2, "there is a node named n2 already"));
             Typed.run(Exit.OK, "remove", "n2", "--node", first);

@@ -161,7 +161,7 @@ class RollingUpgradeTest {
         };
 
         assertTrue(Typed.run(Exit.NO, "secure", "--node", http(1), "--timeout", "30s")
-                .contains("older program"));
+                .contains("older binary"));
         for (int node : NODES) {
             restart(node, BellProcess::start);
             awaitWrites.run();

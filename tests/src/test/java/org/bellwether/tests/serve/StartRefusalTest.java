@@ -169,7 +169,7 @@ class StartRefusalTest {
         Files.delete(dir.resolve("log").resolve("ballot"));
         var text = expectRefusal("ballot", "serve", "--dir", dir.toString());
         assertTrue(text.contains("`bell check`") && text.contains("not copied with the rest")
-                && text.contains("join again with an empty folder"), text);
+                && text.contains("join again with an empty data directory"), text);
     }
 
     @Test
@@ -197,7 +197,7 @@ class StartRefusalTest {
         var text = expectExit(segment.getFileName().toString(), "serve", "--dir",
                 dir.toString());
         assertTrue(text.contains("offset"), text);
-        assertTrue(text.contains("join again with an empty folder"), text);
+        assertTrue(text.contains("join again with an empty data directory"), text);
     }
 
     /// Both clusters have applied the same number of entries.
@@ -209,11 +209,11 @@ class StartRefusalTest {
         var ours = dir.resolve("a/tables");
         Files.move(ours, dir.resolve("elsewhere"));
         Files.move(dir.resolve("b/tables"), ours);
-        var text = expectRefusal("belong to cluster", "serve", "--dir",
+        var text = expectRefusal("belongs to cluster", "serve", "--dir",
                 dir.resolve("a").toString());
         assertTrue(text.contains("not copied with the rest"), text);
         var found = Typed.run(Exit.NO, "check", "--dir", dir.resolve("a").toString());
-        assertTrue(found.contains("they are of cluster"), found);
+        assertTrue(found.contains("it belongs to cluster"), found);
     }
 
     @Test
@@ -225,12 +225,12 @@ class StartRefusalTest {
         Files.writeString(active, good.replace("version 1", "version 3"));
         var damaged = expectRefusal("'active'", "serve", "--dir", dir.toString());
         assertTrue(damaged.contains("is damaged") && damaged.contains("`bell check`")
-                && damaged.contains("join again with an empty folder"), damaged);
+                && damaged.contains("join again with an empty data directory"), damaged);
         Files.delete(active);
         Files.createDirectory(active);
         var unreadable = expectRefusal("Is a directory", "serve", "--dir", dir.toString());
         assertTrue(unreadable.contains("Correct the cause"), unreadable);
-        assertFalse(unreadable.contains("empty folder"), unreadable);
+        assertFalse(unreadable.contains("empty data directory"), unreadable);
     }
 
     /// No file changes, so the node starts again once the files are restored.

@@ -109,7 +109,7 @@ public final class ClusterArchive {
         store.list(folder, "log-", fromIndex == 0 ? "" : LogPart.nameBefore(fromIndex), collect);
         if (count[0] > OBJECTS_MAX) {
             throw new IOException(
-                    "the folder %s has %d objects, and the limit is %d: delete the oldest"
+                    "the directory %s has %d objects, and the limit is %d: delete the oldest"
                             .formatted(folder, count[0], OBJECTS_MAX));
         }
         Predicate<FullBackup> isChecked = backup -> marks.contains(backup.name());

@@ -10,7 +10,7 @@ public final class DamagedObjectException extends IOException {
     private static final long serialVersionUID = 1;
 
     DamagedObjectException(String object, Exception cause) {
-        super(object + " is damaged: "
+        super(object + " is corrupt: "
                 + (cause instanceof EOFException ? "it is cut short" : cause.getMessage()), cause);
     }
 }

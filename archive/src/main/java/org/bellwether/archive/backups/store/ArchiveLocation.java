@@ -21,7 +21,8 @@ public sealed interface ArchiveLocation {
         if (text.startsWith("s3://")) return Bucket.parse(text);
         if (text.isBlank() || text.contains("://")
                 || text.chars().anyMatch(Character::isISOControl))
-            throw new IllegalArgumentException("backups are in a folder, or in s3://BUCKET/PREFIX");
+            throw new IllegalArgumentException(
+                    "backups are in a directory, or in s3://BUCKET/PREFIX");
         return new Folder(Path.of(text));
     }
 

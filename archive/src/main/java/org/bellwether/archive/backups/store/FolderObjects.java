@@ -58,7 +58,7 @@ final class FolderObjects implements ObjectStore {
     }
 
     private ObjectStoreException noRoot() {
-        return new ObjectStoreException("there is no folder " + root);
+        return new ObjectStoreException("there is no directory " + root);
     }
 
     private Path pathOf(String folder) throws ObjectStoreException {

@@ -94,7 +94,7 @@ public final class AuthService {
         EtcdNode.requireAdmin(rpc);
         if (node.security().requiresLogin() != wanted) {
             throw RpcError.Code.FAILED_PRECONDITION.error(wanted
-                    ? "`bell secure` turns on logins, together with TLS"
+                    ? "`bell secure` enables authentication, together with TLS"
                     : "a secure cluster stays secure");
         }
         rpc.answer(node.headerOnly());

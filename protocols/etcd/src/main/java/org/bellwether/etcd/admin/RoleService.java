@@ -84,7 +84,7 @@ record RoleService(EtcdNode node, AuthService users) {
     private static User withRules(User user, Predicate<Rule> removed, List<Rule> added) {
         if (user.acl() != null) {
             throw RpcError.Code.FAILED_PRECONDITION
-                    .error("this user has rules of Redis; change them with ACL SETUSER");
+                    .error("this user has Redis ACL rules; change them with ACL SETUSER");
         }
         return user.withRules(
                 Stream.concat(user.rules().stream().filter(removed.negate()), added.stream())

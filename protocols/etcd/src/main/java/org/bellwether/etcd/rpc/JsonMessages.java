@@ -75,7 +75,7 @@ public final class JsonMessages {
 
     private static RpcError malformed() {
         return RpcError.Code.INVALID_ARGUMENT
-                .error("the body is no JSON object of at most " + DEPTH_MAX + " levels");
+                .error("the body is not a JSON object of at most " + DEPTH_MAX + " levels");
     }
 
     static String quoted(String text) {

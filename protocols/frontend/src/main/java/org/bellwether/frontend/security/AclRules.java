@@ -33,7 +33,7 @@ public record AclRules(List<Rule> patterns, Set<CommandKind> commands, List<Glob
         copy.addAll(commands);
         commands = Collections.unmodifiableSet(copy);
         if (!patterns.stream().allMatch(rule -> rule.right().hasPrefix()))
-            throw new IllegalArgumentException("a pattern needs a right with a prefix");
+            throw new IllegalArgumentException("a pattern needs a permission with a prefix");
     }
 
     public AclRules(List<Rule> patterns, Set<CommandKind> commands) {

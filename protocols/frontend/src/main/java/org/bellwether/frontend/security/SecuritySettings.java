@@ -156,7 +156,7 @@ public record SecuritySettings(boolean required, List<Authority> authorities, Li
         int format = in.u8();
         if (format != FORMAT) {
             throw new IllegalArgumentException("security settings of version " + format
-                    + "; this program reads version " + FORMAT);
+                    + "; this binary reads version " + FORMAT);
         }
         var settings = new SecuritySettings(in.bool(),
                 in.list(8, "authorities", () -> new Authority(in.bytes(), in.bytes())),

@@ -32,7 +32,7 @@ public record User(String name, boolean enabled, List<PasswordHash> passwords, L
             requireAtMost(RULES_MAX, acl.patterns().size() + acl.globs().size(), "rules");
             requireAtMost(CommandRule.MAX, acl.commandRules().size(), "rules about commands");
             if (!rules.equals(acl.rights()))
-                throw new IllegalArgumentException("the rights differ from the ACL rules");
+                throw new IllegalArgumentException("the permissions differ from the ACL rules");
         }
     }
 

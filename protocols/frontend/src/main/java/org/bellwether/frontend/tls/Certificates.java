@@ -112,12 +112,12 @@ public final class Certificates {
             var own = decode(authority.certificate());
             boolean[] usage = own.getKeyUsage();
             if (own.getBasicConstraints() < 0 || usage != null && !usage[SIGNS_CERTIFICATES])
-                throw new IllegalArgumentException("this authority may not sign certificates");
+                throw new IllegalArgumentException("this CA may not sign certificates");
             if (own.getNotAfter().toInstant().toEpochMilli() < nowMillis)
-                throw new IllegalArgumentException("this authority has expired");
+                throw new IllegalArgumentException("this CA has expired");
             if (present != null && own.getSubjectX500Principal()
                     .equals(decode(present.certificate()).getSubjectX500Principal()))
-                throw new IllegalArgumentException("the present authority has the same name");
+                throw new IllegalArgumentException("the current CA has the same name");
         } catch (GeneralSecurityException garbled) {
             throw new IllegalArgumentException("the certificate is garbled", garbled);
         }

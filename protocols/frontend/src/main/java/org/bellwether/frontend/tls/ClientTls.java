@@ -57,7 +57,8 @@ public final class ClientTls {
                     ? new ClientTls(true, new AuthorityTrust(authorities))
                     : new ClientTls(false, usualTrust(authorities));
         } catch (GeneralSecurityException | IOException garbled) {
-            throw new IllegalArgumentException("this is no certificate in the PEM format", garbled);
+            throw new IllegalArgumentException("this is not a certificate in the PEM format",
+                    garbled);
         }
     }
 

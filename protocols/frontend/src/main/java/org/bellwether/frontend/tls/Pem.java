@@ -69,7 +69,7 @@ public record Pem(List<X509Certificate> certificates, @Nullable PrivateKey key) 
             Certificates.trySigning(authority);
             return authority;
         } catch (GeneralSecurityException unsupported) {
-            throw new IllegalArgumentException("nodes cannot sign with this authority, which needs"
+            throw new IllegalArgumentException("nodes cannot sign with this CA, which needs"
                     + " an EC key on P-256, P-384 or P-521;" + HOW_TO_CREATE, unsupported);
         }
     }

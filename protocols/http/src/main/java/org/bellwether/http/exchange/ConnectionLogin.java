@@ -107,7 +107,7 @@ public final class ConnectionLogin {
         if (token != null) {
             var login = security.logInWithToken(token);
             if (login != null) accept(given, login);
-            done.accept(login == null ? RouteAccess.unauthorized("the token has ended") : null);
+            done.accept(login == null ? RouteAccess.unauthorized("the token has expired") : null);
             return;
         }
         var pair = parse(given);

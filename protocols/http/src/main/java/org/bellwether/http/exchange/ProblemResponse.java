@@ -142,7 +142,7 @@ public final class ProblemResponse {
             case Refusal.NotYet(var newest) -> of(HttpResponseStatus.CONFLICT, "future_revision",
                     "the newest revision is " + newest);
             case Refusal.NoLease _ -> of(HttpResponseStatus.NOT_FOUND, "no_such_lease",
-                    "the lease has ended, never existed, or belongs to another user");
+                    "the lease has expired, was revoked, never existed, or belongs to another user");
             case Refusal.Arithmetic(var fault) -> of(HttpResponseStatus.CONFLICT, "conflict",
                     "the value cannot be incremented: " + fault);
             case Refusal.Forbidden(var what) -> of(HttpResponseStatus.FORBIDDEN, "forbidden", what);

@@ -47,7 +47,7 @@ public enum RouteAccess {
     }
 
     public static Reply loginNeeded() {
-        return unauthorized("log in as a user of this cluster");
+        return unauthorized("authenticate as a user of this cluster");
     }
 
     /// The client must log in, or has done so with wrong data.

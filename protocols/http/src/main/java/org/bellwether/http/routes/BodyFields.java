@@ -27,7 +27,7 @@ final class BodyFields {
                 throw BadRequest.of(place + " has text behind its JSON object");
             return new BodyFields(fields, place);
         } catch (IllegalArgumentException malformed) {
-            throw BadRequest.of(place + " is no JSON object");
+            throw BadRequest.of(place + " is not a JSON object");
         }
     }
 

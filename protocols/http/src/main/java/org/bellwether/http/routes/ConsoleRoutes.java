@@ -74,7 +74,7 @@ public final class ConsoleRoutes {
                     : null;
             return content == null
                     ? ProblemResponse.of(HttpResponseStatus.NOT_FOUND, "no_such_route",
-                            "the console has no such file, or this program has no console")
+                            "the console has no such file, or this binary has no console")
                     : new Reply(HttpResponseStatus.OK,
                             Objects.requireNonNull(TYPES.get(parts.group(1))),
                             content);

@@ -46,7 +46,7 @@ public final class KeyStatisticsRoutes {
         routes.addWithParameters(HttpMethod.GET, path, RouteAccess.ADMIN, exchange -> {
             var statistics = store.statistics();
             if (statistics == null)
-                exchange.answer(ProblemResponse.notReady("this node has no figures about keys"));
+                exchange.answer(ProblemResponse.notReady("this node has no statistics about keys"));
             else
                 handler.accept(exchange, statistics);
         });

@@ -88,7 +88,7 @@ final class ListingStream implements Reply.Stream {
         if (text != null || rest == null)
             bytes.accept(text);
         else if (exchange.store().refusalOf(read) != null)
-            failed.accept("the user has lost the right");
+            failed.accept("the user has lost the permission");
         else
             readPage(rest, PAGE_TIMEOUT, bytes, outcome -> failed.accept(outcome.toString()));
     }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// Shows and changes the cluster's security settings, except for users and invitations.
 public final class SecurityRoutes {
     static final String PREPARED = "a new certificate authority is prepared already;"
-            + " `bell ca rotate` puts it into effect, and `bell ca rotate --cancel` discards it";
+            + " `bell ca rotate` activates it, and `bell ca rotate --cancel` discards it";
     private static final AsciiString PEM = AsciiString.cached("application/x-pem-file");
     private static final String NAME_PREFIX = "/v1/security/names/";
     private static final int NAMES_MAX = 100;
@@ -230,7 +230,7 @@ public final class SecurityRoutes {
     private static void finishRotation(Exchange exchange, Authority prepared, Duration timeout) {
         change(exchange, timeout, before -> {
             if (!before.authorities().getLast().equals(prepared))
-                throw new IllegalArgumentException("the prepared authority has changed meanwhile");
+                throw new IllegalArgumentException("the prepared CA has changed meanwhile");
             // Join tokens name the old authority, and a removed node may have read their hashes.
             return before.withAuthorities(List.of(prepared)).withInvitations(List.of());
         });
@@ -242,9 +242,9 @@ public final class SecurityRoutes {
                 () -> chosen == null ? Certificates.createAuthority(now) : chosen,
                 created -> change(exchange, timeout, before -> {
                     if (before.authorities().size() > 1)
-                        throw new IllegalArgumentException("there is a new authority already");
+                        throw new IllegalArgumentException("there is a new CA already");
                     if (before.authority().equals(created))
-                        throw new IllegalArgumentException("this is the present authority");
+                        throw new IllegalArgumentException("this is the current CA");
                     return before.withAuthorities(List.of(before.authority(), created));
                 }));
         if (!started) exchange.answer(busy());

@@ -57,7 +57,7 @@ public final class SettingsRoutes {
             if (setting == null)
                 throw BadRequest
                         .of("'" + name.substring(0, Math.min(name.length(), QUOTED_CHARS_MAX))
-                                + "' is no setting; GET " + PATH + " names them");
+                                + "' is not a setting; GET " + PATH + " names them");
             try {
                 values.put(setting,
                         setting.parse(text));

@@ -100,7 +100,7 @@ final class UserChange {
     private static Right right(String name) {
         for (var right : Right.values())
             if (name(right).equals(name)) return right;
-        throw BadRequest.of("there is no right '" + Bytes.utf8(name)
+        throw BadRequest.of("there is no permission '" + Bytes.utf8(name)
                 + "', but read, write, channel, metrics and admin");
     }
 

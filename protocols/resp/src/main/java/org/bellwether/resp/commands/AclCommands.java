@@ -349,7 +349,7 @@ final class AclCommands {
                     && !Capability.DETAILED_PERMISSIONS.isIn(server.store())) {
                 throw new IllegalArgumentException(
                         "single commands, and patterns other than a prefix"
-                                + " with a star, need version 5 of the cluster's rules; see `bell upgrade`");
+                                + " with a star, need cluster version 5; see `bell upgrade`");
             }
             return settings.withUser(user);
         }

@@ -35,7 +35,8 @@ final class SaveCommands {
                 SERVER.command("bgsave", -1, ADMIN, NOSCRIPT, CommandFlag.NO_ASYNC_LOADING)
                         .needs(Permission.ADMIN)
                         .with(ServedCommand.Trait.NOT_IN_TRANSACTION).exclusive(SaveCommands::save)
-                        .since("1.0.0", "Asks for a full backup beside those of the schedule."),
+                        .since("1.0.0",
+                                "Asks for a full backup in addition to those of the schedule."),
                 SERVER.command("lastsave", 1, LOADING, STALE, FAST)
                         .in(AclCategory.ADMIN, AclCategory.DANGEROUS)
                         .tips("nondeterministic_output")

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ScriptChanges {
     private static final int WAITING_MAX = Limits.RESP_CONNECTIONS_MAX;
     private static final Outcome OVERTAKEN = new Outcome.Unknown(
-            "the cluster's rules have changed meanwhile");
+            "the cluster version has changed meanwhile");
 
     private final NodeScripts scripts;
     private List<Change> waiting = new ArrayList<>();

@@ -109,7 +109,7 @@ final class ScriptsCodec {
         if (format == RECORDS) return readRecords(in.natural(), in);
         if (format != LISTS) {
             throw new IllegalArgumentException("scripts of version " + format
-                    + "; this program reads versions up to " + RECORDS);
+                    + "; this binary reads versions up to " + RECORDS);
         }
         var content = new Content(in.natural(),
                 in.list(SCRIPT_BYTES, "scripts", () -> readScript(in)),

@@ -36,7 +36,7 @@ public final class LogReplay {
         var ours = clusterOf(recovered.memberships().getFirst());
         var theirs = clusterOf(origin.membership());
         if (!ours.equals(theirs)) {
-            throw new MismatchedTablesException("the tables belong to cluster " + theirs
+            throw new MismatchedTablesException("the stored data belongs to cluster " + theirs
                     + ", but the log belongs to cluster " + ours);
         }
         boolean ahead = origin.position().index() > recovered.base().index()
@@ -53,9 +53,9 @@ public final class LogReplay {
     static void requireLogReachesBackTo(Recovered recovered, Storage storage) {
         if (storage.appliedIndex() < recovered.base().index()) {
             throw new MismatchedTablesException(
-                    "the tables have applied entry " + storage.appliedIndex()
+                    "the storage engine has applied entry " + storage.appliedIndex()
                             + ", but the log begins after " + recovered.base()
-                            + ": they are not this log's tables");
+                            + ": the data does not belong to this log");
         }
     }
 
@@ -64,7 +64,7 @@ public final class LogReplay {
     static void requireLogHolds(Recovered recovered, Storage storage) {
         if (storage.appliedIndex() > recovered.last().index()) {
             throw new MismatchedTablesException(
-                    "the tables have applied entry " + storage.appliedIndex()
+                    "the storage engine has applied entry " + storage.appliedIndex()
                             + ", but the log ends at " + recovered.last());
         }
     }
@@ -140,7 +140,7 @@ public final class LogReplay {
         void awaitEnd() throws IOException {
             while (storage.isCongested()) {
                 if (storage.isFull())
-                    throw new StorageFullException("the tables have no room left");
+                    throw new StorageFullException("the storage engine is out of space");
                 pause();
             }
         }
@@ -149,9 +149,10 @@ public final class LogReplay {
             if (storage.appliedIndex() != applied) pauses = 0;
             applied = storage.appliedIndex();
             if (++pauses > STALL_MAX.dividedBy(RETRY)) {
-                throw new StorageBehindException("the tables are behind with their disk writes"
-                        + " and have applied no entry for " + STALL_MAX.toMinutes()
-                        + " minutes. Check the disk of the tables");
+                throw new StorageBehindException(
+                        "the storage engine is behind with its disk writes and has applied no entry "
+                                + "for " + STALL_MAX.toMinutes()
+                                + " minutes. Check the storage engine's disk");
             }
             try {
                 sleep.sleep();

@@ -49,7 +49,7 @@ public final class Startup {
     public String status() {
         if (replaying == null) return "the node is starting";
         return "applying the log: " + storage.appliedIndex() + " of " + replaying.commitIndex()
-                + (storage.isFull() ? "; the disk of the tables is full" : "");
+                + (storage.isFull() ? "; the storage engine's disk is full" : "");
     }
 
     public void run() {
@@ -59,7 +59,7 @@ public final class Startup {
     private void reconcile(Recovered recovered) {
         var cluster = LogReplay.clusterOf(recovered.memberships().getFirst());
         if (!cluster.equals(clusterId)) {
-            throw new IllegalStateException("the folder belongs to cluster "
+            throw new IllegalStateException("the directory belongs to cluster "
                     + clusterId + ", but its log to cluster " + cluster);
         }
         var snapshot = LogReplay.snapshotAheadOf(recovered, storage);
@@ -96,6 +96,6 @@ public final class Startup {
         warnedNanos = now;
         logger.warn("the start waits for {}; {}", storage.isFull()
                 ? "free space"
-                : "the tables, which are behind with their disk writes", status());
+                : "the storage engine, which is behind with its disk writes", status());
     }
 }

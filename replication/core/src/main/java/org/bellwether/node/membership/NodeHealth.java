@@ -216,8 +216,8 @@ final class NodeHealth {
         record.missingEntries = now;
         events.add(Kind.ENTRIES_FORGOTTEN, member.id(), core.term(), member.name()
                 + " lacks entries " + (now.after() + 1) + " to " + now.through()
-                + ", which were on its disk: it was started from an older copy of its folder, or the end"
-                + " of its log was damaged. The leader sends them again");
+                + ", which were on its disk: it was started from an older copy of its data directory, or the end"
+                + " of its log was corrupted. The leader sends them again");
     }
 
     /// Reports that this leader lacks an entry that another node has applied. It was committed, so a majority of the
@@ -235,9 +235,9 @@ final class NodeHealth {
         events.add(Kind.ENTRIES_FORGOTTEN, self, core.term(), "the leader lacks entry "
                 + last.index() + " of term " + last.term() + ", which " + its.name()
                 + " has and knows to be committed: more than half of the voters were started from older"
-                + " copies of their folders, or lost the ends of their logs. " + its.name()
+                + " copies of their data directories, or lost the ends of their logs. " + its.name()
                 + " has stopped, and keeps the entries. Stop the other nodes before they accept more"
-                + " writes; `bell recover` creates a new cluster from its folder");
+                + " writes; `bell recover` creates a new cluster from its data directory");
     }
 
     /// A trouble ends only after it was absent for a while, so that events do not flicker.

@@ -92,7 +92,7 @@ final class ReadAhead {
     private void add(PendingRead read, Read.Plain plain, boolean fetches) {
         if (size >= limits.pendingReadsMax()) {
             read.answer(new Outcome.Overloaded(Busy.FULL,
-                    size + " reads wait for the tables' disk"));
+                    size + " reads wait for the storage engine's disk"));
             return;
         }
         var caller = read.readCaller();

@@ -49,7 +49,7 @@ final class BackgroundThread {
         run(task, done, failure -> {
             boolean isCongestion = failure instanceof StorageCongestedException;
             if (!isCongestion)
-                log.warn("cannot read the tables for a client: {}", failure.toString());
+                log.warn("cannot read the stored data for a client: {}", failure.toString());
             failed.accept("the keys could not be read" + (isCongestion
                     ? ", because too many writes are pending"
                     : "; the node's log says why"));

@@ -107,7 +107,7 @@ public final class Divergence {
     @Nullable
     public String suspicion() {
         if (suspicion != null) return suspicion.why;
-        return reapplying ? "this node's tables are being brought up to date from its log" : null;
+        return reapplying ? "this node's data is being brought up to date from its log" : null;
     }
 
     /// Whether delivered entries must be ignored for the moment: they are applied from the log later.
@@ -212,7 +212,7 @@ public final class Divergence {
         undecided = checksum.checksum() == null;
         if (undecided && !before) {
             events.add(Kind.STATE_UNDECIDED, null, checksum.at(), true,
-                    "the voters' tables differ as of entry " + checksum.at().index()
+                    "the voters' data differs as of entry " + checksum.at().index()
                             + ", and no majority agrees: nothing is repaired");
         }
         var differing = quorum.differingNodes(checksum);
@@ -220,8 +220,8 @@ public final class Divergence {
             if (differingBefore.contains(node) || node.equals(self)) continue;
             var member = core.membership().find(node);
             events.add(Kind.STATE_DIVERGED, node, checksum.at(), true,
-                    "the tables of " + (member == null ? "node " + node : member.name())
-                            + " differ from the majority's as of entry " + checksum.at().index());
+                    "the data of " + (member == null ? "node " + node : member.name())
+                            + " differs from the majority's as of entry " + checksum.at().index());
         }
         if (!undecided) differingBefore = differing;
     }
@@ -254,7 +254,7 @@ public final class Divergence {
             // Later writes may have replaced or deleted the wrong rows.
             if (suspicion != null && !suspicion.corrupted && !fetch.isUnderWay() && !reapplying)
                 trustAgain("as of entry " + checksum.at().index()
-                        + " the tables are the majority's");
+                        + " the data matches the majority's");
         } else if (suspicion == null) {
             suspectDifference(own, checksum.checksum());
         }
@@ -269,9 +269,9 @@ public final class Divergence {
 
     private void suspectDifference(MarkerChecksum own, TableChecksum correct) {
         long from = agreed == null ? 1 : agreed.index() + 1;
-        suspect(new Suspicion("this node's tables differ from the majority's as of entry "
+        suspect(new Suspicion("this node's data differs from the majority's as of entry "
                 + own.at().index() + ", and are being replaced", false), own.at(),
-                "the tables of this node have %s, those of the majority %s: the difference came with the entries %d to %d"
+                "the data of this node has %s, that of the majority %s: the difference came with the entries %d to %d"
                         .formatted(own.checksum(), correct, from, own.at().index()));
     }
 
@@ -285,7 +285,7 @@ public final class Divergence {
     /// This node has read its rows for a snapshot, and they do not match their checksum. So they are replaced.
     void suspectDamage(TableChecksum found) {
         if (suspicion != null || fetch.isUnderWay() || reapplying) return;
-        suspect(new Suspicion("this node's tables are not what was written into them, and are"
+        suspect(new Suspicion("this node's data is corrupt, and is"
                 + " being replaced", true), Position.NONE,
                 "the rows of this node have %s, which is not the checksum of what was written into them"
                         .formatted(found));
@@ -301,8 +301,8 @@ public final class Divergence {
             try (view) {
                 return wrongTables.keep(view, head);
             }
-        }, where -> archived(why, "the tables as they were are in " + where),
-                failed -> archived(why, "the tables as they were cannot be kept: "
+        }, where -> archived(why, "the previous data is in " + where),
+                failed -> archived(why, "the previous data cannot be kept: "
                         + failed.getMessage()));
     }
 
@@ -327,7 +327,8 @@ public final class Divergence {
     }
 
     private void repaired() {
-        trustAgain("the tables were fetched anew, and go on from entry " + storage.appliedIndex());
+        trustAgain("the data was replaced from a snapshot, and continues from entry "
+                + storage.appliedIndex());
     }
 
     private void trustAgain(String text) {

@@ -76,8 +76,8 @@ public final class MachineUpgrade {
             advance(core);
         } else {
             request.answer(new Outcome.Refused(new Refusal.Conflict("not every node is known to"
-                    + " support version " + machine.versionMax()
-                    + " of the state machine's rules: start this program on "
+                    + " support cluster version " + machine.versionMax()
+                    + ": start this binary on "
                     + String.join(", ", old) + " first")));
         }
     }
@@ -131,7 +131,7 @@ public final class MachineUpgrade {
     /// Answers the requests whose time is over.
     public void expire(long nowNanos) {
         PendingCall.expire(requests, nowNanos,
-                new Outcome.Unknown("the new rules did not come into effect in time"));
+                new Outcome.Unknown("the upgrade of the cluster version timed out"));
     }
 
     /// Returns the unanswered requests, and forgets them.

@@ -116,7 +116,7 @@ class ReplayTest {
         var failure = assertThrows(StorageBehindException.class,
                 () -> LogReplay.apply(log, recovered, machineOn(tables), Long.MAX_VALUE,
                         congestion));
-        assertTrue(String.valueOf(failure.getMessage()).contains("disk of the tables"));
+        assertTrue(String.valueOf(failure.getMessage()).contains("storage engine's disk"));
         assertEquals(5 * 60 * 100, sleeps.get(), "five minutes, in pauses of 10 ms");
     }
 

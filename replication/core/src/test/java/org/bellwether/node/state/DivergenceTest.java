@@ -194,7 +194,7 @@ class DivergenceTest {
                     var refused = assertInstanceOf(Outcome.Overloaded.class,
                             read(wrong, consistency));
                     assertEquals(Busy.NOT_READY, refused.cause());
-                    assertTrue(refused.what().contains("differ from the majority's"),
+                    assertTrue(refused.what().contains("differs from the majority's"),
                             refused::what);
                 }
                 assertTrue(String.valueOf(wrong.view().notReady()).contains("differ"));

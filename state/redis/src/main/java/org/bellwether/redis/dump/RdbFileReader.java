@@ -97,7 +97,7 @@ public final class RdbFileReader {
             reader.readValue(key, reader.in.readByte());
         } catch (RdbFormatException unknown) {
             visitor.onKeyEnd(key,
-                    Objects.requireNonNullElse(unknown.getMessage(), "it is damaged"));
+                    Objects.requireNonNullElse(unknown.getMessage(), "it is corrupt"));
         }
         reader.in.skipRemaining();
     }
@@ -119,7 +119,7 @@ public final class RdbFileReader {
         } catch (RdbFormatException damaged) {
             var what = in.hasEnded()
                     ? "the data ends too early"
-                    : Objects.requireNonNullElse(damaged.getMessage(), "the data is damaged");
+                    : Objects.requireNonNullElse(damaged.getMessage(), "the data is corrupt");
             throw new RdbFormatException("offset " + in.offset() + (key == null
                     ? ""
                     : ", in the key " + Words.shown(key.name().array()) + " of database "
@@ -131,7 +131,8 @@ public final class RdbFileReader {
     private void readHeader() {
         var header = new String(in.readBytes(HEADER_BYTES), ISO_8859_1);
         if (!header.matches("REDIS[0-9]{4}|VALKEY[0-9]{3}"))
-            throw new RdbFormatException("this is no RDB file, which begins with REDIS or VALKEY");
+            throw new RdbFormatException(
+                    "this is not an RDB file, which begins with REDIS or VALKEY");
         version = Integer.parseInt(header.replaceAll("[A-Z]", ""));
     }
 

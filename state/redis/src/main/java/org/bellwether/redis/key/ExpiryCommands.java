@@ -32,7 +32,7 @@ public final class ExpiryCommands {
         return List.of(
                 KEY.command("expire", -3, WRITE, FAST).key(RW, UPDATE)
                         .plannedBy(ExpiryCommands::expire)
-                        .since("1.0.0", "Sets the time to live of a key in seconds."),
+                        .since("1.0.0", "Sets the TTL of a key in seconds."),
                 KEY.command("expireat", -3, WRITE, FAST).key(RW, UPDATE)
                         .plannedBy(ExpiryCommands::expireat)
                         .since("1.2.0", "Sets the expiry of a key as a Unix time in seconds."),
@@ -44,7 +44,7 @@ public final class ExpiryCommands {
                         .since("2.2.0", "Removes the expiry of a key."),
                 KEY.command("pexpire", -3, WRITE, FAST).key(RW, UPDATE)
                         .plannedBy(ExpiryCommands::pexpire)
-                        .since("2.6.0", "Sets the time to live of a key in milliseconds."),
+                        .since("2.6.0", "Sets the TTL of a key in milliseconds."),
                 KEY.command("pexpireat", -3, WRITE, FAST).key(RW, UPDATE)
                         .plannedBy(ExpiryCommands::pexpireat)
                         .since("2.6.0", "Sets the expiry of a key as a Unix time in milliseconds."),
@@ -54,11 +54,11 @@ public final class ExpiryCommands {
                 KEY.command("pttl", 2, READONLY, FAST).key(RO, ACCESS)
                         .tips("nondeterministic_output")
                         .plannedBy(ExpiryCommands::pttl)
-                        .since("2.6.0", "Returns the time to live of a key in milliseconds."),
+                        .since("2.6.0", "Returns the TTL of a key in milliseconds."),
                 KEY.command("ttl", 2, READONLY, FAST).key(RO, ACCESS)
                         .tips("nondeterministic_output")
                         .plannedBy(ExpiryCommands::ttl)
-                        .since("1.0.0", "Returns the time to live of a key in seconds."));
+                        .since("1.0.0", "Returns the TTL of a key in seconds."));
     }
 
     private static CommandPlan expire(PlanContext context, Arguments arguments) {
