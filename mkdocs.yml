@@ -79,14 +79,19 @@ nav:
       - docs/guarantees.md
       - docs/vocabulary.md
       - Changelog: CHANGELOG.md
+      - SECURITY.md
       - Operating:
           - docs/command-line.md
+          - docs/reference/options.md
+          - docs/reference/settings.md
+          - docs/reference/metrics.md
           - Nodes: docs/reference/node.md
           - Security: docs/reference/security.md
           - Backups: docs/reference/backups.md
           - Import: docs/reference/import.md
       - Redis:
           - docs/redis-compatibility.md
+          - docs/reference/redis-commands.md
           - docs/collections.md
           - docs/scripts.md
           - Redelivery: docs/reference/redelivery.md
@@ -95,6 +100,7 @@ nav:
           - docs/http.md
           - docs/http-coordination.md
           - docs/reference/http-admin.md
+          - docs/reference/etcd.md
       - Measurements:
           - bench/RESULTS.md
           - docs/failover-results.md
