@@ -81,8 +81,8 @@ class OptionSourcesTest {
             assertEquals(variable + ": " + name.substring(2)
                     + ": expected true or false, got 'maybe'", refusal(Map.of(variable, "maybe")));
         }
-        assertEquals(List.of("--insecure", "--new", "--open-metrics", "--resp-all-masters",
-                "--resp-cluster-all-masters", "--resp-flush"),
+        assertEquals(List.of("--bootstrap", "--insecure", "--new", "--open-metrics",
+                "--resp-all-masters", "--resp-cluster-all-masters", "--resp-flush"),
                 options.stream().sorted().toList());
     }
 
