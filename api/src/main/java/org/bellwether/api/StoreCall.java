@@ -37,10 +37,12 @@ public record StoreCall(RedisSignature signature, List<Bytes> arguments, boolean
         return signature.firstVersion(arguments);
     }
 
+    /// Uses indexes, like [#check]: the JIT compiler does not inline the iterator that all immutable
+    /// lists share, and each command of a script passes here.
     long bytes() {
         long bytes = 0;
-        for (var argument : arguments)
-            bytes += Integer.BYTES + argument.length();
+        for (int i = 0; i < arguments.size(); i++)
+            bytes += Integer.BYTES + arguments.get(i).length();
         return bytes;
     }
 
@@ -50,9 +52,13 @@ public record StoreCall(RedisSignature signature, List<Bytes> arguments, boolean
             return new Refusal.OverLimit("command", arguments.size(), limits.argumentsMax(),
                     "arguments");
         }
-        var refusal = limits.checkEach(keys());
-        return refusal != null || signature.takesPayload()
-                ? refusal
-                : Limits.firstRefusal(arguments, each -> limits.checkValue(each.length()));
+        var keys = keys();
+        Refusal refusal = null;
+        for (int i = 0; refusal == null && i < keys.size(); i++)
+            refusal = limits.checkKey(keys.get(i));
+        if (signature.takesPayload()) return refusal;
+        for (int i = 0; refusal == null && i < arguments.size(); i++)
+            refusal = limits.checkValue(arguments.get(i).length());
+        return refusal;
     }
 }

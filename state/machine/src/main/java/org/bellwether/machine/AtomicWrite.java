@@ -198,7 +198,7 @@ final class AtomicWrite implements Draft {
         long writes = keyspace.rowWrites();
         long touched = keyspace.touchedBytes();
         var outcome = how.apply(execution, command);
-        if (keyspace.rowWrites() != writes) {
+        if (keyspace.rowWrites() != writes && (hasOnlyRemoved || !hasGrown)) {
             hasOnlyRemoved &= command.onlyRemoves();
             hasGrown |= mayGrow(command);
         }

@@ -13,7 +13,6 @@ import org.bellwether.lua.value.LuaValues;
 import org.bellwether.redis.toolkit.Arguments;
 import org.bellwether.redis.toolkit.CommandError;
 import org.bellwether.resp.connection.RespConfig;
-import org.bellwether.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +32,7 @@ final class RedisApi {
     private static final String WRONG_ARGUMENTS = "ERR wrong number or type of arguments";
 
     private final LuaState state;
-    private final RespWriter replies = RespWriter.onHeap();
+    private final ScriptReplyBuffer replies = new ScriptReplyBuffer();
     private final RateLimitedLogger log = new RateLimitedLogger(
             LoggerFactory.getLogger(RedisApi.class));
     /// Null between scripts.
@@ -78,7 +77,7 @@ final class RedisApi {
     void end() {
         if (run != null) run.memory().onScriptEnded();
         run = null;
-        if (replies.pendingBytes() > 0) replies.takeBytes();
+        replies.take();
     }
 
     /// Whether the script has called `redis.setresp(3)`.
@@ -156,7 +155,7 @@ final class RedisApi {
         long before = program.stepsLeft();
         boolean isSupported = program.call(command, replies);
         chargeState(before - program.stepsLeft());
-        var reply = replies.takeBytes();
+        var reply = replies.take();
         var value = new RespToLua(state, reply).read();
         var error = isSupported ? null : RespToLua.errorIn(value);
         if (error != null) state.setDeviation(new Deviation(Deviation.Kind.UNSUPPORTED, error));

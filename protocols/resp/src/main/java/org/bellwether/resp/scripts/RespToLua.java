@@ -4,10 +4,9 @@ import org.bellwether.api.Limits;
 import org.bellwether.lua.value.LuaState;
 import org.bellwether.lua.value.LuaString;
 import org.bellwether.lua.value.LuaTable;
-import org.bellwether.resp.protocol.RespWriter;
 import org.jspecify.annotations.Nullable;
 
-/// Converts the reply of a command into a Lua value, as Redis does. The reply comes from a [RespWriter], so it is well-formed.
+/// Converts the reply of a command into a Lua value, as Redis does. The reply comes from a [ScriptReplyBuffer], so it is well-formed.
 final class RespToLua {
     static final LuaString OK = LuaString.of("ok");
     static final LuaString ERR = LuaString.of("err");

@@ -47,6 +47,8 @@ final class StagedKeys {
     private final Map<Location, Slot> slots = new LinkedHashMap<>(2);
     private final List<KeyEvent> events = new ArrayList<>(2);
     private KeptPops.@Nullable Taken taken;
+    /// A command asks for the same key several times in a row.
+    private @Nullable Slot lastSlot;
 
     /// One key. It holds a string, a collection or nothing.
     static final class Slot {
@@ -98,15 +100,19 @@ final class StagedKeys {
     }
 
     Slot slot(int database, Bytes key) {
+        work.addBytes(key.length());
+        if (lastSlot != null && lastSlot.key.database() == database
+                && lastSlot.key.key().equals(key))
+            return lastSlot;
         var location = new Location(database, key);
         var slot = slots.get(location);
-        work.addBytes(key.length());
         if (slot == null) {
             slot = read(location, keyspace.stored(database, key));
             work.hold(KEY_OBJECTS,
                     key.length() + (slot.before == null ? 0L : slot.before.value().length()));
             slots.put(location, slot);
         }
+        lastSlot = slot;
         return slot;
     }
 
