@@ -7,6 +7,7 @@ import {encode} from './bytes.js';
 /**
  * @typedef {{id: string, name: string, role: string, voter: boolean, up: boolean, addresses: !Object<string, string>,
  *     lag: number, lag_ms: ?number, heard_ms: ?number, troubles: !Array<string>,
+ *     zone: ?string, preferred_leader: boolean, standby: boolean,
  *     catch_up: ({percent: number, bytes_per_second: number, left_ms: ?number}|null|undefined)}}
  */
 export let Member;
@@ -80,7 +81,7 @@ export async function send(method, path, {query = {}, body, headers = {}, signal
     });
   } catch (unanswered) {
     if (origins[0] === origin && !signal?.aborted) origins.push(origins.shift());
-    throw new ApiError(0, 'The node does not answer.' + (method === 'GET' ? '' : ' The change may or may not have happened.'));
+    throw new ApiError(0, 'The node is not responding.' + (method === 'GET' ? '' : ' The change may or may not have happened.'));
   }
   if (response.ok) return response;
   if (response.status === 401 && token) setToken(null);

@@ -6,6 +6,7 @@ import {ask} from './dialog.js';
 import {clock, count, counted, duration, size} from './format.js';
 import {toneOf, TROUBLES} from './health.js';
 import {Picture, roleOf} from './picture.js';
+import {Redelivery} from './redelivery.js';
 import {html, Problem, useEffect, useLoaded, useState} from './view.js';
 
 /** @typedef {{number: number, time: ?string, kind: string, text: string}} */
@@ -17,14 +18,14 @@ const BAD_EVENTS = ['leader_lost', 'voter_dead', 'node_troubled', 'state_diverge
 
 /** @param {!Member} member */
 function moveLeadership(member) {
-  ask({title: `Make ${member.name} the leader?`, text: 'Writes wait for a moment. None is lost.', verb: 'Move leadership',
+  ask({title: `Make ${member.name} the leader?`, text: 'Writes pause briefly, and none is lost.', verb: 'Transfer leadership',
     perform: () => call('POST', '/v1/cluster/transfer', {query: {'to': member.id}})});
 }
 
 /** @param {!Member} member */
 function remove(member) {
   ask({title: `Remove ${member.name}?`, verb: 'Remove', isDangerous: true,
-    text: 'It leaves the cluster for good, and stops. Its folder cannot be used again.',
+    text: 'The node leaves the cluster permanently, and stops. Its data directory cannot be reused.',
     perform: () => call('DELETE', '/v1/cluster/members/' + member.id)});
 }
 
@@ -36,7 +37,7 @@ function invite(cluster, isDev) {
     text: isOpen ? 'A new node joins with one command.' : 'The token lets one node join, within 24 hours.',
     perform: async () => {
       if (isDev) return 'bell dev add';
-      if (isOpen) return `bell serve --join ${contacts} --dir FOLDER --http HOST:PORT --peer HOST:PORT --resp HOST:PORT`;
+      if (isOpen) return `bell serve --join ${contacts} --dir DIR --http HOST:PORT --peer HOST:PORT --resp HOST:PORT`;
       const {token} = /** @type {{token: string}} */ (await call('POST', '/v1/invitations', {query: {'expires': '24h', 'once': 'true'}}));
       return `BELLWETHER_TOKEN=${token} bell serve --join ${contacts}`;
     }});
@@ -47,12 +48,14 @@ function Node({member, isAdmin, children}) {
   const version = useLoaded(async () => !member.up ? '' :
     /** @type {{version: string}} */ (await call('GET', '/version', {query: {'node': fromText(member.name)}})).version, [member.id, member.up], 10e3);
   const progress = member.catch_up;
-  const state = !member.up ? (member.heard_ms === null ? 'not heard' : `silent for ${duration(member.heard_ms)}`)
+  const state = !member.up ? (member.heard_ms === null ? 'unreachable' : `unreachable for ${duration(member.heard_ms)}`)
     : member.role === 'leader' ? 'orders all writes' : member.lag > 0 ? `${counted(member.lag, 'entry', 'entries')} behind` : 'up to date';
   return html`
     <li aria-label=${member.name}>
       <div class="row spread">
         <span class="row"><strong>${member.name}</strong><span class="tag ${toneOf(member)}">${roleOf(member)}</span>
+          ${member.zone && html`<span class="tag">zone ${member.zone}</span>`}
+          ${member.preferred_leader && html`<span class="tag">preferred leader</span>`}
           ${member.troubles.map(trouble => html`<span class="tag warn">${TROUBLES[trouble]?.[0] ?? trouble}</span>`)}</span>
         <span class="row">
           ${children}
@@ -81,7 +84,7 @@ function Events({situation}) {
   useEffect(events.reload, [situation]);
   return html`
     <section>
-      <h2>Events <span class="quiet">as the answering node saw them</span></h2>
+      <h2>Events <span class="quiet">as seen by this node</span></h2>
       <ol class="timeline scroll" tabindex="0">${events.value?.map((/** !ClusterEvent */ event) => html`
         <li class=${GOOD_EVENTS.includes(event.kind) ? 'good' : BAD_EVENTS.includes(event.kind) ? 'bad' : ''}>
           <time>${event.time ? clock(event.time) : 'time unknown'}</time>${event.text}</li>`)}</ol>
@@ -92,17 +95,17 @@ function Events({situation}) {
 /** @param {{cluster: !Cluster, isAdmin: boolean}} props @return {*} */
 function Backups({cluster: {backup}, isAdmin}) {
   const takeOne = () => ask({title: 'Take a backup now?', verb: 'Take a backup',
-    text: 'A replica uploads it to the place of the schedule, and checks it. Writes go on.', perform: () => call('POST', '/v1/backups')});
-  const schedule = () => ask({title: 'Take a backup now, and each day?', verb: 'Begin backups',
-    text: 'The writes between them are uploaded too. A folder must be the same for all nodes.',
-    fields: [{name: 'to', label: 'Absolute path of a folder, or s3://BUCKET/PATH', kind: 'text'}],
+    text: 'A replica uploads it to the backup location, and verifies it. Writes continue.', perform: () => call('POST', '/v1/backups')});
+  const schedule = () => ask({title: 'Enable daily backups?', verb: 'Enable backups',
+    text: 'The first backup starts now. The log is uploaded too, for point-in-time recovery. A directory must be shared by all nodes.',
+    fields: [{name: 'to', label: 'Absolute path of a directory, or s3://BUCKET/PATH', kind: 'text'}],
     perform: values => call('PUT', '/v1/backups', {body: {'to': values['to']}})});
   return html`
     <section>
       <div class="row spread"><h2>Backups</h2>
         ${isAdmin && html`<button class="small" disabled=${backup?.in_progress} onClick=${backup ? takeOne : schedule}>Take a backup</button>`}</div>
-      ${!backup ? html`<p>None are scheduled.</p>` : html`
-        <p>${backup.age_ms === null ? 'No backup is checked yet.' : `The last checked backup is ${duration(backup.age_ms)} old.`}
+      ${!backup ? html`<p>No backups are scheduled.</p>` : html`
+        <p>${backup.age_ms === null ? 'No backup has been verified yet.' : `The last verified backup is ${duration(backup.age_ms)} old.`}
           ${' '}<span class=${backup.health === 'healthy' ? 'tag good' : 'tag warn'}>${backup.health}</span></p>
         ${backup.in_progress && html`<label>A backup is in progress<progress /></label>`}`}
     </section>`;
@@ -116,8 +119,8 @@ function Import({cluster}) {
       <h2>Import</h2>
       <p class="data">${state.source}</p>
       <p>${typeof state.keys === 'number' && `The cluster has ${count(state.keys)} keys. `}
-        ${state.following && html`The first copy is complete. <code>bell import finish</code> switches over.`}</p>
-      ${!state.following && html`<label>The first copy is not complete<progress /></label>`}
+        ${state.following && html`The initial copy is complete. To cut over, run <code>bell import finish</code>.`}</p>
+      ${!state.following && html`<label>The initial copy is not complete<progress /></label>`}
     </section>`;
 }
 
@@ -142,6 +145,7 @@ export function ClusterPage({cluster, session, controls}) {
     <div class="columns">
       ${session.admin && html`<${Events} situation=${[cluster.term, ...members.map(member => roleOf(member) + member.up)].join()} />`}
       <${Backups} cluster=${cluster} isAdmin=${session.admin} />
+      ${session.admin && html`<${Redelivery} members=${members} />`}
       <${Import} cluster=${cluster} />
     </div>`;
 }

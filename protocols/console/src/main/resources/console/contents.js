@@ -2,7 +2,7 @@
 import {ApiError, call} from './api.js';
 import {field, hexDump, indentedJson, isText, show} from './bytes.js';
 import {submitted} from './dialog.js';
-import {deleteKey, editElement, removeElement, Target} from './edits.js';
+import {deleteKey, editElement, editTtl, removeElement, Target} from './edits.js';
 import {count, counted, duration, size} from './format.js';
 import {html, Problem, Table, useLoaded, useState} from './view.js';
 
@@ -30,7 +30,7 @@ function StringValue({page, offset, target}) {
     <div class="row">
       ${['Text', 'JSON', 'Hex'].map(name => html`
         <button class="small" aria-pressed=${form === name} disabled=${name === 'JSON' && !json} onClick=${() => chosen.set(name)}>${name}</button>`)}
-      ${target.mayWrite && html`<button class="small" disabled=${bytes.length < page.length} title="A value of one page can be edited here"
+      ${target.mayWrite && html`<button class="small" disabled=${bytes.length < page.length} title="Values of up to 64 KiB can be edited here"
         onClick=${() => editElement(target, page)}>Edit</button>`}
     </div>
     <pre class=${form === 'Hex' ? 'hex' : ''} tabindex="0">${form === 'Hex' ? hexDump(bytes, offset) : form === 'JSON' && json || show(bytes, true)}</pre>`;
@@ -56,7 +56,7 @@ function Elements({page, target}) {
   return html`
     <${Table} columns=${[...names.map(name => (name === 'index' || name === 'score' ? '#' : '$') + name), '']} empty="There are no elements on this page."
       rows=${(page.elements ?? []).map(element => [...names.map(name => cellOf(element, name)), buttons(element)])} />
-    ${page.groups && html`<h3>Groups</h3>
+    ${page.groups && html`<h3>Consumer groups</h3>
       <${Table} columns=${['$name', '#consumers', '#pending', '#lag', '#last delivered']} empty="The stream has no groups." rows=${page.groups.map(group =>
         [cellOf(group, 'name'), count(group.consumers), count(group.pending), group.lag === null ? 'unknown' : count(group.lag), group.last_delivered_id])} />`}`;
 }
@@ -97,7 +97,7 @@ export function Contents({database, name, mayWrite, onChange}) {
   const isString = page.type === 'string';
   const target = {database, key: name, type: page.type, revision: page.revision, mayWrite, reload: loaded.reload};
   const facts = [isString ? size(page.length) : counted(page.length, 'element'), `revision ${page.revision}`,
-    page.expires && `expires in ${duration(Math.max(0, page.expires - Date.now()))}`];
+    page.expires ? `expires in ${duration(Math.max(0, page.expires - Date.now()))}` : 'no TTL'];
   return html`
     <section aria-label="Contents">
       ${title}
@@ -106,6 +106,7 @@ export function Contents({database, name, mayWrite, onChange}) {
         <span class="row">
           <button class="small" onClick=${loaded.reload}>Reload</button>
           ${mayWrite && !isString && html`<button class="small" onClick=${() => editElement(target, null)}>Add</button>`}
+          ${mayWrite && html`<button class="small" onClick=${() => editTtl(target, page.expires)}>Set TTL</button>`}
           ${mayWrite && html`<button class="small danger" onClick=${() => deleteKey(target, onChange)}>Delete</button>`}
         </span>
       </div>

@@ -75,7 +75,7 @@ export function DevLoad({isOn}) {
     <div class="row spread">
       <span class="grow">${isOn.value ? `${count(written)} writes to ${PREFIX}. Red marks a pause; the longest took ${duration(longestMillis)}.`
         : 'Kill or pause the leader, and see another one take over.'}</span>
-      <button class="small" aria-pressed=${isOn.value} onClick=${() => isOn.set(!isOn.value)}>Small load</button>
+      <button class="small" aria-pressed=${isOn.value} onClick=${() => isOn.set(!isOn.value)}>Test load</button>
     </div>
     ${isOn.value && html`
       <svg class="strip" viewBox="0 0 ${BARS} 10" preserveAspectRatio="none" role="img" aria-label="When writes succeeded">

@@ -6,9 +6,9 @@ import {html} from './view.js';
 /** @const {!Object<string, !Array<string>>} the name of each trouble, and its remedy */
 export const TROUBLES = {
   'disk_full': ['disk full', 'Free space on its disk, or delete keys.'],
-  'slow_disk': ['slow disk', 'Look for other programs that use its disk.'],
-  'far_behind': ['far behind', 'It catches up by itself; check its network and disk if that lasts.'],
-  'slow_processor': ['short of processor time', 'Give it more, or stop other programs there.'],
+  'slow_disk': ['slow disk', 'Look for other processes that use its disk.'],
+  'far_behind': ['high replication lag', 'It catches up automatically. If the lag persists, check its network and disk.'],
+  'slow_processor': ['CPU starved', 'Give it more CPU, or stop other processes on its machine.'],
 };
 
 /** @param {!Member} member @return {string} the class of its colour */
@@ -27,31 +27,31 @@ function judge(cluster) {
   const troubled = cluster.members.find(member => member.up && member.troubles.length > 0);
   const behind = cluster.members.find(member => member.up && member.catch_up);
   const more = down.some(member => member.voter) ? 'more ' : '';
-  const margin = cluster.failures_tolerated > 0 ? `${counted(cluster.failures_tolerated, more + 'node')} may fail.`
+  const margin = cluster.failures_tolerated > 0 ? `${counted(cluster.failures_tolerated, more + 'node')} can fail without an outage.`
     : `Writes stop if ${more ? 'one more' : 'any'} voter fails.`;
   if (!cluster.leader) {
     return ['bad', 'There is no leader, so nothing can be written.', 'An election takes a second or two. If this lasts, start the nodes ' +
-      'that are down, or check the network. If a majority is lost for good, see “bell recover”.'];
+      'that are down, or check the network. If the quorum is permanently lost, see “bell recover”.'];
   }
   if (down.length > 0)
     return ['warn', areDown(down) + '.', `${margin} Start ${down.length === 1 ? 'it' : 'them'} again, or join a new node and remove the old one.`];
   if (troubled) {
     const [name, remedy] = TROUBLES[troubled.troubles[0]] ?? [troubled.troubles[0], ''];
-    return ['warn', `${troubled.name} has trouble: ${name}.`, `${margin} ${remedy}`];
+    return ['warn', `${troubled.name} is degraded: ${name}.`, `${margin} ${remedy}`];
   }
   if (behind) return ['warn', `${behind.name} is catching up.`, margin];
   if (cluster.import)
-    return ['warn', 'The cluster takes no writes of clients.', `${margin} An import or a restore holds them; “bell import status” says how to go on.`];
+    return ['warn', 'The cluster is read-only.', `${margin} An import or a restore is in progress; see “bell import status”.`];
   if (cluster.failures_tolerated === 0) {
     const advice = cluster.members.length < 3 ? 'Invite nodes until there are three.' : 'See “bell voters”.';
-    return ['warn', 'All nodes run, but none may fail.', 'Three voters survive the loss of one. ' + advice];
+    return ['warn', 'All nodes are up, but the cluster tolerates no failure.', 'Three voters survive the loss of one. ' + advice];
   }
-  return cluster.warnings.length > 0 ? ['warn', 'All nodes run, but see below.', margin] : ['good', 'All is well.', margin];
+  return cluster.warnings.length > 0 ? ['warn', 'All nodes are up, with warnings.', margin] : ['good', 'The cluster is healthy.', margin];
 }
 
 /** @param {{cluster: !Cluster, error: string}} props @return {*} */
 export function Verdict({cluster, error}) {
-  const [tone, finding, advice] = error ? ['bad', error, 'This page shows its last answer. Open the console of another node:'] : judge(cluster);
+  const [tone, finding, advice] = error ? ['bad', error, 'This page shows its last response. Open the console of another node:'] : judge(cluster);
   const notes = error ? cluster.members.filter(member => !member.addresses['http'].endsWith(':0')).map(member =>
     html`<a href=${`${location.protocol}//${member.addresses['http']}/ui`}>${member.name}</a>`) : cluster.warnings;
   return html`

@@ -7,17 +7,36 @@ import {submitted} from './dialog.js';
 import {createKey} from './edits.js';
 import {html, Problem, useLoaded, useState} from './view.js';
 
-/** @typedef {{database: number, prefix: string, key: string}} what the address of the page chooses */
+/** @typedef {{database: number, prefix: string, match: string, key: string}} what the address of the page chooses; `match` is a pattern, or empty */
 let Place;
 
 /** @typedef {{keys: !Array<{type: string}>, prefixes: !Array<!Object>, next: (string|undefined)}} */
 let Page;
 
 const DATABASES = 16;
+/** A search stops after this many pages without a match, so that a forgotten tab does not scan a large database. */
+const EMPTY_PAGES_MAX = 50;
+
+/** @param {number} database @param {string} typed a Redis pattern, or a prefix if it has no wildcard @return {!Place} */
+function placeOf(database, typed) {
+  if (!/[*?[]/.test(typed)) return {database, prefix: typed, match: '', key: ''};
+  const literal = typed.match(/^(?:\\[^]|[^*?[\\])*/)[0];
+  return {database, prefix: literal.replace(/\\([^])/g, '$1'), match: typed, key: ''};
+}
+
+/** @param {!Place} place @param {string} prefix @param {(string|undefined)} cursor @return {!Promise<!Page>} */
+async function loadPage({database, match}, prefix, cursor) {
+  const query = {'database': database, 'prefix': prefix, 'limit': 100, ...(match ? {'match': match} : {'separators': ':/'})};
+  for (let pages = 1; ; pages++) {
+    const page = /** @type {!Page} */ (await call('GET', '/v1/keys', {query: {...query, 'cursor': cursor}}));
+    if (!match || !page.next || page.keys.length > 0 || pages === EMPTY_PAGES_MAX) return page;
+    cursor = page.next;
+  }
+}
 
 /** @param {!Place} place @param {string} key the one to choose there; empty for none @return {string} */
-function addressOf({database, prefix}, key) {
-  return `#/keys?database=${database}&prefix=${encode(prefix)}` + (key ? '&key=' + encode(key) : '');
+function addressOf({database, prefix, match}, key) {
+  return `#/keys?database=${database}&prefix=${encode(prefix)}` + (match ? '&match=' + encode(match) : '') + (key ? '&key=' + encode(key) : '');
 }
 
 /** @param {{place: !Place, prefix: string, label: string, round: number}} props @return {*} */
@@ -37,9 +56,7 @@ function Folder({place, prefix, label, round}) {
  * @return {*}
  */
 function Entries({place, prefix, cut, round, cursor}) {
-  const loaded = useLoaded(() => call('GET', '/v1/keys', {
-    query: {'database': place.database, 'prefix': prefix, 'separators': ':/', 'limit': 100, 'cursor': cursor},
-  }), [place.database, prefix, cursor, round]);
+  const loaded = useLoaded(() => loadPage(place, prefix, cursor), [place.database, prefix, cursor, round]);
   const showsMore = useState(false);
   const page = /** @type {?Page} */ (loaded.value);
   if (!page) return html`<li class=${loaded.error ? '' : 'quiet'}><${Problem} text=${loaded.error} />${!loaded.error && 'Loading…'}</li>`;
@@ -51,14 +68,16 @@ function Entries({place, prefix, cut, round, cursor}) {
       return html`<li><a href=${addressOf(place, key)} aria-current=${key === place.key}>
         <span class="data">${beginning(key.slice(cut) || key, 300)}</span><span class="tag">${each.type}</span></a></li>`;
     })}
-    ${!cursor && !page.next && page.keys.length + page.prefixes.length === 0 && html`<li class="quiet">There were no keys here. “Show” looks again.</li>`}
+    ${page.keys.length + page.prefixes.length === 0 && !showsMore.value && html`
+      <li class="quiet">${page.next ? 'No match so far.' : cursor ? 'No more keys.' : 'No keys found.'}</li>`}
     ${page.next && (showsMore.value ? html`<${Entries} place=${place} prefix=${prefix} cut=${cut} round=${round} cursor=${page.next} />`
       : html`<li><button class="small" onClick=${() => showsMore.set(true)}>More</button></li>`)}`;
 }
 
 /** @param {{session: !Session, query: !Object<string, string>}} props @return {*} */
 export function KeysPage({session, query}) {
-  const /** !Place */ place = {database: Number(query['database'] ?? 0), prefix: query['prefix'] ?? '', key: query['key'] ?? ''};
+  const /** !Place */ place = {database: Number(query['database'] ?? 0), prefix: query['prefix'] ?? '', match: query['match'] ?? '',
+    key: query['key'] ?? ''};
   const round = useState(0);
   const isWatching = useState(false);
   const reload = () => round.update(count => count + 1);
@@ -69,7 +88,7 @@ export function KeysPage({session, query}) {
 
   /** @param {!Event} event */
   function search(event) {
-    location.assign(addressOf({database: place.database, prefix: fromText(submitted(event)['prefix']), key: ''}, ''));
+    location.assign(addressOf(placeOf(place.database, fromText(submitted(event)['search'])), ''));
     reload();
   }
 
@@ -78,12 +97,12 @@ export function KeysPage({session, query}) {
       <section>
         <form class="row" role="search" onSubmit=${search}>
           <select aria-label="Database" value=${place.database}
-              onChange=${event => location.assign(addressOf({database: Number(event.target.value), prefix: place.prefix, key: ''}, ''))}>
+              onChange=${event => location.assign(addressOf({database: Number(event.target.value), prefix: place.prefix, match: place.match, key: ''}, ''))}>
             ${Array.from({length: DATABASES}, (_, number) => html`<option value=${number}>db ${number}</option>`)}
           </select>
-          <input class="grow" key=${place.prefix} name="prefix" aria-label="Prefix" placeholder="Prefix" defaultValue=${toText(place.prefix)}
-            spellcheck=${false} autocapitalize="off" />
-          <button>Show</button>
+          <input class="grow" key=${place.match || place.prefix} name="search" aria-label="Prefix or pattern" placeholder="Prefix, or session:*"
+            defaultValue=${toText(place.match || place.prefix)} spellcheck=${false} autocapitalize="off" />
+          <button>Search</button>
         </form>
         <p class="row">
           ${session.write.length > 0 && html`<button class="small" onClick=${() => createKey(place.database, place.prefix, key => {
@@ -97,12 +116,12 @@ export function KeysPage({session, query}) {
           ? html`<${Entries} place=${place} prefix=${place.prefix} cut=${0} round=${round.value} />`
           : readable.filter(prefix => prefix.startsWith(place.prefix)).map(prefix => html`
             <${Folder} place=${place} prefix=${prefix} label=${prefix} round=${round.value} />`)}</ul>
-        ${!mayList && html`<p class="quiet">You may read only some keys with this prefix, or none.</p>`}
+        ${!mayList && html`<p class="quiet">Only the keys that you have permission to read are shown.</p>`}
       </section>
       <div class="columns chosen">
         ${place.key && html`<${Contents} key=${addressOf(place, place.key)} database=${place.database} name=${place.key} mayWrite=${mayWrite} onChange=${reload} />`}
         ${watches && html`<${Changes} key=${place.prefix} prefix=${place.prefix} linkTo=${key => addressOf(place, key)} />`}
-        ${!place.key && !watches && html`<section class="quiet">Choose a key.</section>`}
+        ${!place.key && !watches && html`<section class="quiet">Select a key.</section>`}
       </div>
     </div>`;
 }

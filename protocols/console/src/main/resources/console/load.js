@@ -42,11 +42,12 @@ function Charts({node}) {
   return html`
     <${Problem} text=${figures.error} />
     <div class="columns">
-      <${Chart} title="Requests a second" millis=${millis} format=${count}
+      <${Chart} title="Throughput (requests/s)" millis=${millis} format=${count}
         series=${[series('reads', 'accent', 'reads'), series('writes', 'good', 'writes'), series('errors', 'bad', 'errors')]} />
       <${Chart} title="Latency" millis=${millis} format=${duration} series=${[latency('median', 'accent', 'p50_us'), latency('p99', 'warn', 'p99_us')]} />
-      <${Chart} title="Memory" millis=${millis} format=${size} series=${[series('resident', 'accent', 'memory_bytes')]} />
-      <${Chart} title=${free ? `Disk, with ${size(free)} free` : 'Disk'} millis=${millis} format=${size} series=${[series('log and tables', 'accent', 'disk_bytes')]} />
+      ${columns['memory_bytes'].some(bytes => bytes > 0) && html`
+        <${Chart} title="Memory" millis=${millis} format=${size} series=${[series('resident', 'accent', 'memory_bytes')]} />`}
+      <${Chart} title=${free ? `Disk, with ${size(free)} free` : 'Disk'} millis=${millis} format=${size} series=${[series('log and data', 'accent', 'disk_bytes')]} />
     </div>`;
 }
 
@@ -67,10 +68,10 @@ function BusiestKeys({node}) {
 
   return html`
     <section>
-      <div class="row spread"><h2>Busiest keys</h2>
-        <button class="small" aria-busy=${isCounting} onClick=${measure}>${isCounting ? 'Counting…' : 'Count for 3 s'}</button></div>
+      <div class="row spread"><h2>Hot keys</h2>
+        <button class="small" aria-busy=${isCounting} onClick=${measure}>${isCounting ? 'Sampling…' : 'Sample for 3 s'}</button></div>
       <${Problem} text=${error} />
-      <${Table} columns=${['$key', '#database', '#uses']} empty=${keys ? 'No key was used.' : 'Not counted yet.'} rows=${(keys ?? []).map(each => [
+      <${Table} columns=${['$key', '#database', '#accesses']} empty=${keys ? 'No key was used.' : 'Not sampled yet.'} rows=${(keys ?? []).map(each => [
         html`<a href="#/keys?database=${each.database}&key=${encode(field(each, 'key'))}">${show(field(each, 'key'))}</a>`, each.database, count(each.uses)])} />
     </section>`;
 }
@@ -83,12 +84,12 @@ function Clients({node}) {
   const commands = activity.commands.filter(each => each.calls > 0).sort((one, other) => other.calls - one.calls);
   return html`
     <div class="columns">
-      <section><h2>Busiest Redis commands</h2>
+      <section><h2>Top Redis commands</h2>
         <${Table} columns=${['command', '#calls', '#average', '#failed']} empty="None since the start."
           rows=${commands.map(each => [each.name, count(each.calls), duration(each.us / each.calls / 1000), count(each.failed)])} /></section>
       <${BusiestKeys} key=${node} node=${node} />
       <section><h2>Slow log</h2>
-        <${Table} columns=${['#time', '#took', '$command']} empty="No Redis command was slow."
+        <${Table} columns=${['#time', '#duration', '$command']} empty="No Redis command was slow."
           rows=${activity.slow.map(each => [clock(each.time), duration(each.us / 1000), beginning(field(each, 'command'), 200)])} /></section>
       <section><h2>Clients</h2>
         <p>${Object.keys(activity.connections).map(port => `${count(activity.connections[port])} ${port.replace('_', ' ')}`).join(' · ')}</p>

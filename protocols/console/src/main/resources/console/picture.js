@@ -7,7 +7,7 @@ const RING = 92;
 
 /** @param {!Member} member @return {string} */
 export function roleOf(member) {
-  return !member.up ? 'down' : member.role === 'leader' ? 'leader' : member.voter ? 'voter' : 'learner';
+  return !member.up ? 'down' : member.role === 'leader' ? 'leader' : member.voter ? 'voter' : member.standby ? 'standby' : 'learner';
 }
 
 /** @param {{cluster: !Cluster}} props @return {*} */

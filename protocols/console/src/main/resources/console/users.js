@@ -42,7 +42,7 @@ function edit(user, done) {
     checkbox('enabled', 'Can log in', user?.enabled ?? true),
   ];
   ask({title: user ? `Change ${user.name}` : 'Add a user', verb: 'Save', fields,
-    text: `Write one prefix in each line, or ${ALL} for all.`,
+    text: `Enter one prefix per line, or ${ALL} for all.`,
     perform: async values => {
       if (user && JSON.stringify(await call('GET', '/v1/users/' + user.name)) !== JSON.stringify(user)) {
         done();
@@ -56,7 +56,7 @@ function edit(user, done) {
 
 /** @param {!User} user */
 function renewPassword({name}) {
-  ask({title: `Give ${name} a new password?`, text: 'Its clients are logged out, unless the old passwords stay valid.', verb: 'Make a password',
+  ask({title: `Give ${name} a new password?`, text: 'Its clients are logged out, unless the old passwords stay valid.', verb: 'Generate password',
     fields: [{name: 'keep', label: 'Keep the old passwords valid', kind: 'checkbox'}],
     perform: values => save(name, {'new_password': true, 'keep_passwords': 'keep' in values}, false)});
 }
@@ -74,18 +74,18 @@ export function UsersPage({cluster, session}) {
   const users = /** @type {?Array<!User>} */ (loaded.value);
   if (isOpen) {
     return html`<section><h2>Users</h2>
-      <p>This cluster is open: each client that reaches a port may do everything. <code>bell secure</code> gives it users and TLS.</p></section>`;
+      <p>Authentication is disabled: every client that reaches a port has all permissions. <code>bell secure</code> enables authentication and TLS.</p></section>`;
   }
   return html`
     <section>
       <div class="row spread"><h2>Users</h2>${session.admin && html`<button class="small" onClick=${() => edit(null, loaded.reload)}>Add a user</button>`}</div>
       <${Problem} text=${loaded.error} />
       ${users && html`<${Table} columns=${['name', '$reads', '$writes', '$channels', '']} empty="There are no users." rows=${users.map(user => [
-        html`${user.name} ${[user.rights['admin'] && 'administrator', user.rights['metrics'] && 'metrics', user.acl && 'ACL rules', !user.enabled && 'off']
+        html`${user.name} ${[user.rights['admin'] && 'administrator', user.rights['metrics'] && 'metrics', user.acl && 'ACL rules', !user.enabled && 'disabled']
           .filter(Boolean).map(tag => html`<span class="tag">${tag}</span> `)}`,
         ...Object.keys(RIGHTS).map(right => prefixesOf(user, right)),
         html`<div class="row">
-          <button disabled=${!fitsTheForm(user)} title=${fitsTheForm(user) ? '' : 'Use bell user or ACL SETUSER for these rights'}
+          <button disabled=${!fitsTheForm(user)} title=${fitsTheForm(user) ? '' : 'Use bell user or ACL SETUSER for these permissions'}
             onClick=${() => edit(user, loaded.reload)}>Change</button>
           <button onClick=${() => renewPassword(user)}>New password</button>
           <button class="danger" onClick=${() => remove(user, loaded.reload)}>Remove</button></div>`])} />`}

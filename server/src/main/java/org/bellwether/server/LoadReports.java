@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import org.bellwether.api.Bytes;
+import org.bellwether.api.Setting;
 import org.bellwether.frontend.connections.ClientPort;
 import org.bellwether.http.exchange.JsonObject;
 import org.bellwether.resp.connection.ClientLine;
@@ -40,6 +42,7 @@ record LoadReports(LoadHistory history, RespNode redis, Map<String, ClientPort<?
         var connections = new JsonObject();
         ports.forEach((protocol, port) -> connections.with(protocol, port.connectionCount()));
         return new JsonObject().with("connections", connections).with("clients", clients())
+                .with("redelivery", redelivery())
                 .with("commands", redis.statistics().commands().commands().entrySet().stream()
                         .map(each -> new JsonObject().with("name", each.getKey())
                                 .with("calls", each.getValue().calls())
@@ -51,6 +54,13 @@ record LoadReports(LoadHistory history, RespNode redis, Map<String, ClientPort<?
                                 .with("us", entry.micros()).with("client", entry.client())
                                 .withBytes("command", bytesOf(String.join(" ", entry.arguments()))))
                         .toList());
+    }
+
+    private JsonObject redelivery() {
+        var pops = Objects.requireNonNull(redis.redelivery()).figures();
+        return new JsonObject().with("prefixes", redis.settings().list(Setting.REDELIVER_PREFIXES))
+                .with("kept_pops", pops.keptPops()).with("confirmed_pops", pops.confirmed())
+                .with("returned_pops", pops.returned());
     }
 
     /// The front end keeps each byte as a char.

@@ -2,6 +2,7 @@ package org.bellwether.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.http.HttpResponse;
@@ -123,6 +124,56 @@ class ContentsHttpTest {
 
         assertEquals(names.subList(1, 300),
                 all(CONTENTS + "&limit=40", name, "elements").stream().sorted().toList());
+    }
+
+    @Test
+    void aPatternFindsTheSameKeys_whateverTheSizeOfThePages() throws Exception {
+        for (int i = 0; i < 70; i++)
+            server.put("/v1/kv/job:" + i, "");
+        server.put("/v1/kv/old:69", "");
+
+        for (int limit : List.of(1, 100)) {
+            var keys = "/v1/keys?limit=" + limit;
+            assertEquals(List.of("job:69", "old:69"), all(keys + "&match=*:69", "key", "keys"));
+            assertEquals(List.of("job:19", "job:69"),
+                    all(keys + "&match=job:%5b16%5d9", "key", "keys"));
+            assertEquals(List.of("old:69"), all(keys + "&match=*:69&prefix=o", "key", "keys"));
+            assertEquals(List.of(), all(keys + "&match=job:*&prefix=o", "key", "keys"));
+        }
+        assertEquals(400, server.get("/v1/keys?match=*&separators=:").statusCode());
+        assertEquals(400, server.get("/v1/keys?match=" + "a".repeat(1_025)).statusCode());
+    }
+
+    @Test
+    void anExpensivePatternEndsItsPageEarly() throws Exception {
+        var filler = "a".repeat(1_000);
+        for (int i = 100; i < 200; i++)
+            server.put("/v1/kv/" + i + filler + (i == 199 ? "b" : ""), "");
+        var search = "/v1/keys?match=*" + filler + "b*";
+
+        assertEquals(List.of(), objects(get(search), "keys"));
+        assertEquals(List.of(199 + filler + "b"), all(search, "key", "keys"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"string", "list"})
+    void aTtlIsGivenToANewKey_changed_andRemoved(String type) throws Exception {
+        var withElement = "{'type':'" + type + "','value':'a','ttl':'1000s'}";
+        assertEquals(400, edit(CONTENTS, withElement).statusCode());
+        assertEquals(200, edit(CONTENTS, withElement, "If-None-Match", "*").statusCode());
+        long first = (Long) Objects.requireNonNull(get(CONTENTS).get("expires"));
+        var seen = "\"" + get(CONTENTS).get("revision") + "\"";
+
+        assertEquals(200, edit(CONTENTS, "{'ttl':'9000s'}", "If-Match", seen).statusCode());
+        assertEquals(412, edit(CONTENTS, "{'ttl':'none'}", "If-Match", seen).statusCode());
+        for (var wrong : List.of("{'ttl':'0s'}", "{'ttl':'-1s'}", "{'ttl':5}",
+                "{'ttl':'1s','value':''}"))
+            assertEquals(400, edit(CONTENTS, wrong).statusCode(), wrong);
+        assertTrue((Long) Objects.requireNonNull(get(CONTENTS).get("expires")) > first + 7_000_000);
+
+        editAll("{'ttl':'none'}");
+        assertNull(get(CONTENTS).get("expires"));
+        assertEquals(1L, get(CONTENTS).get("length"));
     }
 
     @Test

@@ -220,7 +220,7 @@ class ArchitectureTest {
                     .outside(JDK, NETTY, "io.avaje.."),
             module("http.routes").uses("frontend.json", "frontend")
                     .uses("archive.backups", "archive.importing", "archive.resp", "redis",
-                            "redis.toolkit")
+                            "redis.glob", "redis.toolkit")
                     .uses("http.exchange", "frontend.client", "frontend.tls", "frontend.security",
                             "frontend.connections", "api")
                     .outside(JDK, NETTY, "io.avaje.."),

@@ -42,8 +42,8 @@ class ClusterPagesTest extends InBrowser {
                 "--peer-port=" + (ports + 3), "--resp-port=" + (ports + 6))) {
             var url = dev.awaitLine("console: ").substring("console: ".length());
             browser.open(url);
-            browser.await(VERDICT, "All is well. 1 node may fail.");
-            browser.click("main", "Small load");
+            browser.await(VERDICT, "The cluster is healthy. 1 node can fail without an outage.");
+            browser.click("main", "Test load");
             Await.until("some writes",
                     () -> browser.text("main").matches("(?s).*[0-9]{3} writes to console-load/.*"));
 
@@ -54,12 +54,12 @@ class ClusterPagesTest extends InBrowser {
             browser.await(".timeline", leader() + " leads in term");
             lookAt("failover");
             browser.click(row(first), "Resume");
-            browser.await(VERDICT, "All is well.");
+            browser.await(VERDICT, "The cluster is healthy.");
 
             browser.click(row("n1"), "Kill");
             browser.await(VERDICT, "n1 is down.");
             browser.click(row("n1"), "Start");
-            browser.await(VERDICT, "All is well.");
+            browser.await(VERDICT, "The cluster is healthy.");
             browser.await(".timeline", "term");
             lookAt("cluster");
 
@@ -81,18 +81,18 @@ class ClusterPagesTest extends InBrowser {
             int leader = cluster.awaitLeader(cluster.nodes());
             int other = cluster.others(leader).getFirst();
             browser.open("http://" + cluster.http(leader) + "/ui");
-            browser.await(VERDICT, "All is well.");
+            browser.await(VERDICT, "The cluster is healthy.");
             browser.await(row("n" + other), "version ");
             assertFalse(browser.text("main").contains("Kill"));
 
             browser.click(row("n" + other), "Make leader");
-            confirm("Move leadership");
+            confirm("Transfer leadership");
             browser.await(row("n" + other) + " .tag", "leader");
 
             browser.click("main", "Take a backup");
             browser.fill("to", Files.createDirectory(dir.resolve("backups")).toString());
-            confirm("Begin backups");
-            browser.await("main", "The last checked backup is");
+            confirm("Enable backups");
+            browser.await("main", "The last verified backup is");
             browser.click("main", "Take a backup");
             confirm("Take a backup");
 
@@ -105,10 +105,33 @@ class ClusterPagesTest extends InBrowser {
             browser.await(VERDICT, "n" + other + " is down.");
             browser.click(row("n" + other), "Remove");
             confirm("Remove");
-            browser.await(VERDICT, "All nodes run, but none may fail.");
+            browser.await(VERDICT, "All nodes are up, but the cluster tolerates no failure.");
 
             cluster.kill(leader);
-            browser.await(VERDICT, "The node does not answer.");
+            browser.await(VERDICT, "The node is not responding.");
+        }
+    }
+
+    @Test
+    void zonesAndRedeliveredJobsAreShown() throws Exception {
+        var panel = "[aria-label=Redelivery]";
+        try (var cluster = TestCluster.withRedis(dir, "--zone", "west-1")) {
+            int leader = cluster.awaitLeader(cluster.nodes());
+            int other = cluster.others(leader).getFirst();
+            browser.open("http://" + cluster.http(leader) + "/ui");
+            browser.await(row("n" + other), "zone west-1");
+            browser.await(panel, "Redelivery is off.");
+
+            try (var worker = connect(cluster.resp(other))) {
+                worker.configSet("redeliver-prefixes", "queue:");
+                worker.lpush("queue:mail", "job");
+                worker.brpop(0, "queue:mail");
+                cluster.kill(other);
+            }
+            browser.await(panel, "n" + other + "\tunknown");
+            cluster.start(other);
+            browser.await(panel, "\t0\t1");
+            lookAt("redelivery");
         }
     }
 
@@ -121,7 +144,7 @@ class ClusterPagesTest extends InBrowser {
             try (var redis = connect(cluster.resp(2))) {
                 redis.clientSetname("<b>worker</b>");
                 redis.configSet("slowlog-log-slower-than", "0");
-                browser.click("main", "Count for 3 s");
+                browser.click("main", "Sample for 3 s");
                 Await.until(() -> "the load in:\n" + browser.text("main"), () -> {
                     redis.incr("counter");
                     redis.get("counter");

@@ -150,6 +150,50 @@ class KeysPageTest extends InBrowser {
     }
 
     @Test
+    void aKeyIsFoundByAPattern_andItsTtlIsEdited() throws Exception {
+        // More keys than one request scans.
+        redis.eval("for i = 1, 9000 do redis.call('SET', 'session:' .. i, '') end");
+        redis.set("session:[z]:cart", "3 items");
+        open("");
+        browser.fill("search", "session:*");
+        browser.click("main", "Search");
+        browser.await(TREE, "session:1000");
+        for (var pattern : List.of("session:\\[z*", "*:c?rt")) {
+            browser.fill("search", "none:*");
+            browser.click("main", "Search");
+            browser.await(TREE, "No keys found.");
+            browser.fill("search", pattern);
+            browser.click("main", "Search");
+            browser.await(TREE, "session:[z]:cart");
+            assertFalse(browser.text(TREE).contains("session:1"));
+        }
+
+        browser.click(TREE, "session:[z]:cart");
+        browser.click(CONTENTS, "Set TTL");
+        browser.fill("ttl", "0");
+        browser.click("dialog", "Save");
+        browser.await("dialog", "Enter a positive whole number");
+        browser.fill("ttl", "12h");
+        lookAt("ttl");
+        confirm("Save");
+        browser.await(CONTENTS, "expires in 12 h");
+        browser.click(CONTENTS, "Set TTL");
+        browser.fill("ttl", " ");
+        confirm("Save");
+        browser.await(CONTENTS, "no TTL");
+        assertEquals(-1, redis.ttl("session:[z]:cart"));
+
+        browser.click("main", "New key");
+        browser.fill("key", "new:cart");
+        browser.fill("ttl", "7d");
+        browser.click("dialog", "Next");
+        browser.fill("value", "empty");
+        confirm("Save");
+        browser.await(CONTENTS, "expires in 7 days");
+        lookAt("pattern");
+    }
+
+    @Test
     void oddKeysAndValuesStayText() throws Exception {
         redis.set(MARKUP.replace("/", ""), MARKUP);
         redis.set("bell\u0007\u202e&#=%+ ?", "a\u001b[31m\r\n");

@@ -57,7 +57,7 @@ class LoginPageTest extends InBrowser {
 
             logIn("app", password);
             browser.click("nav", "Cluster");
-            browser.await(".verdict", "may fail");
+            browser.await(".verdict", "can fail");
             assertEquals("Cluster\nKeys", browser.text("nav"));
             assertEquals("0", browser.evaluate("document.querySelectorAll('main button').length"));
             browser.click("nav", "Keys");

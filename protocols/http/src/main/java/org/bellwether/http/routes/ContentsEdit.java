@@ -7,7 +7,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.bellwether.api.Ack;
 import org.bellwether.api.Bytes;
@@ -29,6 +29,7 @@ import org.bellwether.frontend.security.Right;
 import org.bellwether.http.exchange.BadRequest;
 import org.bellwether.http.exchange.Exchange;
 import org.bellwether.http.exchange.JsonObject;
+import org.bellwether.http.exchange.Options;
 import org.bellwether.http.exchange.Parameters;
 import org.bellwether.http.exchange.Preconditions;
 import org.bellwether.http.exchange.ProblemResponse;
@@ -39,17 +40,18 @@ import org.bellwether.redis.RedisCommands;
 import org.bellwether.redis.toolkit.Arguments;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the writes of `/v1/keys/contents`: each sets or removes one element of a key of any type, or
-/// deletes the key. Its condition and its change are one transaction.
+/// Serves the writes of `/v1/keys/contents`: each sets or removes one element of a key of any type, changes
+/// its TTL, or deletes the key. Its condition and its change are one transaction.
 public final class ContentsEdit {
     private ContentsEdit() {}
 
     public static void addTo(Routes routes) {
         routes.addWithParameters(HttpMethod.POST, ContentsRead.PATH, RouteAccess.STORE_DECIDES,
                 exchange -> perform(exchange,
-                        key -> editOf(key, BodyFields.parse(exchange.body().array(), "the body"))));
+                        (key, isNew) -> editOf(key, isNew,
+                                BodyFields.parse(exchange.body().array(), "the body"))));
         routes.addWithParameters(HttpMethod.DELETE, ContentsRead.PATH, RouteAccess.STORE_DECIDES,
-                exchange -> perform(exchange, key -> List.of(new Command.Delete(key))));
+                exchange -> perform(exchange, (key, _) -> List.of(new Command.Delete(key))));
     }
 
     /// @param words each is [Bytes], or is sent as its text
@@ -61,7 +63,9 @@ public final class ContentsEdit {
                 .toArray(byte[][]::new)), false);
     }
 
-    private static void perform(Exchange exchange, Function<Bytes, List<Command.Plain>> changes) {
+    /// @param changes gets the key, and whether it must be absent
+    private static void perform(Exchange exchange,
+            BiFunction<Bytes, Boolean, List<Command.Plain>> changes) {
         var parameters = new Parameters(exchange);
         int database = parameters.number("database", 0, 0, Limits.DATABASES - 1);
         var key = parameters.requiredBytes("key");
@@ -73,7 +77,10 @@ public final class ContentsEdit {
             return;
         }
         var expected = expectedRevision(Preconditions.ofWrite(exchange.headers()));
-        exchange.write(writeOf(database, key, expected, changes.apply(key)), Ack.QUORUM, timeout,
+        exchange.write(
+                writeOf(database, key, expected,
+                        changes.apply(key, Revision.NONE.equals(expected))),
+                Ack.QUORUM, timeout,
                 outcome -> exchange.answer(replyTo(outcome)));
     }
 
@@ -119,10 +126,22 @@ public final class ContentsEdit {
                 .orElseGet(() -> new JsonObject().with("revision", at.number()).reply());
     }
 
-    private static List<Command.Plain> editOf(Bytes key, BodyFields body) {
+    private static List<Command.Plain> editOf(Bytes key, boolean isNew, BodyFields body) {
         var type = Objects.requireNonNullElse(body.text("type"), "");
-        return body.end(
-                body.flag("remove") ? removal(type, key, body) : List.of(setting(type, key, body)));
+        var ttl = body.text("ttl");
+        if (ttl == null) {
+            return body.end(body.flag("remove")
+                    ? removal(type, key, body)
+                    : List.of(setting(type, key, body)));
+        }
+        var expire = new Command.Expire(key, ttl.equals("none")
+                ? Expiry.NEVER
+                : Expiry.after(Options.duration("ttl", ttl, Limits.EXPIRY_MILLIS_MAX)),
+                Command.Expire.When.ALWAYS);
+        if (type.isEmpty()) return body.end(List.of(expire));
+        // An existing key could refuse the element, and would still get the TTL.
+        if (!isNew) throw body.error("'ttl' with an element needs If-None-Match: *");
+        return body.end(List.of(setting(type, key, body), expire));
     }
 
     private static Command.Plain setting(String type, Bytes key, BodyFields body) {

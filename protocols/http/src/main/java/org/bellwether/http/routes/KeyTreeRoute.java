@@ -20,10 +20,12 @@ import org.bellwether.http.exchange.Parameters;
 import org.bellwether.http.exchange.ProblemResponse;
 import org.bellwether.http.exchange.RouteAccess;
 import org.bellwether.http.exchange.Routes;
+import org.bellwether.redis.glob.Glob;
 import org.jspecify.annotations.Nullable;
 
 /// Serves `GET /v1/keys`: the keys of all types in one database, as a folder shows its files. Unlike a
-/// listing, its pages hold nothing in the node, and need not show one moment.
+/// listing, its pages hold nothing in the node, and need not show one moment. With `match`, it lists only
+/// the keys that match a pattern. As with Redis's `SCAN`, a page may then be empty although more follow.
 public final class KeyTreeRoute {
     private static final int DEFAULT_LIMIT = 200;
     /// A group costs a scan of its own. A page that has used them all ends early.
@@ -32,9 +34,12 @@ public final class KeyTreeRoute {
     private static final int KEYS_PER_SCAN = 32;
     /// Few keys of a group sort behind its name followed by so many bytes 255.
     private static final int GROUP_END_BYTES = 8;
+    /// A page ends early after this much pattern matching, which takes a few milliseconds of the loop.
+    private static final long MATCH_STEPS_MAX = 1 << 20;
 
     private final Exchange exchange;
     private final int database;
+    private final @Nullable Glob pattern;
     private final Bytes prefix;
     private final Bytes separators;
     private final int limit;
@@ -43,18 +48,33 @@ public final class KeyTreeRoute {
     private final List<Bytes> groups = new ArrayList<>();
     private @Nullable Bytes after;
     private int scans;
+    private long matchSteps;
 
     private KeyTreeRoute(Exchange exchange) {
         var parameters = new Parameters(exchange);
         this.exchange = exchange;
         this.database = parameters.number("database", 0, 0, Limits.DATABASES - 1);
-        this.prefix = Objects.requireNonNullElse(parameters.bytes("prefix"), Bytes.EMPTY);
+        this.pattern = compile(parameters.bytes("match"));
+        var given = Objects.requireNonNullElse(parameters.bytes("prefix"), Bytes.EMPTY);
+        this.prefix = pattern != null && pattern.prefix().startsWith(given)
+                ? pattern.prefix()
+                : given;
         this.separators = Objects.requireNonNullElse(parameters.bytes("separators"), Bytes.EMPTY);
         if (separators.length() > SEPARATORS_MAX)
             throw BadRequest.of("separators has at most " + SEPARATORS_MAX + " bytes");
+        if (pattern != null && !separators.isEmpty())
+            throw BadRequest.of("use either match or separators");
         this.limit = parameters.number("limit", DEFAULT_LIMIT, 1, Limits.SCAN_KEYS_MAX);
         this.after = parameters.cursor();
         this.options = parameters.remainingListOptions(exchange, exchange.store().limits());
+    }
+
+    private static @Nullable Glob compile(@Nullable Bytes pattern) {
+        if (pattern == null) return null;
+        var glob = Glob.compile(pattern.array());
+        if (glob == null)
+            throw BadRequest.of("match has at most " + Glob.TOKENS_MAX + " characters");
+        return glob;
     }
 
     public static void addTo(Routes routes) {
@@ -63,7 +83,7 @@ public final class KeyTreeRoute {
     }
 
     private void scan() {
-        int count = separators.isEmpty() ? limit : KEYS_PER_SCAN;
+        int count = separators.isEmpty() && pattern == null ? limit : KEYS_PER_SCAN;
         exchange.store().read(new Read.ScanDatabase(database, new Read.Scan(prefix, after, count)),
                 scans++ == 0 ? options.consistency() : Consistency.LOCAL, options.timeout(),
                 outcome -> {
@@ -77,8 +97,12 @@ public final class KeyTreeRoute {
     private void take(Result.TypedPage page, boolean isLast) {
         for (int i = 0; i < page.keys().size(); i++) {
             var key = page.keys().get(i);
+            if (matchSteps > MATCH_STEPS_MAX) {
+                answer(after);
+                return;
+            }
             // No route can name the empty key, nor can a cursor.
-            if (key.isEmpty()) {
+            if (key.isEmpty() || !matches(key)) {
                 after = key;
                 continue;
             }
@@ -98,6 +122,12 @@ public final class KeyTreeRoute {
             answer(isLast ? null : after);
         else
             scan();
+    }
+
+    private boolean matches(Bytes key) {
+        if (pattern == null) return true;
+        matchSteps += (long) key.length() * pattern.steps();
+        return pattern.matches(key.array());
     }
 
     private @Nullable Bytes groupOf(Bytes key) {
