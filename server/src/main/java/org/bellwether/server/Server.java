@@ -270,7 +270,7 @@ public final class Server implements AutoCloseable {
         try {
             folder.recordReason(why);
         } catch (IOException | IllegalArgumentException broken) {
-            log.warn("cannot note in the data folder why this node has stopped: {}",
+            log.warn("cannot note in the data directory why this node has stopped: {}",
                     broken.toString());
         }
     }
@@ -279,7 +279,7 @@ public final class Server implements AutoCloseable {
         try {
             folder.writeTablesOwner();
         } catch (IOException broken) {
-            log.warn("cannot write the file that names the cluster of the tables: {}",
+            log.warn("cannot write the file that names the cluster of the data: {}",
                     broken.toString());
         }
     }

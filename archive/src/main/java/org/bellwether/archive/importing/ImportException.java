@@ -14,7 +14,7 @@ public final class ImportException extends RuntimeException {
     private static final long serialVersionUID = 1;
     /// A resumed import would meet the same command again, but a new one copies its result.
     static final String BEGIN_AGAIN = "If that happens again when you resume, begin again with"
-            + " --flush, and leave out keys that do not fit with --exclude";
+            + " --flush, and skip keys that do not fit with --exclude";
 
     private final Kind kind;
 

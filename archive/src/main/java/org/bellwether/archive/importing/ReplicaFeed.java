@@ -76,7 +76,7 @@ final class ReplicaFeed implements ShardFeed {
                     run.rules.checking(visitor)).read();
         } catch (RdbFormatException damaged) {
             throw ImportException.refused("the snapshot of " + shard + ", " + damaged.getMessage()
-                    + "; with --scan, --exclude can leave out a key of any type");
+                    + "; with --scan, --exclude can skip a key of any type");
         }
     }
 

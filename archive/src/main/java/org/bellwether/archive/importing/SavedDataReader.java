@@ -120,8 +120,9 @@ final class SavedDataReader {
         } else if (first < 0 && (!data.hasManifest || file.name.endsWith(".rdb"))) {
             throw new ProtocolException("offset 0: there is no data");
         } else if (first >= 0 && first != '*' && first != '#') {
-            throw new ProtocolException("offset 0: this is no RDB file and no AOF. Unpack any other"
-                    + " format than gzip, as in `zstd -dc FILE | bell import -`");
+            throw new ProtocolException(
+                    "offset 0: this is neither an RDB file nor an AOF. Unpack any other"
+                            + " format than gzip, as in `zstd -dc FILE | bell import -`");
         }
         readCommands(in);
     }
@@ -131,7 +132,7 @@ final class SavedDataReader {
         reader.read();
         in.unreadTo(reader.offset());
         if (Character.digit(in.peek(), 16) >= 0 && !END_MARK.matcher(in.readRest()).matches())
-            throw new ProtocolException("offset " + reader.offset() + ": this is no command");
+            throw new ProtocolException("offset " + reader.offset() + ": this is not a command");
     }
 
     private void readCommands(RespInput in) throws IOException {
@@ -162,13 +163,13 @@ final class SavedDataReader {
 
     private static ReplicatedCommand readCommand(RespInput in) throws IOException {
         if (in.peek() == 'R' || in.peek() == 'V')
-            throw new ProtocolException("this is no command, but perhaps a second RDB file");
+            throw new ProtocolException("this is not a command, but perhaps a second RDB file");
         try {
             return new ReplicatedCommand(in.readCommand());
         } catch (RespInput.TooLongException tooLong) {
             throw tooLong;
         } catch (ProtocolException | ServerError malformed) {
-            throw new ProtocolException("this is no command");
+            throw new ProtocolException("this is not a command");
         }
     }
 

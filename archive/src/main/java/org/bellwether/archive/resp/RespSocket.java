@@ -132,7 +132,7 @@ public final class RespSocket implements AutoCloseable {
 
     public static byte[] bytes(@Nullable Object reply) throws ProtocolException {
         if (reply instanceof byte[] bytes) return bytes;
-        throw new ProtocolException("the reply is no string");
+        throw new ProtocolException("the reply is not a string");
     }
 
     public static String text(@Nullable Object reply) throws ProtocolException {
@@ -142,14 +142,14 @@ public final class RespSocket implements AutoCloseable {
     /// The reply may also be a string of digits.
     public static long number(@Nullable Object reply) throws ProtocolException {
         var number = reply instanceof Long it ? it : Integers.parse(bytes(reply));
-        if (number == null) throw new ProtocolException("the reply is no number");
+        if (number == null) throw new ProtocolException("the reply is not a number");
         return number;
     }
 
     /// @throws ProtocolException unless the reply is an array of so many items at least
     public static List<?> list(@Nullable Object reply, int sizeMin) throws ProtocolException {
         if (reply instanceof List<?> list && list.size() >= sizeMin) return list;
-        throw new ProtocolException("the reply is no array of " + sizeMin + " items");
+        throw new ProtocolException("the reply is not an array of " + sizeMin + " items");
     }
 
     @Override

@@ -36,7 +36,7 @@ public final class RecoverCommand implements Runnable {
             throw new Failure(Exit.USAGE, "this gives up the cluster that " + dir + " belongs to,"
                     + " and all data that only its other nodes have. They stop when they reach this node."
                     + " Use --force if a majority"
-                    + " of voters is lost for good. Nothing was changed");
+                    + " of voters is permanently lost. Nothing was changed");
         }
         try (var owner = FolderOwner.keep(dir)) {
             var done = ClusterRecovery.recover(dir, storage);
@@ -72,6 +72,6 @@ public final class RecoverCommand implements Runnable {
         System.err.println("bell: warning: a majority of the old cluster still runs, at "
                 + String.join(", ", running) + ". Starting this node STOPS that cluster, which may"
                 + " have later writes. To keep it, do not start this node: `bell remove "
-                + done.self().name() + "` there, and join with an empty folder");
+                + done.self().name() + "` there, and join with an empty data directory");
     }
 }

@@ -325,7 +325,8 @@ public final class ServeCommand implements Runnable {
     private Path folder() {
         var found = folder == null ? DataFolders.ofNode(System.getenv()) : folder;
         if (found != null) return found;
-        throw new Failure(Exit.USAGE, "there is no home folder for the node's data: add --dir DIR");
+        throw new Failure(Exit.USAGE,
+                "there is no home directory for the node's data: add --dir DIR");
     }
 
     /// Fills in the addresses that no option sets.

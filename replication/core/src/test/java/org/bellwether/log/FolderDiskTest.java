@@ -133,7 +133,7 @@ class FolderDiskTest {
         try (var holder = new FolderDisk(temp)) {
             assertEquals(List.of(), holder.names());
             var refused = assertThrows(IOException.class, () -> new FolderDisk(temp));
-            assertEquals("folder " + temp + " is in use by another process",
+            assertEquals("directory " + temp + " is in use by another process",
                     refused.getMessage());
         }
         new FolderDisk(temp).close();

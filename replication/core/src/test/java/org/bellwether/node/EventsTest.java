@@ -176,7 +176,7 @@ class EventsTest {
                     .filter(event -> event.kind() == Kind.VOTER_DEAD).findFirst().orElseThrow();
             assertEquals(old.self.id(), dead.node());
             assertEquals(
-                    old.self.name() + " was silent for 2000 ms or more, and is removed for good",
+                    old.self.name() + " was silent for 2000 ms or more, and is permanently removed",
                     dead.text());
             assertTrue(kinds(spare).stream().noneMatch(Kind.VOTER_DEAD::equals),
                     "only the leader knows why");

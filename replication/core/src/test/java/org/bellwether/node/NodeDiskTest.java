@@ -334,7 +334,7 @@ class NodeDiskTest {
                 assertTrue(refusedForSpace(refused), refused::toString);
             } else {
                 assertEquals(new Outcome.Overloaded(Outcome.Busy.FULL,
-                        "the leader's tables are congested; reads still work"), refused);
+                        "the leader's storage is congested; reads still work"), refused);
             }
             assertEquals(before, local(node));
             assertFalse(waiting.isDone());

@@ -207,7 +207,7 @@ public final class NodeFolder implements AutoCloseable {
 
     private static StartException refusal(Path dir, Throwable unfit) {
         return new StartException(unfit instanceof DamagedLogException
-                ? "the log in " + dir + " is damaged, nothing was changed: " + unfit.getMessage()
+                ? "the log in " + dir + " is corrupt, nothing was changed: " + unfit.getMessage()
                         + RecoveryAdvice.afterFailedStart(unfit)
                 : "cannot start from " + dir + ": " + unfit.getMessage()
                         + RecoveryAdvice.afterFailedStart(unfit),
@@ -360,7 +360,7 @@ public final class NodeFolder implements AutoCloseable {
             if (disk.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS)) DataFolder.close(folder);
             if (background.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS)) tables.close();
         } catch (IOException broken) {
-            throw new UncheckedIOException("cannot release the tables in " + dir, broken);
+            throw new UncheckedIOException("cannot release the storage engine in " + dir, broken);
         } catch (InterruptedException interrupted) {
             // The folder is let go of when the process ends.
             Thread.currentThread().interrupt();

@@ -110,8 +110,8 @@ public final class ClusterRecovery {
         if (founding.members().size() == 1 && found.name().equals(self.name())
                 && found.peer().equals(self.peer()))
             return founding;
-        throw new IOException("the tables belong to cluster " + founding.cluster()
-                + ", which was not made from this node. Put the right tables into "
+        throw new IOException("the stored data belongs to cluster " + founding.cluster()
+                + ", which was not made from this node. Put the correct data into "
                 + dir.resolve(Tables.FOLDER));
     }
 

@@ -82,10 +82,10 @@ class ClusterRecoveryTest {
         var tables = dir.resolve(Tables.FOLDER);
         Files.move(other.resolve(Tables.FOLDER), tables);
         Files.delete(tables.resolve(TablesOwner.NAME));
-        assertTrue(refusal().contains("the tables belong to cluster " + theirs));
+        assertTrue(refusal().contains("the stored data belongs to cluster " + theirs));
         // As after an interrupted recovery.
         Files.move(log, old);
-        assertTrue(refusal().contains("the tables belong to cluster " + theirs));
+        assertTrue(refusal().contains("the stored data belongs to cluster " + theirs));
     }
 
     /// A node writes the file that names the cluster of its tables when it serves. RocksDB has

@@ -47,7 +47,7 @@ public final class FolderDisk implements Disk, AutoCloseable {
         this.lockFile = openChannel(this.folder.resolve(LOCK));
         try {
             if (tryLock(lockFile) == null) {
-                throw new IOException("folder " + folder + " is in use by another process");
+                throw new IOException("directory " + folder + " is in use by another process");
             }
         } catch (IOException refused) {
             lockFile.close();
@@ -91,7 +91,7 @@ public final class FolderDisk implements Disk, AutoCloseable {
         try {
             exclusiveLock = tryLock(channel);
             if (exclusiveLock == null) {
-                throw new IOException("folder " + folder + " is in use by another process, which"
+                throw new IOException("directory " + folder + " is in use by another process, which"
                         + " holds its file " + name + "; its file " + LOCK + " is not the one that"
                         + " this process made");
             }
@@ -108,7 +108,7 @@ public final class FolderDisk implements Disk, AutoCloseable {
             Files.move(folder.resolve(from), folder.resolve(to), StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
         } catch (AtomicMoveNotSupportedException unfit) {
-            throw new IOException("folder " + folder + " cannot rename files atomically", unfit);
+            throw new IOException("directory " + folder + " cannot rename files atomically", unfit);
         } catch (IOException failed) {
             throw explain(failed, folder.resolve(to));
         }
@@ -178,7 +178,7 @@ public final class FolderDisk implements Disk, AutoCloseable {
                     ? failed
                     : new IOException(file + ": " + message, failed);
         }
-        var translated = new DiskFullException("folder " + folder + ": " + message);
+        var translated = new DiskFullException("directory " + folder + ": " + message);
         translated.initCause(failed);
         return translated;
     }

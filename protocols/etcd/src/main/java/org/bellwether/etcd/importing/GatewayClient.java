@@ -120,13 +120,13 @@ public final class GatewayClient {
     /// Replaces the texts of Java and etcd that do not say what to do.
     private static String explained(String why) {
         if (why.contains("PKIX"))
-            return "its certificate is not trusted; name its authority with --source-ca";
+            return "its certificate is not trusted; name its CA with --source-ca";
         if (why.contains("bad_certificate") || why.contains("certificate_required"))
             return "it wants a certificate that it trusts; name one with --source-cert";
         if (why.contains("header parser received no bytes"))
             return "it closed the connection; if it has TLS, use etcds://, and perhaps --source-cert";
         if (why.contains("CommonName of client"))
-            return "etcd with logins takes JSON only with a certificate that has no common name; use"
+            return "etcd with authentication accepts JSON only with a certificate that has no common name; use"
                     + " such a --source-cert, and the password of a user";
         return why;
     }

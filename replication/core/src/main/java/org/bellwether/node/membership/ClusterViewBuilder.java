@@ -128,7 +128,7 @@ final class ClusterViewBuilder {
                     + " do");
         }
         if (undecided)
-            warnings.add("the voters' tables differ, and no majority agrees: see the events");
+            warnings.add("the voters' data differs, and no majority agrees: see the events");
         for (var peer : peers) {
             // In the order of the enum, because the order of the set may differ.
             for (var trouble : ClusterView.Trouble.values()) {

@@ -150,7 +150,7 @@ public final class MembershipChanges {
     private void addVoterDeadEvent(Raft core, Member dead) {
         events.add(Kind.VOTER_DEAD, dead.id(), core.term(),
                 dead.name() + " was silent for " + config.deadAfter().toMillis()
-                        + " ms or more, and is removed for good");
+                        + " ms or more, and is permanently removed");
     }
 
     private Outcome applied(Result result) {
@@ -231,7 +231,7 @@ public final class MembershipChanges {
 
     private static String lostItsLog(Membership membership, NodeId node) {
         var member = Objects.requireNonNull(membership.find(node));
-        return "node %s joined with this nonce, and has taken part since: if its log is lost, remove it, and join with an empty folder"
+        return "node %s joined with this nonce, and has taken part since: if its log is lost, remove it, and join with an empty data directory"
                 .formatted(member.name());
     }
 

@@ -59,7 +59,7 @@ public final class Writes {
     private static final Duration MOVE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration MOVE_RETRY = Duration.ofSeconds(1);
     private static final Outcome TABLES_FULL = new Outcome.Refused(new Refusal.StorageFull(
-            "the leader's tables are full, on its disk or in memory; reads still work"));
+            "the leader's storage is full, on its disk or in memory; reads still work"));
 
     private final Limits limits;
     private final NodeId self;
@@ -499,7 +499,7 @@ public final class Writes {
     public void abandonAppended() {
         dropLayers();
         appended.abandon(UnknownOutcomes.Cause.SNAPSHOT,
-                "this node's tables are not the majority's");
+                "this node's data is not the majority's");
     }
 
     /// @param ended the term in which this node led until now; null if it did not lead
@@ -577,7 +577,7 @@ public final class Writes {
             return storage.isFull()
                     ? TABLES_FULL
                     : new Outcome.Overloaded(Busy.FULL,
-                            "the leader's tables are congested; reads still work");
+                            "the leader's storage is congested; reads still work");
         }
         boolean followsLarge = core.leader() != null
                 && forwarded.unansweredBytes() > limits.entryBytesMax();
