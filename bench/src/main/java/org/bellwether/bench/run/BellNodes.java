@@ -3,6 +3,7 @@ package org.bellwether.bench.run;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
@@ -107,6 +108,15 @@ final class BellNodes {
         long began = System.nanoTime();
         processes.add(start(2, List.of()));
         return Duration.ofNanos(System.nanoTime() - began);
+    }
+
+    /// Makes another node the leader, and returns the group that begins with it.
+    ServerGroup transferTo(int node) {
+        var name = "n" + (node + 1);
+        launcher.run(bell, "transfer", name, "--node", at(http), "--timeout", "30s");
+        var order = new ArrayList<>(processes);
+        Collections.rotate(order, -node);
+        return new ServerGroup(name, resp + node, order, List.of(), true);
     }
 
     /// Requires TLS and logins, and returns the nodes for a user with a prefix.

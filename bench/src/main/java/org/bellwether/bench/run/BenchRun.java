@@ -40,6 +40,8 @@ public final class BenchRun {
                 describe(options, launcher, page);
                 switch (part) {
                     case REDIS -> new RedisComparison(options, launcher).measure(page);
+                    case POSTGRES -> PostgresComparison.measure(options, launcher, page);
+                    case WARMUP -> WarmUpBench.measure(options, launcher, page);
                     case WATCH -> WatchBench.measure(options, launcher, page);
                     case GRPC -> GrpcComparison.measure(options, launcher, page);
                     case HTTP -> new HttpComparison(options, launcher).measure(page);

@@ -1,22 +1,23 @@
 package org.bellwether.bench.run;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Collections;
-import java.nio.file.Path;
-import java.nio.file.Files;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.io.File;
-import java.time.Duration;
-import java.net.ServerSocket;
 import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
 import java.util.regex.Pattern;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Starts the programs of one part of the run, each with a log in a folder of its own. Closing it ends
 /// them and deletes the folder.
@@ -113,7 +114,7 @@ final class Launcher implements AutoCloseable {
 
     /// Returns the first version number in the output of a command.
     String version(Object... words) {
-        var found = Pattern.compile("[0-9]+\\.[0-9]+\\.[0-9]+").matcher(run(words));
+        var found = Pattern.compile("[0-9]+(\\.[0-9]+){1,2}").matcher(run(words));
         return found.find() ? found.group() : "";
     }
 

@@ -101,8 +101,7 @@ final class Turns {
         return sample;
     }
 
-    /// Gives a load to a system once.
-    static Sample sample(ServerGroup servers, Load load, Duration time, int requests)
+    private static Sample sample(ServerGroup servers, Load load, Duration time, int requests)
             throws IOException {
         var compilersBefore = servers.compilerTimes();
         var processorBefore = servers.processorTime();

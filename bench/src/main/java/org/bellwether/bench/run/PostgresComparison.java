@@ -1,0 +1,44 @@
+package org.bellwether.bench.run;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Measures BullMQ on Bellwether and on PostgreSQL. With a synchronous standby, that makes the same
+/// promise: an acknowledged job survives the loss of a machine.
+final class PostgresComparison {
+    private PostgresComparison() {}
+
+    static void measure(RunOptions options, Launcher launcher, ResultPage page) throws IOException {
+        if (!PostgresServers.canRun() || !BullMqLoads.canRun()) {
+            System.err.println(
+                    "PostgreSQL is left out: it needs npm, and the directory of initdb on the PATH");
+            return;
+        }
+        try (var postgres = new PostgresServers(launcher)) {
+            var loads = new BullMqLoads(launcher, options.home()).both();
+            var replicated = postgres.withStandby("PostgreSQL with a synchronous standby");
+            var systems = List.of(replicated, postgres.alone("PostgreSQL alone"),
+                    new BellNodes(launcher, options.home()).startAll("Bellwether"));
+            var turns = new Turns(options);
+            for (var servers : systems)
+                turns.add(servers, loads);
+            turns.run();
+            var table = new ResultTable("system", "jobs added /s", "ratio", "jobs finished /s",
+                    "ratio");
+            for (var servers : systems) {
+                var cells = new ArrayList<>(List.of(servers.name()));
+                for (var load : loads) {
+                    cells.add(ResultTable
+                            .whole(turns.figure(servers, load, Turns.Sample::perSecond)));
+                    cells.add(ResultTable.tenths(
+                            turns.ratio(servers, replicated, load, Turns.Sample::perSecond)));
+                }
+                table.add(cells);
+            }
+            page.put("postgres", launcher.version("postgres", "--version"));
+            page.put("pool", PostgresServers.POOL);
+            page.put("jobs", table);
+        }
+    }
+}
