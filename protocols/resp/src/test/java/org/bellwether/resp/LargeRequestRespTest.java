@@ -56,6 +56,18 @@ class LargeRequestRespTest {
         assertEquals(2L, client.call(withKeys("DEL", count)));
     }
 
+    @Test
+    void writesWithVeryManyKeysKeepTheirPlaceInAPipeline() throws Exception {
+        int odd = Limits.RESP_ARGUMENTS_MAX + 1;
+        client.raw(RespClient.request("SELECT", "3") + RespClient.request("SET", "key:0", "old")
+                + RespClient.request(withKeys("DEL", odd)) + RespClient.request("INCR", "key:0")
+                + RespClient.request(withKeys("MSET", odd)) + RespClient.request("GETDEL", "key:0")
+                + RespClient.request("SELECT", "0"));
+        for (var reply : List.of("+OK", "+OK", 1L, 1L,
+                "-ERR wrong number of arguments for 'mset' command", "1", "+OK"))
+            assertEquals(reply, client.read());
+    }
+
     private static String[] withKeys(String command, int count) {
         return Stream
                 .concat(Stream.of(command), IntStream.range(0, count).mapToObj(i -> "key:" + i))

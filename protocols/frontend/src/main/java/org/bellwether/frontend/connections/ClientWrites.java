@@ -107,11 +107,12 @@ public final class ClientWrites {
         release();
     }
 
-    void hold() {
+    /// Holds the connection until [#release].
+    public void hold() {
         held++;
     }
 
-    void release() {
+    public void release() {
         held--;
         onReleased.run();
     }

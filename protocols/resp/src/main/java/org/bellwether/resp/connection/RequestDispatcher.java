@@ -151,7 +151,10 @@ final class RequestDispatcher {
             // Other requests may be running, so the refusal waits for its turn like any reply.
             var denial = session.access().isAdmin() ? null : it.denialBeforeStart();
             if (denial != null) throw new CommandError(denial.error());
-            it.perform(planner.planInDatabase(session, it.arguments()));
+            if (LargePlans.takes(it))
+                LargePlans.start(it, planner);
+            else
+                it.perform(planner.planInDatabase(session, it.arguments()));
         });
     }
 }

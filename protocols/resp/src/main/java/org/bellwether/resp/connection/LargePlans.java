@@ -1,0 +1,63 @@
+package org.bellwether.resp.connection;
+
+import java.util.concurrent.Future;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.bellwether.api.Limits;
+import org.bellwether.redis.command.CommandPlan;
+import org.bellwether.redis.command.PlanContext;
+import org.bellwether.redis.toolkit.CommandError;
+
+/// Plans writes with very many arguments on another thread. For a million keys that takes some tenths
+/// of a second, in which the event loop would send no heartbeat.
+final class LargePlans {
+    /// Its queue is bounded by the memory for clients, which holds the arguments.
+    private static final Executor PLANNING = new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            task -> Thread.ofPlatform().name("large-plans").daemon().unstarted(task));
+
+    private LargePlans() {}
+
+    /// A copy of the session's state.
+    private record Context(int database, long clusterMillis, long randomSeed, boolean isResp3,
+            boolean isOnClusterPort, boolean allowsFlush) implements PlanContext {}
+
+    static boolean takes(RespRequest request) {
+        return request.arguments().count() > Limits.RESP_ARGUMENTS_MAX
+                && request.action() instanceof Action.Writes;
+    }
+
+    /// The connection starts no later request until this one is planned.
+    static void start(RespRequest request, CommandPlan.Planner planner) {
+        var session = request.session();
+        var context = new Context(session.database(), session.clusterMillis(),
+                session.randomSeed(), session.isResp3(), session.isOnClusterPort(),
+                session.allowsFlush());
+        var arguments = request.arguments();
+        var plan = new FutureTask<>(() -> planner.planInDatabase(context, arguments));
+        session.connection().writes().hold();
+        PLANNING.execute(() -> {
+            plan.run();
+            session.server().loop().execute(() -> finish(request, plan));
+        });
+    }
+
+    private static void finish(RespRequest request, Future<CommandPlan> plan) {
+        var connection = request.session().connection();
+        connection.writes().release();
+        if (plan.state() == Future.State.FAILED) {
+            if (plan.exceptionNow() instanceof CommandError refused) {
+                request.refuse(refused);
+                return;
+            }
+            connection.fail(plan.exceptionNow());
+        }
+        if (request.isWanted())
+            request.perform(plan.resultNow());
+        else
+            request.refuse(new CommandError("ERR the connection has closed"));
+    }
+}
