@@ -59,7 +59,7 @@ public final class BackupService implements AutoCloseable {
     }
 
     public void drawOn(MemoryAccount account) {
-        account.count(MemoryUse.TRANSFERS,
+        account.count(MemoryUse.STORAGE,
                 () -> uploader == null ? 0 : account.budget().uploadPartBytes());
     }
 

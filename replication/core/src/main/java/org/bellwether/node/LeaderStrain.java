@@ -1,8 +1,6 @@
 package org.bellwether.node;
 
 import org.bellwether.api.NodeId;
-import org.bellwether.memory.MemoryBudget;
-import org.bellwether.memory.MemoryUse;
 import org.bellwether.node.config.NodeSettings;
 import org.bellwether.node.context.NodeContext;
 import org.bellwether.raft.Raft;
@@ -17,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// The leader warns its followers at each heartbeat, and they skip ticks for a while. A slow clock only
 /// makes a follower wait longer, so read leases stay safe. A crash closes the link, which ends that.
 final class LeaderStrain {
-    private static final long HELD_BYTES_MIN = 4 * MemoryBudget.SMALL_WORK_BYTES;
     private static final int SLOWDOWN = 3;
     /// In election timeouts. It covers the longest wait for the leader.
     private static final int WARNING_TIMEOUTS = 2 * SLOWDOWN;
@@ -39,16 +36,10 @@ final class LeaderStrain {
 
     /// Called only under version 6 of the rules.
     void onHeartbeat(Raft core) {
-        if (!core.leads() || heldBytes() < HELD_BYTES_MIN) return;
+        if (!core.leads() || !context.memory().holdsLargeRequests()) return;
         for (var member : core.membership().members())
             if (!member.id().equals(self))
                 context.send(member.id(), new PeerMessage.LeaderStrained());
-    }
-
-    private long heldBytes() {
-        var memory = context.memory();
-        return memory.bytes(MemoryUse.CLIENTS) + memory.bytes(MemoryUse.COMMANDS)
-                + memory.bytes(MemoryUse.TRANSFERS);
     }
 
     void warnedBy(NodeId leader) {

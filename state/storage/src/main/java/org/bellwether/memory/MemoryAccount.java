@@ -82,6 +82,12 @@ public final class MemoryAccount {
                 * MemoryBudget.SMALL_WORK_BYTES;
     }
 
+    /// Whether requests hold enough to cause long garbage collections.
+    public boolean holdsLargeRequests() {
+        return bytes(MemoryUse.CLIENTS) + bytes(MemoryUse.COMMANDS)
+                + bytes(MemoryUse.TRANSFERS) >= 4 * MemoryBudget.SMALL_WORK_BYTES;
+    }
+
     public long bytes(MemoryUse use) {
         if (use == MemoryUse.COMMANDS) return claimedBytes.get();
         return gauges.stream().filter(gauge -> gauge.use == use)

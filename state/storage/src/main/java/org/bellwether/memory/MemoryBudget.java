@@ -99,7 +99,7 @@ public record MemoryBudget(long limitBytes, long heapBytes, long tablesBytes) {
         return heapBytes / 64;
     }
 
-    /// Each of the [MemoryUse#INDEXES].
+    /// The uses of keys for eviction, and again the keys of listed ranges.
     public long indexBytes() {
         return heapBytes / 32;
     }

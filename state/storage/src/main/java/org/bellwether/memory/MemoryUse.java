@@ -6,17 +6,17 @@ import java.util.Locale;
 public enum MemoryUse {
     /// Tables in memory, scripts and functions. Only a user can free these.
     DATA,
-    /// Commits that wait for RocksDB, and the old rows that views keep.
+    /// Commits that wait for RocksDB, the old rows that views keep, and uploads of backups.
     STORAGE,
     /// Writes and log entries that are not applied yet, their notifications, and the newest entries.
     LOG,
-    /// Requests and replies on their way between nodes, and uploads of backups.
+    /// Requests and replies on their way between nodes.
     TRANSFERS,
-    /// Requests, replies, subscriptions and tracked keys.
+    /// Requests and replies.
     CLIENTS,
     /// Running commands, scripts, reads and entries: the [MemoryClaim]s.
     COMMANDS,
-    /// The uses of keys for eviction, and the keys of listed ranges.
+    /// Subscriptions, tracked keys, the uses of keys for eviction, and the keys of listed ranges.
     INDEXES,
     /// Live objects beyond all estimates, as a recent full garbage collection has found them.
     OTHER,

@@ -127,8 +127,8 @@ public final class RespNode {
 
     public void drawOn(MemoryAccount account) {
         memory = account;
-        account.count(MemoryUse.CLIENTS, subscriptions::heapBytes);
-        account.count(MemoryUse.CLIENTS,
+        account.count(MemoryUse.INDEXES, subscriptions::heapBytes);
+        account.count(MemoryUse.INDEXES,
                 () -> ports.stream().mapToLong(port -> port.trackedKeys().heapBytes()).sum());
     }
 

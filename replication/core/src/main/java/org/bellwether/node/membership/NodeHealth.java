@@ -131,6 +131,7 @@ final class NodeHealth {
             reportToLeader(core, nowNanos);
             return;
         }
+        if (context.memory().holdsLargeRequests()) pauses.excuse();
         commitIndexTwoHeartbeatsAgo = commitIndexOneHeartbeatAgo;
         commitIndexOneHeartbeatAgo = core.commitIndex();
         received(self, ownHealth(nowNanos), nowNanos);

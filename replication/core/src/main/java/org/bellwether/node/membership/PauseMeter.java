@@ -22,6 +22,8 @@ final class PauseMeter {
     private long measuredNanos;
     private long processorNanos;
     private int starvedWindows;
+    /// Since the last [#excuse], including the window in which that was.
+    private long windowsSinceExcuse = 1;
 
     PauseMeter(ClusterConfig config, Loop loop) {
         this.loop = loop;
@@ -50,6 +52,7 @@ final class PauseMeter {
         boolean isPaused = 3 * pausedNanos >= 2 * measuredNanos;
         boolean isBusy = 2 * (now - processorNanos) >= measuredNanos;
         starvedWindows = isPaused && !isBusy ? starvedWindows + 1 : 0;
+        windowsSinceExcuse++;
         beginWindow(now);
     }
 
@@ -64,8 +67,13 @@ final class PauseMeter {
         return starvedWindows > 0;
     }
 
-    /// Whether that has lasted for two windows.
+    /// Notes that the pauses of this window come from work that would slow down any other node too.
+    void excuse() {
+        windowsSinceExcuse = 0;
+    }
+
+    /// Whether the loop was starved for two windows, without an excuse.
     boolean isStarvedForLong() {
-        return starvedWindows >= LONG_WINDOWS;
+        return starvedWindows >= LONG_WINDOWS && windowsSinceExcuse > LONG_WINDOWS;
     }
 }

@@ -2,6 +2,7 @@ package org.bellwether.node.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import org.bellwether.node.config.ClusterConfig;
@@ -66,6 +67,18 @@ class PauseMeterTest implements Loop {
         assertEquals(starved, meter.isStarvedForLong());
         run(10_000);
         assertFalse(meter.isStarved(), "it has its processor again");
+    }
+
+    @Test
+    void excusedPausesDoNotCountAsLongStarvation() {
+        for (int i = 0; i < 60; i++)
+            tickAfter(500);
+        meter.excuse();
+        for (int i = 0; i < 30; i++) {
+            assertFalse(meter.isStarvedForLong());
+            tickAfter(500);
+        }
+        assertTrue(meter.isStarvedForLong());
     }
 
     @Test
