@@ -48,6 +48,7 @@ final class EntryApplier {
     private final RowStorage storage;
     private final Machine machine;
     private final EntrySlicer slicer;
+    private final EarlyReplay early;
     private final ClusterTime time;
     private final ClusterMonitor cluster;
     private final StateMaintenance maintenance;
@@ -79,6 +80,7 @@ final class EntryApplier {
         this.storage = state.storage();
         this.machine = state.machine();
         this.slicer = new EntrySlicer(state, loop, slicing, context.memory());
+        this.early = new EarlyReplay(state, loop, context, slicer);
         this.time = time;
         this.cluster = cluster;
         this.maintenance = maintenance;
@@ -100,6 +102,10 @@ final class EntryApplier {
             reads.release(ticket);
         else
             released.addLast(new ReleasedReads(ticket, waiting.getLast().index()));
+    }
+
+    EarlyReplay early() {
+        return early;
     }
 
     void onTick() {
@@ -242,6 +248,7 @@ final class EntryApplier {
     }
 
     void snapshotInstalled(SnapshotHead head) {
+        early.truncated(0);
         slicer.cancel();
         events.add(Kind.SNAPSHOT_INSTALLED, null, head.position().term(),
                 "the state as of entry " + head.position().index() + " was installed, "
@@ -263,6 +270,7 @@ final class EntryApplier {
 
     /// See [Machine#logTruncated].
     void logTruncated(long fromIndex) {
+        early.truncated(fromIndex);
         machine.logTruncated(fromIndex);
     }
 }

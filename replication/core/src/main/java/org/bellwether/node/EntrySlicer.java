@@ -14,8 +14,8 @@ import org.bellwether.node.context.LocalState;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.state.LongWork;
 import org.bellwether.raft.Entry;
+import org.bellwether.raft.Position;
 import org.bellwether.storage.StorageBehindException;
-import org.bellwether.storage.StorageCongestedException;
 import org.jspecify.annotations.Nullable;
 
 /// Applies entries so that none holds the loop for long. An entry runs on the loop, and pauses between two commands
@@ -30,7 +30,9 @@ final class EntrySlicer {
     private final Slicing slicing;
     private final MemoryAccount memory;
     private @Nullable MemoryClaim claim;
+    private @Nullable Position begun;
     private @Nullable RunningEntry paused;
+    private @Nullable RunningEntry prepared;
     private @Nullable LongWork<RunningEntry> onThread;
     /// Number of loop turns that the entry on the thread has taken: at least one for a slice, and one for its commit.
     private int turns;
@@ -52,17 +54,27 @@ final class EntrySlicer {
     @Nullable
     List<Outcome> apply(Entry entry) {
         if (awaitsStorage()) throw new StorageBehindException("earlier commits hold the memory");
+        var finished = prepare(entry);
+        if (finished == null) return null;
+        cancel();
+        return machine.commit(finished);
+    }
+
+    /// Computes the changes of the next entry for one turn, and changes nothing.
+    ///
+    /// @return null until they are complete
+    @Nullable
+    RunningEntry prepare(Entry entry) {
+        if (!entry.position().equals(begun) || prepared != null && machine.isOutdated(prepared))
+            cancel();
+        begun = entry.position();
         try {
-            var finished = expectsLong ? runOnThread(entry) : runOnLoop(entry);
-            return finished == null ? null : machine.commit(finished);
+            if (prepared == null) prepared = expectsLong ? runOnThread(entry) : runOnLoop(entry);
         } catch (TurnOverException startsAgain) {
             cancel();
             expectsLong = true;
-            return null;
-        } catch (StorageCongestedException congested) {
-            cancel();
-            throw congested;
         }
+        return prepared;
     }
 
     /// A long entry takes its memory from clients, but must wait for that of the storage.
@@ -90,7 +102,6 @@ final class EntrySlicer {
         if (finished == null) return null;
         if (machine.isOutdated(finished)) throw new TurnOverException();
         expectsLong = turns > 2 && finished.hasCalls();
-        cancel();
         return finished;
     }
 
@@ -118,6 +129,7 @@ final class EntrySlicer {
         if (claim != null) claim.close();
         claim = null;
         onThread = null;
+        prepared = null;
         paused = null;
         turns = 0;
     }

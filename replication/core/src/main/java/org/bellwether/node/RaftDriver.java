@@ -57,6 +57,7 @@ final class RaftDriver implements LogWriter.Owner {
     /// They arrived while too many entries waited to be applied.
     private final Deque<ReceivedAppend> postponed = new ArrayDeque<>();
     private boolean turnScheduled;
+    private long heldIndex;
     private boolean announcementScheduled;
     private boolean hasRoomToLead = true;
     /// The leader has lost entries, so this node is about to halt, and the core takes no more events.
@@ -113,6 +114,14 @@ final class RaftDriver implements LogWriter.Owner {
         terms.afterEvent(core);
         if (context.core() != null) cluster.follow(core.membership());
         if (core.hasUnannouncedCommit()) scheduleAnnouncement(core.commitIndex());
+        replayEarly();
+    }
+
+    private void replayEarly() {
+        long index = applier.early().proceed(core);
+        if (index == heldIndex || context.core() == null) return;
+        heldIndex = index;
+        handle(new Event.HoldCommit(index));
     }
 
     /// A leader cannot find out by itself that its log lacks committed entries. This reply shows it one of them.
@@ -142,6 +151,7 @@ final class RaftDriver implements LogWriter.Owner {
 
     private void endTurn() {
         if (!core.leads() || !applier.isBehind()) writes.dispatch(core, terms.leading());
+        replayEarly();
         reads.requestConfirmation();
         writes.sendReplies();
         transport.flush();
@@ -172,6 +182,7 @@ final class RaftDriver implements LogWriter.Owner {
         if (persist != null) {
             reads.prefetch(persist.entries());
             if (persist.truncateFrom() > 0) applier.logTruncated(persist.truncateFrom());
+            applier.early().appended(persist.entries());
         }
         release(effects.sendNow());
         applier.apply(effects);

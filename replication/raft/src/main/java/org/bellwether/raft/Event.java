@@ -50,6 +50,12 @@ public sealed interface Event {
     /// space, this node does not campaign.
     record SpaceToLead(boolean has) implements Event {}
 
+    /// The leader commits neither this entry of its own term nor a later one, until the next such event
+    /// or the end of its term.
+    ///
+    /// @param index 0 for none
+    record HoldCommit(long index) implements Event {}
+
     /// Tells the commit index to each follower that does not know yet that this index is committed.
     /// Every tick does the same for the latest commit index; this event is for a caller with a more
     /// exact timer, see [Raft#hasUnannouncedCommit].

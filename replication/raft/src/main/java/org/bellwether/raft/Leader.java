@@ -17,6 +17,7 @@ final class Leader implements Role {
     /// Index of the empty entry that began this term. Before it is committed, the leader does not
     /// know which entries are committed (Raft §8).
     private long termStart;
+    private long commitIndexMax = Long.MAX_VALUE;
     private int heartbeatTicks;
 
     private @Nullable NodeId transferTo;
@@ -155,9 +156,14 @@ final class Leader implements Role {
         replicate(follower);
     }
 
+    void holdCommit(long index) {
+        commitIndexMax = index > termStart ? index - 1 : Long.MAX_VALUE;
+        advanceCommit();
+    }
+
     /// Commits what a majority has synced (Raft §5.3), if §5.4.2 allows it.
     private void advanceCommit() {
-        long index = core.majorityMatched(this);
+        long index = Math.min(core.majorityMatched(this), commitIndexMax);
         if (index <= core.commitIndex() || !core.mayCommit(index)) return;
         boolean firstOfTerm = core.commitIndex() < termStart;
         core.commitThrough(index);

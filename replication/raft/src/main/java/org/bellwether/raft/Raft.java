@@ -112,6 +112,9 @@ public class Raft {
             case Event.Compacted(var base) -> compacted(base);
             case Event.Installed(var base, var membership) -> installed(base, membership);
             case Event.SpaceToLead(boolean has) -> hasSpaceToLead = has;
+            case Event.HoldCommit(long index) -> {
+                if (role instanceof Leader leader) leader.holdCommit(index);
+            }
             case Event.Announce(long index) -> {
                 if (role instanceof Leader leader) leader.announceCommit(index);
             }

@@ -40,6 +40,22 @@ class ReadsTest {
     }
 
     @Test
+    void readsPassAnEntryWhoseCommitIsHeld() {
+        var leader = leader();
+        long held = leader.raft().last().index() + 2;
+        leader.handle(new Event.HoldCommit(held));
+        for (var command : List.of("before", "held", "after"))
+            leader.propose(command);
+        long read = cores.n(2).read();
+        cores.run(20);
+        assertTrue(cores.n(2).mayServe(read));
+        assertEquals(held - 1, leader.raft().commitIndex());
+
+        leader.handle(new Event.HoldCommit(0));
+        assertEquals(held + 1, leader.raft().commitIndex());
+    }
+
+    @Test
     void partitionedLeaderServesNoReads() {
         var leader = leader();
         cores.isolate(leader);

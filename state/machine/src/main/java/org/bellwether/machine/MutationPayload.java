@@ -106,6 +106,11 @@ public sealed interface MutationPayload {
         return kindOf(payload) == PIECE;
     }
 
+    static boolean isLastPiece(byte[] payload) {
+        int kind = kindOf(payload);
+        return kind == LAST_PIECE || kind == LAST_PIECE_WITH_RECEIPTS;
+    }
+
     private static int kindOf(byte[] payload) {
         return payload.length < Integer.BYTES ? 0 : ByteBuffer.wrap(payload).getInt();
     }

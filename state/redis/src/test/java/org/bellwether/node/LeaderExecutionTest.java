@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.Command;
 import org.bellwether.api.Condition;
@@ -144,6 +146,34 @@ class LeaderExecutionTest {
         assertEquals(revision.next().next(), after.join().orThrow().at());
         assertEquals(":24", reply(read(cluster.replica(), query("LLEN", "list"))));
         assertEquals(Result.Absent.ABSENT, read(leader, new Read.Get(KEY)).orThrow().result());
+        assertEqualTables();
+    }
+
+    @Test
+    void aWriteInPiecesIsReplayedBeforeItsCommit_soThatNoReadWaitsForIt() {
+        var leader = cluster.leader();
+        var last = new AtomicLong(Long.MAX_VALUE);
+        var appliedAtCommit = new CompletableFuture<Long>();
+        leader.transport.sendFilter = message -> {
+            if (message instanceof PeerMessage.Consensus(Message.Append append))
+                for (var entry : append.entries())
+                if (MutationPayload.isLastPiece(entry.payload())) last.set(entry.index());
+            if (message instanceof PeerMessage.Consensus(Message.Heartbeat heartbeat)
+                    && heartbeat.commitIndex() >= last.get()
+                    || message instanceof PeerMessage.Consensus(Message.Committed committed)
+                            && committed.through().index() >= last.get())
+                appliedAtCommit.complete(leader.node.store().node().appliedIndex());
+            return Optional.of(message);
+        };
+        var value = Bytes.utf8("v".repeat(200));
+        var outcome = leader.store.write(new Command.Batch(IntStream
+                .range(0, 16_000).<Command.Single>mapToObj(
+                        i -> new Command.Put(Bytes.utf8("key:" + i), value, Condition.ALWAYS))
+                .toList()), TIMEOUT);
+
+        outcome.join().orThrow();
+        await("the news of the commit", appliedAtCommit::isDone);
+        assertTrue(appliedAtCommit.join() >= last.get());
         assertEqualTables();
     }
 
