@@ -68,6 +68,7 @@ nav:
       - docs/running-nodes.md
       - docs/unattended-start.md
       - docs/membership.md
+      - docs/zones.md
       - docs/security.md
       - docs/monitoring.md
       - docs/memory.md

@@ -541,7 +541,15 @@ public sealed interface Command extends StoreRequest
     ///
     /// @param nonce chosen by the new node and kept, so that a repeated request adds only one node
     /// @param name  a short name for users; if it is empty, the cluster chooses one
-    record Join(UUID nonce, String name, Address peer, Address http) implements Change {
+    /// @param peer  if a silent member has this address, the new node replaces it
+    /// @param standby whether the node must never get a vote
+    record Join(UUID nonce, String name, Address peer, Address http,
+            boolean standby) implements Change {
+        /// Adds a node that may get a vote.
+        public Join(UUID nonce, String name, Address peer, Address http) {
+            this(nonce, name, peer, http, false);
+        }
+
         public Join {
             Objects.requireNonNull(nonce, "nonce");
             Objects.requireNonNull(name, "name");
@@ -574,6 +582,15 @@ public sealed interface Command extends StoreRequest
         /// Changes the addresses of a node that has none for Redis clients.
         public Move(NodeId node, Address peer, Address http) {
             this(node, peer, http, RespAddresses.NONE);
+        }
+    }
+
+    /// Records the zone and the duty of a node. Each node sends this whenever the membership differs
+    /// from its configuration. The response is [Result.Done].
+    record Place(NodeId node, Placement placement) implements Change {
+        public Place {
+            Objects.requireNonNull(node, "node");
+            Objects.requireNonNull(placement, "placement");
         }
     }
 

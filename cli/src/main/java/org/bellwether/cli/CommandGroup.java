@@ -18,6 +18,7 @@ import org.bellwether.cli.keys.PutCommand;
 import org.bellwether.cli.membership.LeaseCommand;
 import org.bellwether.cli.membership.LeaveCommand;
 import org.bellwether.cli.membership.RemoveCommand;
+import org.bellwether.cli.membership.ScaleCommand;
 import org.bellwether.cli.membership.SettingsCommand;
 import org.bellwether.cli.membership.TransferCommand;
 import org.bellwether.cli.membership.UpgradeCommand;
@@ -49,7 +50,8 @@ record CommandGroup(String heading, List<Class<?>> commands) {
             of("Monitor", StatusCommand.class, TopCommand.class, EventsCommand.class,
                     KeysCommand.class),
             of("Manage the cluster", SettingsCommand.class, TransferCommand.class,
-                    VotersCommand.class, LeaveCommand.class, RemoveCommand.class,
+                    VotersCommand.class, ScaleCommand.class, LeaveCommand.class,
+                    RemoveCommand.class,
                     UpgradeCommand.class, LeaseCommand.class),
             of("Secure the cluster", SecureCommand.class, UserCommand.class, InviteCommand.class,
                     CaCommand.class, AuditCommand.class),

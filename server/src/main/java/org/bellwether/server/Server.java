@@ -438,6 +438,11 @@ public final class Server implements AutoCloseable {
         return folder.peer();
     }
 
+    /// Whether this process has ever caught up with a leader. Called on the loop.
+    public boolean hasCaughtUp() {
+        return store.node().staleness() != null;
+    }
+
     /// The entry that the membership has, or soon will have, for this node.
     public Member self() {
         return folder.self();
@@ -445,7 +450,8 @@ public final class Server implements AutoCloseable {
 
     /// Transfers leadership, so that Sentinel names another node, and makes `/readyz` report that
     /// this one is stopping, although it still serves. Called off the loop, before [#close].
-    public void reportStopping() {
+    public synchronized void reportStopping() {
+        if (closed) return;
         handOver();
         loop.execute(() -> frontEnds.forEach(FrontEnd::onStopping));
     }
@@ -473,6 +479,7 @@ public final class Server implements AutoCloseable {
 
     private void handOver() {
         var handedOver = new CompletableFuture<Boolean>();
+        loop.execute(node::declineLeadership);
         loop.execute(() -> node.transfer(null, TRANSFER_MAX, handedOver::complete));
         await(handedOver, TRANSFER_MAX.plus(CLOSE_MAX));
     }

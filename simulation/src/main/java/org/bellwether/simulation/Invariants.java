@@ -588,4 +588,9 @@ final class Invariants {
     long appliedBy(int node) {
         return nodes[node].applied;
     }
+
+    @Nullable
+    Membership committedMembership() {
+        return memberships.committed();
+    }
 }

@@ -31,21 +31,24 @@ final class JoinRequests {
         this.name = "n" + (index + 1);
     }
 
-    /// Makes the next request that of a new node. Its former name may still be in the membership.
-    void forgetIdentity(int wipes) {
+    /// Makes the next request that of a new node.
+    ///
+    /// @param suffix of its name, for versions in which the former name stays taken
+    void forgetIdentity(String suffix) {
         nonce = null;
-        name = "n" + (index + 1) + "." + wipes;
+        name = "n" + (index + 1) + suffix;
     }
 
     /// Sends requests through the given nodes until one is granted.
-    void send(Supplier<SimulatedNode> through) {
+    void send(Supplier<SimulatedNode> through, boolean standby) {
         if (!isOutsider.getAsBoolean()) return;
         if (nonce == null)
             nonce = new UUID(chance.number(), index);
         else
             world.counts().count(FaultCounts.Kind.JOINS_REPEATED);
         var address = new Address("10.0.0." + (index + 1), 7501);
-        var join = new Command.Join(nonce, name, address, new Address(address.host(), 7401));
+        var join = new Command.Join(nonce, name, address, new Address(address.host(), 7401),
+                standby);
         boolean[] answered = {false};
         through.get().onLoop(node -> node.store().write(join, Duration.ofSeconds(1), outcome -> {
             if (answered[0] || !isOutsider.getAsBoolean()) return;
@@ -53,14 +56,14 @@ final class JoinRequests {
             if (outcome instanceof Outcome.Applied(Result.Joined joined, var _)) {
                 onJoined.accept(joined);
             } else {
-                world.after(100 * World.MILLI, () -> send(through));
+                world.after(100 * World.MILLI, () -> send(through, standby));
             }
         }));
         // The node that got the request may have died.
         world.after(2 * World.SECOND, () -> {
             if (!answered[0] && isOutsider.getAsBoolean()) {
                 answered[0] = true;
-                send(through);
+                send(through, standby);
             }
         });
     }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
@@ -148,7 +149,17 @@ final class MembershipRules {
         violations.require(came.size() + left.size() <= 1,
                 () -> "the membership at %s adds the voters %s and removes the voters %s"
                         .formatted(position, came, left));
+        violations.require(
+                next.members().stream().map(Member::name).distinct().count() == next.members()
+                        .size(),
+                () -> "two members have the same name at " + position + ": " + next.members());
         for (var member : next.members()) {
+            var earlier = before.find(member.id());
+            if (member.voter() && earlier != null && earlier.replaces() != null)
+                world.counts().count(FaultCounts.Kind.SUCCESSIONS);
+            violations.require(!member.placement().isStandby() || !came.contains(member.id()),
+                    () -> "the membership at " + position + " promotes the standby "
+                            + member.name());
             violations.require(!before.wasRemoved(member.id()),
                     () -> "the membership at " + position + " has a member that was removed: "
                             + member);

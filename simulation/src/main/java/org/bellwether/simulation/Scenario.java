@@ -44,7 +44,9 @@ final class Scenario {
         /// afterwards, because their writes would end its log with entries that cannot commit.
         RETURNING_LEADER(3),
         /// A follower misses the reply to its write, and gets the entry only as part of a snapshot.
-        RECEIPT_IN_SNAPSHOT(3);
+        RECEIPT_IN_SNAPSHOT(3),
+        /// Nodes in several zones lose their disks; see [ZoneDrill].
+        ZONES(6);
 
         /// The required number of nodes; 0 for any number.
         final int nodes;
@@ -88,7 +90,7 @@ final class Scenario {
             int first = (leader + 1) % nodes.size();
             int second = (leader + 2) % nodes.size();
             switch (kind) {
-                case NONE -> throw new IllegalArgumentException("there is no scenario to play");
+                case NONE, ZONES -> throw new IllegalArgumentException(kind + " has no steps");
                 case SNAPSHOT_OVERTAKEN -> overtakeSnapshot(leader, first, second);
                 case LATE_SYNC_REPORT -> reportSyncLate(leader, first);
                 case CANDIDATE_WITHOUT_REPLIES -> isolateIncoming(leader);

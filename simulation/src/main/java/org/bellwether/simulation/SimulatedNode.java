@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.Placement;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.Result;
 import org.bellwether.log.Identity;
@@ -24,6 +25,7 @@ import org.bellwether.node.config.MaintenanceConfig;
 import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.MemoryStorage;
 import org.bellwether.storage.StorageException;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,7 @@ final class SimulatedNode {
     private int starts;
     private boolean isUpgraded;
     private boolean isFounder;
+    private Placement placement = Placement.NONE;
 
     /// Shared by all nodes of a run.
     record Environment(World world, SimulatedNetwork network, Invariants invariants, Wiring wiring,
@@ -94,6 +97,25 @@ final class SimulatedNode {
         return new Identity(record.self().id(), cluster);
     }
 
+    /// Sets the options of the next processes.
+    void place(Placement next) {
+        placement = next;
+    }
+
+    Placement placement() {
+        return placement;
+    }
+
+    /// Whether a node that joins here replaces the one whose disk was wiped.
+    boolean hasSuccession() {
+        return environment.versions().first() >= RulesVersion.V6;
+    }
+
+    /// Whether `/readyz` would answer 200.
+    boolean servesClients() {
+        return running != null && isReady() && running.node.store().node().notReady() == null;
+    }
+
     int index() {
         return index;
     }
@@ -114,7 +136,7 @@ final class SimulatedNode {
 
     /// Sends join requests through the given nodes until one is granted.
     void join(Supplier<SimulatedNode> through) {
-        joinRequests.send(through);
+        joinRequests.send(through, placement.isStandby() && hasSuccession());
     }
 
     private void joined(Result.Joined joined) {
@@ -166,7 +188,7 @@ final class SimulatedNode {
             world.note(index, "is nobody", refused, 0);
         }
         joinRecord = null;
-        joinRequests.forgetIdentity(wipes);
+        joinRequests.forgetIdentity(hasSuccession() ? "" : "." + wipes);
         environment.invariants().wiped(index);
     }
 
@@ -216,9 +238,10 @@ final class SimulatedNode {
             world.counts().count(FaultCounts.Kind.RESTARTS);
             clock.processRestarts();
         }
+        var placed = new JoinRecord(record.self().withPlacement(placement), record.contacts());
         var process = new SimulatedProcess(environment,
                 new SimulatedProcess.Host(index, chance, disks, clock),
-                new SimulatedProcess.Start(identity(record), record, tables, machineVersion()),
+                new SimulatedProcess.Start(identity(record), placed, tables, machineVersion()),
                 new SimulatedProcess.Listeners(this::afterTurn, this::halted));
         running = process;
         process.start();

@@ -92,7 +92,7 @@ final class SimulatedProcess {
                 LegacyRules.ALL,
                 new ReplaceableParts(wiring.cores(), wiring.checksumQuorums().get(),
                         wiring.leases().get(), wiring.orders().get(), wiring.safeguards().get(),
-                        wiring.redelivery(), SimulationPlan.slicing(dice))));
+                        wiring.redelivery(), wiring.voters(), SimulationPlan.slicing(dice))));
     }
 
     void start() {

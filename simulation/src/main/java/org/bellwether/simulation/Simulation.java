@@ -49,6 +49,8 @@ public final class Simulation {
     private static final int MIXED_SEEDS = 19;
     /// One of this many runs with collections goes on until the pieces of abandoned uploads have expired.
     private static final int UPLOAD_SEEDS = 5;
+    /// In one of this many runs with random faults, the nodes have zones and duties.
+    private static final int ZONE_SEEDS = 10;
     private static final long UPLOAD_LIFETIME = 30 * World.SECOND;
 
     private final long seed;
@@ -122,6 +124,10 @@ public final class Simulation {
             var node = new SimulatedNode(site, i, cluster, machine,
                     new NodeDisks(disk, tables), clock);
             if (i < plan.nodes()) node.bootstrap(JoinRecord.of(members.get(i)), bootstrap);
+            if (plan.scenario() == Scenario.Kind.ZONES
+                    || plan.scenario() == Scenario.Kind.NONE
+                            && Math.floorMod(seed, ZONE_SEEDS) == 8)
+                node.place(ZoneDrill.placementOf(i));
             nodes.add(node);
             clocks.add(clock);
         }
@@ -227,6 +233,10 @@ public final class Simulation {
     }
 
     private void play(Scenario.Kind kind) {
+        if (kind == Scenario.Kind.ZONES) {
+            new ZoneDrill(world, new Chance(seed), network, nodes, invariants).play();
+            return;
+        }
         var scenario = new Scenario(world, network, nodes, invariants);
         scenario.play(kind);
         while (!scenario.isOver() && world.violation() == null)
@@ -260,6 +270,8 @@ public final class Simulation {
                 () -> !invariants.tables().isAnythingExpiring());
         await(deadline, "all nodes have applied all committed entries, and have equal tables",
                 this::haveCaughtUp);
+        await(deadline, "all nodes are ready", () -> nodes.stream()
+                .allMatch(node -> node.servesClients() || !mustMakeProgress(node)));
         pipelines.judge();
         await(deadline, "the values of all pipelines are read", pipelines::isJudged);
         for (var node : nodes) {

@@ -79,7 +79,9 @@ record SimulationPlan(int nodes, int outsiders, long faultNanos, long meanNanosB
                 Duration.ofMillis(chance.between(25, 40) * 10L),
                 Duration.ofMillis(chance.between(1, 6) * 10L),
                 Duration.ofMillis((long) patienceFactor * chance.between(1_500, 4_000)),
-                chance.percent(50) ? Duration.ZERO : Duration.ofMillis(chance.between(500, 3_000)));
+                chance.percent(50) || scenario == Scenario.Kind.ZONES
+                        ? Duration.ZERO
+                        : Duration.ofMillis(chance.between(500, 3_000)));
     }
 
     /// In a third of the runs, logs are not compacted.

@@ -6,6 +6,7 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.ProgramRunner;
 import org.bellwether.log.LogStore;
 import org.bellwether.node.CoreFactory;
+import org.bellwether.node.membership.VoterRules;
 import org.bellwether.node.reads.Lease;
 import org.bellwether.node.redelivery.RedeliveryRules;
 import org.bellwether.node.state.ChecksumQuorum;
@@ -28,16 +29,17 @@ import org.jspecify.annotations.Nullable;
 /// @param blind    whether the invariants report nothing, so that only the clients can find a bug
 /// @param language of the programs that additional clients send in every run; null for no such clients
 /// @param redelivery decides which popped elements return
+/// @param voters   decides which members should vote
 public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums,
         Supplier<Lease> leases,
         Supplier<WriteOrder> orders, Supplier<WriteSafeguards> safeguards, PerNode<LogStore> logs,
         PerNode<Storage> storages,
         Scenario.Kind scenario, boolean blind, @Nullable ProgramLanguage language,
-        RedeliveryRules redelivery) {
+        RedeliveryRules redelivery, VoterRules voters) {
     public static final Wiring REAL = new Wiring(CoreFactory.STANDARD, ChecksumQuorum::new,
             Lease::new,
             WriteOrder::new, WriteSafeguards::new, (_, log) -> log, (_, storage) -> storage,
-            Scenario.Kind.NONE, false, null, new RedeliveryRules());
+            Scenario.Kind.NONE, false, null, new RedeliveryRules(), new VoterRules());
 
     /// Wraps a part of one node, which is counted from 0.
     @FunctionalInterface
@@ -52,65 +54,70 @@ public record Wiring(CoreFactory cores, Supplier<ChecksumQuorum> checksumQuorums
     public Wiring withCores(CoreFactory cores) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery);
+                language, redelivery, voters);
     }
 
     public Wiring withChecksumQuorums(Supplier<ChecksumQuorum> juries) {
         return new Wiring(cores, juries, leases, orders, safeguards, logs, storages, scenario,
                 blind,
-                language, redelivery);
+                language, redelivery, voters);
     }
 
     public Wiring withLeases(Supplier<Lease> leases) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery);
+                language, redelivery, voters);
     }
 
     public Wiring withOrders(Supplier<WriteOrder> orders) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery);
+                language, redelivery, voters);
     }
 
     public Wiring withSafeguards(Supplier<WriteSafeguards> safeguards) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
-                scenario, blind, language, redelivery);
+                scenario, blind, language, redelivery, voters);
     }
 
     public Wiring withLogs(PerNode<LogStore> logs) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery);
+                language, redelivery, voters);
     }
 
     public Wiring withStorages(PerNode<Storage> storages) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery);
+                language, redelivery, voters);
     }
 
     Wiring withScenario(Scenario.Kind scenario) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery);
+                language, redelivery, voters);
     }
 
     public Wiring withBlindInvariants() {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, true,
-                language, redelivery);
+                language, redelivery, voters);
     }
 
     public Wiring withLanguage(ProgramLanguage language) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
                 scenario, blind,
-                language, redelivery);
+                language, redelivery, voters);
     }
 
     Wiring withRedelivery(RedeliveryRules redelivery) {
         return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
-                scenario, blind, language, redelivery);
+                scenario, blind, language, redelivery, voters);
+    }
+
+    Wiring withVoters(VoterRules voters) {
+        return new Wiring(cores, checksumQuorums, leases, orders, safeguards, logs, storages,
+                scenario, blind, language, redelivery, voters);
     }
 
     ProgramRunner newProgramRunner(KeyValueStore node) {

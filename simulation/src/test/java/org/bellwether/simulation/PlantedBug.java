@@ -2,6 +2,7 @@ package org.bellwether.simulation;
 
 import java.time.Duration;
 import java.util.List;
+import org.bellwether.api.Member;
 import org.bellwether.node.BiasedQuorum;
 import org.bellwether.node.CoreFactory;
 import org.bellwether.node.EarlyRefusals;
@@ -9,6 +10,7 @@ import org.bellwether.node.LateLease;
 import org.bellwether.node.MovingWrites;
 import org.bellwether.node.SurvivingLayers;
 import org.bellwether.node.UnconfirmedLeader;
+import org.bellwether.node.membership.VoterRules;
 import org.bellwether.node.redelivery.RedeliveryRules;
 import org.bellwether.node.requests.SentRequests;
 import org.bellwether.node.writes.WriteOrder;
@@ -229,6 +231,27 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                                 return true;
                             }
                         })),
+                new PlantedBug("successor ready before it votes", 1, "is ready before the vote",
+                        zones(new VoterRules() {
+                            @Override
+                            public boolean awaitsVote(Member self) {
+                                return false;
+                            }
+                        })),
+                new PlantedBug("standby votes", 1, "but the standby vote|promotes the standby",
+                        zones(new VoterRules() {
+                            @Override
+                            public boolean mayVote(Member member) {
+                                return true;
+                            }
+                        })),
+                new PlantedBug("zones ignored", 1, "spread over the zones",
+                        zones(new VoterRules() {
+                            @Override
+                            public int crowding(List<Member> voters) {
+                                return 0;
+                            }
+                        })),
                 new PlantedBug("first outcome forgotten", 7, "is not linearizable|has a gap",
                         Wiring.REAL.withStorages(Wiring.PerNode.each(MisreadingStorage::ofOutcomes))
                                 .withBlindInvariants()),
@@ -249,6 +272,10 @@ record PlantedBug(String name, long seed, String verdict, Wiring wiring) {
                 new PlantedBug("tail applied at restart", 1,
                         "for committed|was committed before|no node has committed|elsewhere it was",
                         Wiring.REAL.withLogs(Wiring.PerNode.each(BuggyLog::appliesTail))));
+    }
+
+    private static Wiring zones(VoterRules rules) {
+        return Wiring.REAL.withVoters(rules).withScenario(Scenario.Kind.ZONES);
     }
 
     private static Wiring cores(CoreFactory cores) {

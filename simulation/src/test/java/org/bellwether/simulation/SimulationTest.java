@@ -54,6 +54,7 @@ class SimulationTest {
             FaultCounts.Kind.SNAPSHOTS_INSTALLED, FaultCounts.Kind.CORRUPTED_TABLES,
             FaultCounts.Kind.REPAIRS,
             FaultCounts.Kind.UNDECIDED, FaultCounts.Kind.WIPES, FaultCounts.Kind.WIPED_REMOVED,
+            FaultCounts.Kind.SUCCESSIONS, FaultCounts.Kind.ZONE_DRILLS,
             FaultCounts.Kind.DEAD_REPLACED, FaultCounts.Kind.CORRUPTED_SLICES,
             FaultCounts.Kind.SNAPSHOTS_REFUSED,
             FaultCounts.Kind.READ_AHEAD, FaultCounts.Kind.RESTORED_DISKS,
@@ -100,6 +101,15 @@ class SimulationTest {
     void aJumpOfTheClockEndsNoLeaseEarly() {
         var report = Simulation.run(197);
         assertTrue(report.isClean(), report::describe);
+    }
+
+    @Test
+    @Tag("long")
+    void zonesSurviveLostDisksAndPartitions() {
+        var summary = Simulations.run(Long.getLong("simulation.seed", 1), 12,
+                Wiring.REAL.withScenario(Scenario.Kind.ZONES));
+        assertTrue(summary.isClean(), summary.describe());
+        assertTrue(summary.counts().get(FaultCounts.Kind.SUCCESSIONS) > 0, summary.describe());
     }
 
     @Test

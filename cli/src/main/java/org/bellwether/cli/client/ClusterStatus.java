@@ -27,10 +27,12 @@ public record ClusterStatus(String cluster, long term, String leader, long voter
     /// @param up whether the asked node or the leader has heard the node lately
     /// @param resp empty if the node has no port for Redis clients
     /// @param etcd the same for etcd clients
+    /// @param zone empty if the node has none
     public record Row(String id, String name, String role, boolean voter, boolean up, String http,
             String peer, String resp, String etcd,
             long applied, long lag, long lagBytes, long lagMillis, long heardMillis,
-            @Nullable CatchUp catchUp, List<String> troubles) {}
+            @Nullable CatchUp catchUp, List<String> troubles, String zone, boolean preferredLeader,
+            boolean standby) {}
 
     /// The progress of a node that is far behind.
     ///
@@ -145,7 +147,9 @@ public record ClusterStatus(String cluster, long term, String leader, long voter
                     NodeJson.number(member, "applied_index"), NodeJson.number(member, "lag"),
                     NodeJson.number(member, "lag_bytes"), NodeJson.number(member, "lag_ms"),
                     NodeJson.number(member, "heard_ms"), catchUp(member.get("catch_up")),
-                    NodeJson.texts(member, "troubles")));
+                    NodeJson.texts(member, "troubles"), NodeJson.text(member, "zone"),
+                    Boolean.TRUE.equals(member.get("preferred_leader")),
+                    Boolean.TRUE.equals(member.get("standby"))));
         }
         return rows;
     }

@@ -2,6 +2,7 @@ package org.bellwether.cli.monitoring;
 
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.ClusterStatus.Row;
 import org.bellwether.cli.client.NodeClient.Answer;
@@ -39,8 +40,9 @@ public final class StatusCommand implements Runnable {
                 + (status.votersTarget() < 0 ? "" : ", voters wanted: " + status.votersTarget())
                 + (status.leaseReads() ? ", lease reads on" : "")
                 + ", as " + answer.node() + " knows it");
+        boolean hasZones = status.members().stream().anyMatch(row -> !row.zone().isEmpty());
         var table = new TextTable().row("NODE", "ROLE", "VOTER", "HTTP", "PEER", "APPLIED", "LAG",
-                "BYTES", "BEHIND", "HEARD", "TROUBLE", "ID");
+                "BYTES", "BEHIND", "HEARD", "TROUBLE", "ID", hasZones ? "ZONE" : "");
         for (var row : status.members()) {
             // A leader knows nothing about a node that was down before its election.
             boolean isKnown = row.up() || row.applied() > 0;
@@ -49,10 +51,13 @@ public final class StatusCommand implements Runnable {
                     count(isKnown ? row.lag() : -1), count(row.lagBytes()),
                     row.lagMillis() < 0 ? "?" : time(row.lagMillis()),
                     row.heardMillis() < 0 ? "never" : time(row.heardMillis()) + " ago",
-                    row.troubles().isEmpty() ? "-" : String.join(",", row.troubles()), row.id());
+                    row.troubles().isEmpty() ? "-" : String.join(",", row.troubles()), row.id(),
+                    hasZones && row.zone().isEmpty() ? "-" : row.zone());
         }
         System.out.print(table);
         System.out.println(availability(status));
+        printNames("preferred leaders", status, Row::preferredLeader);
+        printNames("standbys", status, Row::standby);
         for (var row : status.members()) {
             if (row.catchUp() != null)
                 System.out.println(row.name() + " is catching up: " + row.catchUp());
@@ -77,6 +82,11 @@ public final class StatusCommand implements Runnable {
         }
         for (var warning : status.warnings())
             System.out.println("warning: " + Printable.line(warning));
+    }
+
+    private static void printNames(String title, ClusterStatus status, Predicate<Row> which) {
+        var names = status.members().stream().filter(which).map(Row::name).toList();
+        if (!names.isEmpty()) System.out.println(title + ": " + String.join(", ", names));
     }
 
     /// Says which nodes are down, since when, and how many more voters may fail.

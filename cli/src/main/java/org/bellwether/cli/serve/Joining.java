@@ -97,11 +97,12 @@ final class Joining {
         }
     }
 
-    private static Call call(PublicAddresses told, String name, UUID nonce) {
+    private Call call(PublicAddresses told, String name, UUID nonce) {
         return Call.of("POST", "/v1/cluster/join?nonce=" + nonce + "&name="
                 + NodeClient.escape(name) + "&peer="
                 + NodeClient.escape(told.peer().toString()) + "&http="
-                + NodeClient.escape(told.http().toString())).asRepeatable();
+                + NodeClient.escape(told.http().toString())
+                + (config.placement().isStandby() ? "&standby=true" : "")).asRepeatable();
     }
 
     /// Returns the answer of a cluster, or null if this node has created one.
@@ -148,6 +149,9 @@ final class Joining {
         if (!node.options().isEnabled()) {
             log.info("waiting for a cluster to join. If there is none yet, create it once, with"
                     + " `bell init --node {}`", self);
+        } else if (self.equals(first) && config.placement().isStandby()) {
+            log.warn("waiting for a cluster to join. A standby creates none, so list another node"
+                    + " first in --join");
         } else if (self.equals(first)) {
             unattended = new UnattendedStart(node, state, log);
         } else {

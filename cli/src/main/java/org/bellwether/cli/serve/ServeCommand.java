@@ -178,6 +178,12 @@ public final class ServeCommand implements Runnable {
     @Mixin
     private SecurityOptions security = new SecurityOptions();
 
+    @Mixin
+    private PlacementOptions placement = new PlacementOptions();
+
+    @Mixin
+    private Rejoining rejoining = new Rejoining();
+
     @Option(names = "--http-hosts", split = ",", paramLabel = "NAME",
             description = "Host names that browsers may use for this node, in addition to localhost and the advertised hosts. Other clients can use any name.")
     private List<String> httpHosts = List.of();
@@ -238,12 +244,14 @@ public final class ServeCommand implements Runnable {
             throw new Failure(Exit.USAGE, "--voters needs --new or --bootstrap;"
                     + " `bell voters N` changes the target of an existing cluster");
         }
+        rejoining.check(!join.isEmpty());
         dir = folder();
         try (var owner = FolderOwner.keep(dir)) {
             if (owner.user() != null) {
                 log.warn("{} belongs to user {}; run the node as that user. Files that root creates"
                         + " go to that user only when the node stops", dir, owner.user());
             }
+            rejoining.eraseIfRemoved(dir, () -> security.contacts(join), log);
             serve(log, output, owner);
         }
     }
@@ -272,6 +280,7 @@ public final class ServeCommand implements Runnable {
         }
         Thread.ofPlatform().daemon().name("compiler-priority").start(CompilerPriority::lower);
         var server = Server.start(config, why -> {
+            if (rejoining.idleAfter(why, log)) return;
             owner.close();
             halt(log, output, why);
         }, isNew || join.isEmpty()
@@ -282,6 +291,7 @@ public final class ServeCommand implements Runnable {
         if (host != null) ListenHost.remember(dir, host);
         bootstrap.watchClusterFile(server);
         HeapSizer.start();
+        rejoining.started(server);
         var signals = StopSignals.install();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             log.info("stopping");
@@ -384,6 +394,7 @@ public final class ServeCommand implements Runnable {
         try {
             var config = new ServerConfig(dir, http, peer, false).withSecurity(security.config())
                     .withDeadAfter(deadAfter)
+                    .withPlacement(placement.placement())
                     .withStorage(storage)
                     .withMemory(memoryLimit == null
                             ? MemoryLimit.ofMachine(storage)

@@ -156,7 +156,7 @@ class UnresponsiveNodeTest {
         try (var mute = Mute.after("")) {
             var at = mute.address().toString();
             var row = new Row("n1", "n1", "voter", true, true, at, at, "", "", 0, 0, 0, 0, 0, null,
-                    List.of());
+                    List.of(), "", false, false);
             var failed = assertThrows(Failure.class,
                     () -> VerifyCommand.openAll(List.of(row),
                             node -> new NodeClient(List.of(node), SOON)));

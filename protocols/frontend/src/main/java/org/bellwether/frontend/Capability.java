@@ -27,6 +27,8 @@ public enum Capability {
     LEASES,
     /// Nodes report on request when they have applied a write.
     APPLIED_REPORTS,
+    /// A node can join as a standby.
+    STANDBYS,
     /// Each prefix has a history of its own.
     SEPARATE_HISTORIES;
 
@@ -36,7 +38,7 @@ public enum Capability {
             case LARGE_REQUESTS, ALL_COMMANDS, SCRIPTS_AS_WRITES, STORED_SCRIPTS, LOGGED_MESSAGES,
                     CLUSTER_SETTINGS, DETAILED_PERMISSIONS, LEASES ->
                 cluster.executesOnLeader();
-            case APPLIED_REPORTS, SEPARATE_HISTORIES ->
+            case APPLIED_REPORTS, STANDBYS, SEPARATE_HISTORIES ->
                 cluster.cluster().rules().version() >= RulesVersion.V6;
         };
     }

@@ -30,6 +30,7 @@ import org.bellwether.node.log.Startup;
 import org.bellwether.node.loop.GuardedLoop;
 import org.bellwether.node.loop.Loop;
 import org.bellwether.node.membership.ClusterMonitor;
+import org.bellwether.node.membership.LeaderPreference;
 import org.bellwether.node.membership.MemberHeaps;
 import org.bellwether.node.membership.PendingTransfers;
 import org.bellwether.node.reads.Reads;
@@ -98,6 +99,7 @@ public final class Node {
     private final Broadcast broadcast;
     private final Redelivery redelivery;
     private final NodeStore store;
+    private final LeaderPreference preference;
 
     private State state = State.NEW;
     private @Nullable RaftDriver driver;
@@ -155,7 +157,7 @@ public final class Node {
                         new Watches.Host(this::store, this::whyNotReady,
                                 limits.pendingReadsMax())));
         this.terms = new TermChanges(settings, platform, local, context, events, time, cluster,
-                writes);
+                writes, replaceable.voters());
         this.applier = new EntryApplier(local, loop, limits, replaceable.slicing(), context, events,
                 time, cluster, maintenance, writes, reads);
         var waitHost = new NodeWaitHost(self, transport, deadlines, context, terms, writes, cluster,
@@ -183,6 +185,7 @@ public final class Node {
                 manyParts, shutdown, reads,
                 waits,
                 broadcast, maintenance, views, delays);
+        this.preference = new LeaderPreference(settings, store);
     }
 
     /// Returns the node's interface for clients.
@@ -244,6 +247,11 @@ public final class Node {
         memory.count(MemoryUse.LOG,
                 () -> driver().heapBytes() + writes.heapBytes());
         memory.count(MemoryUse.TRANSFERS, () -> sender.heapBytes() + assembler.heapBytes());
+    }
+
+    /// Keeps a preferred leader that is about to stop from asking for leadership again.
+    public void declineLeadership() {
+        preference.stop();
     }
 
     /// Hands leadership over if this node leads.
@@ -384,7 +392,11 @@ public final class Node {
         if (state != State.RUNNING)
             return startup == null ? "the node was not started" : startup.status();
         var suspicion = maintenance.divergence().suspicion();
-        return suspicion != null ? suspicion : reads.whyStale();
+        if (suspicion != null) return suspicion;
+        var listed = cluster.appliedMembership().find(self);
+        return listed != null && parts.replaceable().voters().awaitsVote(listed)
+                ? "the node replaces a lost voter, and has no vote yet"
+                : reads.whyStale();
     }
 
     // Callbacks from the parts.
@@ -588,6 +600,7 @@ public final class Node {
         maintenance.onHeartbeat(raft(), now);
         cluster.onHeartbeat(raft(), now);
         redelivery.onHeartbeat();
+        preference.onHeartbeat(raft());
         if (reads.probeFreshness() || writes.isWaiting()) context.scheduleTurn();
         if (raft().leads()) cluster.broadcastStatus(raft(), time.elapsedMillis(), now);
     }

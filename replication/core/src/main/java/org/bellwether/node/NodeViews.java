@@ -1,6 +1,7 @@
 package org.bellwether.node;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.bellwether.api.ClusterEvent;
@@ -8,6 +9,7 @@ import org.bellwether.api.ClusterView;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.NodeView;
+import org.bellwether.api.Placement;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.machine.Machine;
@@ -19,6 +21,7 @@ import org.bellwether.node.membership.ClusterMonitor;
 import org.bellwether.node.reads.Reads;
 import org.bellwether.node.state.ClusterTime;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.Storage;
 import org.jspecify.annotations.Nullable;
 
@@ -85,8 +88,18 @@ final class NodeViews {
         var core = lastCore.get();
         if (core == null) throw new IllegalStateException("the node has not started yet");
         boolean isNewest = machine.version() >= machine.versionMax();
-        return cluster.view(core, reads.freshAsOfNanos()).withRules(new ClusterView.Rules(
-                machine.version(), machine.versionMax(), isNewest ? null : time.upgradeEnd()));
+        var view = cluster.view(core, reads.freshAsOfNanos());
+        var warnings = new ArrayList<>(view.warnings());
+        if (machine.version() < RulesVersion.V6 && !machine.isNew()
+                && !joined.placement().equals(Placement.NONE)) {
+            warnings.add(joined.name() + ": --zone, --preferred-leader and --standby have no effect"
+                    + " before `bell upgrade`");
+        }
+        return new ClusterView(view.id(), view.term(), view.leader(), view.votersTarget(),
+                view.leaseReads(), view.members(), view.toldAgo(), List.copyOf(warnings),
+                new ClusterView.Rules(
+                        machine.version(), machine.versionMax(),
+                        isNewest ? null : time.upgradeEnd()));
     }
 
     List<ClusterEvent> events(long after) {

@@ -1,6 +1,7 @@
 package org.bellwether.node;
 
 import org.bellwether.node.config.Slicing;
+import org.bellwether.node.membership.VoterRules;
 import org.bellwether.node.reads.Lease;
 import org.bellwether.node.redelivery.RedeliveryRules;
 import org.bellwether.node.state.ChecksumQuorum;
@@ -15,12 +16,14 @@ import org.bellwether.node.writes.WriteSafeguards;
 /// @param writeOrder     keeps writes in order while leadership moves
 /// @param safeguards     keep what is not committed from clients
 /// @param redelivery     decides which popped elements return
+/// @param voters         decides which members should vote
 /// @param slicing        divides long entries
 public record ReplaceableParts(CoreFactory coreFactory, ChecksumQuorum checksumQuorum, Lease lease,
         WriteOrder writeOrder, WriteSafeguards safeguards, RedeliveryRules redelivery,
-        Slicing slicing) {
+        VoterRules voters, Slicing slicing) {
     public static ReplaceableParts standard() {
         return new ReplaceableParts(CoreFactory.STANDARD, new ChecksumQuorum(), new Lease(),
-                new WriteOrder(), new WriteSafeguards(), new RedeliveryRules(), Slicing.STANDARD);
+                new WriteOrder(), new WriteSafeguards(), new RedeliveryRules(), new VoterRules(),
+                Slicing.STANDARD);
     }
 }

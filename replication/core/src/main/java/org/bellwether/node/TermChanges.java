@@ -13,6 +13,7 @@ import org.bellwether.node.membership.LeaderTerm;
 import org.bellwether.node.membership.Leadership;
 import org.bellwether.node.membership.MembershipChanges;
 import org.bellwether.node.membership.PendingTransfers;
+import org.bellwether.node.membership.VoterRules;
 import org.bellwether.node.requests.PendingCall;
 import org.bellwether.node.state.ClusterTime;
 import org.bellwether.node.state.MachineUpgrade;
@@ -30,13 +31,15 @@ final class TermChanges {
     private final ClusterTime time;
     private final ClusterMonitor cluster;
     private final Writes writes;
+    private final VoterRules voterRules;
     private final Leadership leadership;
     /// Null unless this node leads.
     private @Nullable LeaderTerm leading;
 
     TermChanges(NodeSettings settings, Platform platform, LocalState state, NodeContext context,
             EventLog events, ClusterTime time,
-            ClusterMonitor cluster, Writes writes) {
+            ClusterMonitor cluster, Writes writes, VoterRules voterRules) {
+        this.voterRules = voterRules;
         this.settings = settings;
         this.platform = platform;
         this.state = state;
@@ -74,7 +77,7 @@ final class TermChanges {
         leading = core.leads()
                 ? new LeaderTerm(leadership,
                         new MembershipChanges(settings, platform.ids(), state.storage(), context,
-                                events, writes::membershipProposed),
+                                events, voterRules, writes::membershipProposed),
                         new MachineUpgrade(settings.self(), state.machine(), time, context), time)
                 : null;
         writes.leaderChanged(core, ended);

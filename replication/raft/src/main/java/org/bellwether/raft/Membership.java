@@ -14,11 +14,13 @@ import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.Placement;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.ScriptRecord;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
+import org.bellwether.fields.PlacementFields;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster's ID and its nodes, as one entry of the log stores them. The first entry of every
@@ -40,8 +42,10 @@ public record Membership(ClusterId cluster, int votersTarget, boolean leaseReads
     /// Nodes that were removed earlier are treated like unknown nodes.
     static final int REMOVED_MAX = 1000;
 
-    private static final int VERSION = 6;
-    /// Written as long as no script was loaded.
+    private static final int VERSION = 7;
+    /// Written as long as no member has a placement or replaces another.
+    private static final int VERSION_WITHOUT_PLACEMENT = 6;
+    /// Written as long as no script was loaded either.
     private static final int VERSION_WITHOUT_SCRIPTS = 5;
     /// Written as long as there are no security settings either.
     private static final int VERSION_WITHOUT_SECURITY = 4;
@@ -132,6 +136,21 @@ public record Membership(ClusterId cluster, int votersTarget, boolean leaseReads
         return withMember(id, member -> member.at(peer, http, resp));
     }
 
+    public Membership withPlacement(NodeId id, Placement placement) {
+        return withMember(id, member -> member.withPlacement(placement));
+    }
+
+    public Membership withName(NodeId id, String name) {
+        return withMember(id, member -> new Member(id, name, member.voter(), member.peer(),
+                member.http(), member.resp(), member.placement(), member.replaces()));
+    }
+
+    /// Makes a learner that was to replace a voter an ordinary one.
+    public Membership withoutSuccession(NodeId id) {
+        return withMember(id, member -> new Member(id, member.name(), member.voter(), member.peer(),
+                member.http(), member.resp(), member.placement(), null));
+    }
+
     public Membership withVotersTarget(int target) {
         return new Membership(cluster, target, leaseReads, members, nonces, removed, security,
                 scripts);
@@ -190,6 +209,11 @@ public record Membership(ClusterId cluster, int votersTarget, boolean leaseReads
                 writeOptional(out, member.resp().standalone());
                 writeOptional(out, member.resp().cluster());
             }
+            if (version > VERSION_WITHOUT_PLACEMENT) {
+                var replaces = member.replaces();
+                PlacementFields.write(out, member.placement()).bool(replaces != null);
+                if (replaces != null) out.node(replaces);
+            }
         }
         out.u8(votersTarget);
         if (version > VERSION_WITHOUT_LEASE) out.bool(leaseReads);
@@ -206,7 +230,11 @@ public record Membership(ClusterId cluster, int votersTarget, boolean leaseReads
     }
 
     private int version() {
-        if (scripts.version() > 0) return VERSION;
+        for (var member : members) {
+            if (!member.placement().equals(Placement.NONE) || member.replaces() != null)
+                return VERSION;
+        }
+        if (scripts.version() > 0) return VERSION_WITHOUT_PLACEMENT;
         if (security.version() > 0) return VERSION_WITHOUT_SCRIPTS;
         if (leaseReads) return VERSION_WITHOUT_SECURITY;
         return members.stream().allMatch(member -> member.resp().isNone())
@@ -225,11 +253,14 @@ public record Membership(ClusterId cluster, int votersTarget, boolean leaseReads
         }
         var cluster = new ClusterId(in.uuid());
         var members = new ArrayList<Member>();
+        boolean hasPlacement = version > VERSION_WITHOUT_PLACEMENT;
         for (int left = in.u16(); left > 0; left--) {
             members.add(new Member(in.node(), readText(in), in.bool(), readAddress(in),
                     readAddress(in), version > VERSION_WITHOUT_RESP
                             ? new RespAddresses(readOptional(in), readOptional(in))
-                            : RespAddresses.NONE));
+                            : RespAddresses.NONE,
+                    hasPlacement ? PlacementFields.read(in) : Placement.NONE,
+                    hasPlacement && in.bool() ? in.node() : null));
         }
         int votersTarget = in.u8();
         boolean leaseReads = version > VERSION_WITHOUT_LEASE && in.bool();
@@ -245,7 +276,8 @@ public record Membership(ClusterId cluster, int votersTarget, boolean leaseReads
         var scripts = version > VERSION_WITHOUT_SCRIPTS
                 ? new ScriptRecord(in.i64(), in.bytes())
                 : ScriptRecord.NONE;
-        if (version > VERSION_WITHOUT_SCRIPTS && scripts.version() < 1)
+        if (scripts.version() < 1
+                && (version == VERSION_WITHOUT_PLACEMENT || !scripts.equals(ScriptRecord.NONE)))
             throw new IllegalArgumentException("scripts with version " + scripts.version());
         in.end("the membership");
         return new Membership(cluster, votersTarget, leaseReads, members, nonces, removed,

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.bellwether.api.RespAddresses;
-import org.bellwether.api.SecurityRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -16,6 +14,9 @@ import org.bellwether.api.Address;
 import org.bellwether.api.Bytes;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
+import org.bellwether.api.Placement;
+import org.bellwether.api.RespAddresses;
+import org.bellwether.api.SecurityRecord;
 import org.junit.jupiter.api.Test;
 
 class MembershipTest {
@@ -29,6 +30,23 @@ class MembershipTest {
 
     private static Membership sample() {
         return new Membership(CLUSTER, List.of(member(3, false), member(1, true), member(2, true)));
+    }
+
+    @Test
+    void onlyPlacementsAndSuccessorsNeedFormat7() {
+        var first = member(1, true);
+        var plain = new Membership(CLUSTER, List.of(first));
+        var placed = plain.withPlacement(first.id(),
+                new Placement("eu-1a", Placement.Duty.PREFERRED_LEADER));
+        var succeeding = plain.withLearner(
+                new Member(member(2, false).id(), "next", false, first.peer(),
+                        first.http(), RespAddresses.NONE, Placement.NONE, first.id()),
+                new UUID(1, 1));
+        for (var each : List.of(placed, succeeding)) {
+            assertEquals(7, each.encode()[0]);
+            assertEquals(each, Membership.decode(each.encode()));
+        }
+        assertEquals(2, placed.withPlacement(first.id(), Placement.NONE).encode()[0]);
     }
 
     @Test
@@ -105,7 +123,7 @@ class MembershipTest {
         assertThrows(IllegalArgumentException.class, () -> Membership.decode(longer));
         whole[0] = 9;
         var refused = assertThrows(IllegalArgumentException.class, () -> Membership.decode(whole));
-        assertEquals("the membership has format version 9; this program reads versions 2 to 6",
+        assertEquals("the membership has format version 9; this program reads versions 2 to 7",
                 refused.getMessage());
     }
 

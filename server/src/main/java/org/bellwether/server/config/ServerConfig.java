@@ -9,6 +9,7 @@ import java.util.Objects;
 import org.bellwether.api.Address;
 import org.bellwether.api.Consistency;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Placement;
 import org.bellwether.frontend.FrontEnd;
 import org.bellwether.frontend.connections.ClientDescriptors;
 import org.bellwether.frontend.security.PortPassword;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig security,
         StorageKind storage,
         MemoryBudget memory, ClusterConfig cluster, MaintenanceConfig maintenance,
-        Limits limits) {
+        Limits limits, Placement placement) {
     /// System property by which tests on a busy machine lengthen the election timeout. Lease reads
     /// are safe only if it is equal on all nodes.
     public static final String ELECTION_MILLIS_PROPERTY = "bellwether.test.election.millis";
@@ -43,7 +44,7 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
                 StorageKind.ROCKSDB,
                 MemoryBudget.ofProcess(),
                 defaultTiming(), MaintenanceConfig.DEFAULT,
-                Limits.DEFAULT.withQueuesFor(MemoryBudget.ofProcess().heapBytes()));
+                Limits.DEFAULT.withQueuesFor(MemoryBudget.ofProcess().heapBytes()), Placement.NONE);
     }
 
     private static ClusterConfig defaultTiming() {
@@ -55,13 +56,13 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
 
     private ServerConfig with(Endpoints newEndpoints) {
         return new ServerConfig(dir, newEndpoints, security, storage, memory, cluster, maintenance,
-                limits);
+                limits, placement);
     }
 
     private ServerConfig with(StorageKind newStorage, ClusterConfig newCluster,
             MaintenanceConfig newMaintenance) {
         return new ServerConfig(dir, endpoints, security, newStorage, memory, newCluster,
-                newMaintenance, limits);
+                newMaintenance, limits, placement);
     }
 
     /// Allows addresses that other machines can reach, for the first start of a node of a secure cluster.
@@ -72,7 +73,12 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
 
     public ServerConfig withSecurity(SecurityConfig newSecurity) {
         return new ServerConfig(dir, endpoints, newSecurity, storage, memory, cluster, maintenance,
-                limits);
+                limits, placement);
+    }
+
+    public ServerConfig withPlacement(Placement newPlacement) {
+        return new ServerConfig(dir, endpoints, security, storage, memory, cluster, maintenance,
+                limits, newPlacement);
     }
 
     public @Nullable Address http() {
@@ -193,7 +199,7 @@ public record ServerConfig(Path dir, Endpoints endpoints, SecurityConfig securit
     /// Sets the memory that the node uses. By default it is small, for a node that shares its process with others.
     public ServerConfig withMemory(MemoryBudget budget) {
         return new ServerConfig(dir, endpoints, security, storage, budget, cluster, maintenance,
-                limits);
+                limits, placement);
     }
 
     /// @param rate limit for sending all snapshots together, in bytes per second; 0 for none

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.bellwether.api.Address;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.Member;
+import org.bellwether.api.Placement;
 import org.bellwether.api.RemovedException;
 import org.bellwether.api.SecurityRecord;
 import org.bellwether.disk.FolderDisk;
@@ -72,7 +73,8 @@ public final class NodeFolder implements AutoCloseable {
                 .security();
         this.http = config.http() == null ? listed.self().http() : config.http();
         this.peer = config.peer() == null ? listed.self().peer() : config.peer();
-        this.joinRecord = at(config.endpoints().publicAddresses(http, peer), listed);
+        this.joinRecord = at(config.endpoints().publicAddresses(http, peer), config.placement(),
+                listed);
         this.formerAddresses = formerAddresses(history, self());
         TablesOwner.requireCluster(dir.resolve(Tables.FOLDER), identity.cluster());
         this.tables = tables(dir, config);
@@ -102,6 +104,7 @@ public final class NodeFolder implements AutoCloseable {
                 ? new RemovedException(identity.node())
                 : notedRemoval(dir, identity);
         if (removed != null) {
+            noteRemoval(dir, identity, removed);
             throw new StartException(
                     removed.getMessage() + RecoveryAdvice.afterRemoval(removed, dir),
                     removed);
@@ -127,6 +130,15 @@ public final class NodeFolder implements AutoCloseable {
         return newest;
     }
 
+    /// The process may have crashed before it noted a removal that its log has.
+    private static void noteRemoval(Path dir, Identity identity, RemovedException removed) {
+        try {
+            if (!DataFolder.wasRemoved(dir, identity.node())) DataFolder.writeRemoved(dir, removed);
+        } catch (IOException broken) {
+            removed.addSuppressed(broken);
+        }
+    }
+
     private static @Nullable RemovedException notedRemoval(Path dir, Identity identity)
             throws StartException {
         try {
@@ -137,9 +149,10 @@ public final class NodeFolder implements AutoCloseable {
         }
     }
 
-    /// The node may have been started at other addresses. The membership is updated later.
-    private static JoinRecord at(PublicAddresses told, JoinRecord seat) {
-        return new JoinRecord(seat.self().at(told.peer(), told.http(), told.resp()),
+    /// The node may have been started with other options. The membership is updated later.
+    private static JoinRecord at(PublicAddresses told, Placement placement, JoinRecord seat) {
+        return new JoinRecord(
+                seat.self().at(told.peer(), told.http(), told.resp()).withPlacement(placement),
                 seat.contacts(), seat.security());
     }
 
@@ -181,6 +194,7 @@ public final class NodeFolder implements AutoCloseable {
             DataFolder.warnAboutTornTail(folder, log);
             NewLogFolder.deleteLeftover(dir);
             TablesCopy.deleteLeftover(dir);
+            RemovedFolder.deleteLeftover(dir);
             var node = new NodeFolder(config, folder, identity, log, recovered);
             DataFolder.writePid(dir);
             new JoinFiles(dir).deleteNonce();

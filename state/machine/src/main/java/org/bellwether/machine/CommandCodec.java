@@ -30,6 +30,7 @@ import org.bellwether.fields.FieldReader;
 import org.bellwether.fields.FieldWriter;
 import org.bellwether.fields.ItemFields;
 import org.bellwether.fields.NamedCall;
+import org.bellwether.fields.PlacementFields;
 import org.bellwether.machine.call.CallTable;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,8 @@ public final class CommandCodec {
     private static final int ONCE = 66;
     private static final int KEEP_HISTORY = 67;
     private static final int ADOPT = 68;
+    private static final int JOIN_AS_STANDBY = 69;
+    private static final int PLACE = 70;
 
     private static final int ALWAYS = 0;
     private static final int ABSENT = 1;
@@ -149,7 +152,8 @@ public final class CommandCodec {
                 into.u8(UPLOAD_PIECE).uuid(id).i32(offset).bytes(content);
             case Upload.Finish(var id, int length, int database, var put) ->
                 writeSingle(put, into.u8(UPLOAD_FINISH).uuid(id).i32(length).u8(database));
-            case Command.Join join -> into.u8(JOIN).uuid(join.nonce()).text(join.name())
+            case Command.Join join -> into.u8(join.standby() ? JOIN_AS_STANDBY : JOIN)
+                    .uuid(join.nonce()).text(join.name())
                     .address(join.peer()).address(join.http());
             case Command.Remove(var node) -> into.u8(REMOVE).node(node);
             case Command.Move(var node, var peer, var http, var resp) -> {
@@ -160,6 +164,8 @@ public final class CommandCodec {
                     optional(into, resp.cluster());
                 }
             }
+            case Command.Place(var node, var placement) ->
+                PlacementFields.write(into.u8(PLACE).node(node), placement);
             case Command.SetVoters(int target) -> into.u8(SET_VOTERS).i32(target);
             case Command.SetLeaseReads(boolean on) -> into.u8(SET_LEASE_READS).bool(on);
             case Command.Program(var code) -> into.u8(PROGRAM).bytes(code);
@@ -338,7 +344,7 @@ public final class CommandCodec {
             case UPLOAD_FINISH ->
                 new Upload.Finish(from.uuid(), from.i32(), from.u8(), readPut(from));
             case JOIN, REMOVE, MOVE, MOVE_WITH_RESP, SET_VOTERS, SET_LEASE_READS, TRANSFER,
-                    UPGRADE, SET_SECURITY, SET_SCRIPTS, STOP_PROGRAM ->
+                    UPGRADE, SET_SECURITY, SET_SCRIPTS, STOP_PROGRAM, JOIN_AS_STANDBY, PLACE ->
                 readChange(code, from);
             default -> readPlain(code, from, calls);
         };
@@ -372,8 +378,9 @@ public final class CommandCodec {
 
     private static Command.Change readChange(int code, FieldReader from) {
         return switch (code) {
-            case JOIN -> new Command.Join(from.uuid(), from.text(), from.address(),
-                    from.address());
+            case JOIN, JOIN_AS_STANDBY -> new Command.Join(from.uuid(), from.text(), from.address(),
+                    from.address(), code == JOIN_AS_STANDBY);
+            case PLACE -> new Command.Place(from.node(), PlacementFields.read(from));
             case REMOVE -> new Command.Remove(from.node());
             case MOVE -> new Command.Move(from.node(), from.address(),
                     from.address());

@@ -34,6 +34,7 @@ public final class RulesVersion {
     public static final int V5 = 5;
     /// Entries carry receipts for the writes of other nodes, and pops can keep their elements for
     /// redelivery.
+    /// The membership has zones, duties and replacements of lost voters.
     public static final int V6 = 6;
     /// The newest version that this program applies.
     public static final int NEWEST = V6;
@@ -54,7 +55,9 @@ public final class RulesVersion {
             case Command.Transaction(var _, var steps) -> neededByAll(steps);
             case Command.Delete _, Command.Edit _, Command.Rename _, Command.Copy _ -> V1;
             case Command.Clear _, Read.Get _, Read.GetMany _, Read.Count _, Read.Size _ -> V1;
-            case Command.Join _, Command.Remove _, Command.Move _, Command.SetVoters _ -> V1;
+            case Command.Join join -> join.standby() ? V6 : V1;
+            case Command.Place _ -> V6;
+            case Command.Remove _, Command.Move _, Command.SetVoters _ -> V1;
             case Command.Transfer _, Command.Upgrade _, Read.Scan _ -> V1;
             case Command.SetLeaseReads _ -> V3;
             case Command.SetSecurity _, Command.SetScripts _, Command.Program _ -> V4;

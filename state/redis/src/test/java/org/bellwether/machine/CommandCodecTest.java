@@ -22,6 +22,7 @@ import org.bellwether.api.Condition;
 import org.bellwether.api.Expiry;
 import org.bellwether.api.Limits;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.Placement;
 import org.bellwether.api.Read;
 import org.bellwether.api.RespAddresses;
 import org.bellwether.api.Revision;
@@ -103,6 +104,10 @@ class CommandCodecTest {
                         RespAddresses.standalone(new Address("redis", 6401))),
                 new Command.Move(node, peer, http,
                         new RespAddresses(null, new Address("redis", 6501))),
+                new Command.Join(new UUID(1, 2), "far", new Address("a", 1), new Address("a", 2),
+                        true),
+                new Command.Place(new NodeId(new UUID(1, 2)),
+                        new Placement("eu-1a", Placement.Duty.STANDBY)),
                 new Command.SetVoters(5), new Command.SetLeaseReads(true),
                 new Command.SetLeaseReads(false),
                 new Command.Program(Bytes.utf8("code")),

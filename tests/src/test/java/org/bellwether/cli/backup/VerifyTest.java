@@ -146,7 +146,7 @@ class VerifyTest {
 
     private static Row row(String name, String http) {
         return new Row(name, name, "voter", true, true, http, http, "", "", 0, 0, 0, 0, 0, null,
-                List.of());
+                List.of(), "", false, false);
     }
 
     @Test

@@ -140,7 +140,7 @@ class ArchitectureTest {
                             "transport", "machine", "machine.keyspace", "machine.tree", "storage",
                             "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.membership")
+            module("node.membership").uses("request")
                     .uses("node.state", "node.log", "node.requests", "node.context", "node.config",
                             "node.loop", "transport", "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
@@ -327,7 +327,7 @@ class ArchitectureTest {
             module("simulation.history").outside(JDK),
             module("simulation.collections").uses("redis", "simulation.history", "api")
                     .outside(JDK),
-            module("simulation").uses("node.redelivery", "legacy")
+            module("simulation").uses("node.redelivery", "node.membership", "legacy")
                     .uses("redis", "machine.call", "request", "simulation.collections",
                             "simulation.history", "node", "node.writes",
                             "node.reads", "node.state", "node.context", "node.config", "node.loop",

@@ -48,7 +48,7 @@ abstract class SingleNodeFixture {
                 Duration.ofSeconds(1), 128 << 10, 0);
         return Server.start(
                 new ServerConfig(folder, usual.endpoints(), usual.security(), usual.storage(),
-                        usual.memory(), usual.cluster(), eager, usual.limits()),
+                        usual.memory(), usual.cluster(), eager, usual.limits(), usual.placement()),
                 Throwable::printStackTrace);
     }
 

@@ -213,7 +213,7 @@ class GrowAndShrinkTest {
     }
 
     @Test
-    void wipedNodeJoinsAsANewNode_onceTheOldOneIsRemoved(@TempDir Path dir) throws Exception {
+    void wipedNodeJoinsAsANewNode_andReplacesTheOldOne(@TempDir Path dir) throws Exception {
         try (var cluster = new TestCluster(dir); var traffic = new Traffic(cluster, SEED + 4)) {
             int leader = cluster.awaitLeader(cluster.nodes());
             int wiped = cluster.others(leader).getFirst();
@@ -224,21 +224,12 @@ class GrowAndShrinkTest {
             cluster.kill(wiped);
             delete(cluster.folder(wiped));
 
-            // An empty folder makes it a new node, and the name still belongs to the old one.
+            // An empty folder makes it a new node, which must join.
             serve(Exit.USAGE, cluster.folder(wiped));
             cluster.join(wiped, "n" + wiped);
-            assertEquals(Exit.NO, cluster.awaitExit(wiped));
-            Await.until("the place to be free", () -> {
-                var process = cluster.join(wiped, "back");
-                Await.until("an answer", () -> !process.isAlive()
-                        || process.text().contains("serving back"));
-                return process.isAlive();
-            });
             cluster.awaitReady(wiped);
-            assertNotEquals(old, row(cluster, leader, "back").id());
-            assertFalse(row(cluster, leader, "back").voter(), "the lost node still has its vote");
-            Typed.run(Exit.OK, "remove", "n" + wiped, "--node", cluster.http(leader).toString());
-            Await.until("the other to have it", () -> row(cluster, leader, "back").voter());
+            assertNotEquals(old, row(cluster, wiped, "n" + wiped).id());
+            assertTrue(row(cluster, wiped, "n" + wiped).voter(), "it is ready, so it votes");
             traffic.awaitAcknowledged(SOME, cluster.nodes());
             traffic.expectOneStory();
         }
@@ -260,8 +251,6 @@ class GrowAndShrinkTest {
             assertEquals(Exit.USAGE, expectRefusal(cluster, 2,
                     "holds the data of a node, and no log; nothing was changed"));
             delete(cluster.folder(2).resolve("tables"));
-            assertEquals(Exit.NO, expectRefusal(cluster, 2, "there is a node named n2 already"));
-            Typed.run(Exit.OK, "remove", "n2", "--node", first);
             cluster.join(2, "n2").awaitLine("serving n2");
             cluster.admit(2);
             assertNotEquals(old, row(cluster, 1, "n2").id());

@@ -19,6 +19,7 @@ record AuditedChange(String action, String detail) {
             case Command.Join join -> one("join", (join.name() + " " + join.peer()).strip());
             case Command.Remove remove -> one("remove", remove.node().toString());
             case Command.Move move -> one("move", move.node().toString());
+            case Command.Place place -> one("place", place.node().toString());
             case Command.Transfer(var to) -> one("transfer", to == null ? "" : to.toString());
             case Command.SetVoters(int target) -> one("voters", Integer.toString(target));
             case Command.SetLeaseReads(boolean on) -> one("lease_reads", on ? "on" : "off");

@@ -185,6 +185,7 @@ public final class ClusterRoutes {
 
     private JsonObject member(@Nullable NodeId leader, ClusterView.Peer peer) {
         var member = peer.member();
+        var placement = member.placement();
         var troubles = Arrays.stream(Trouble.values()).filter(peer.troubles()::contains)
                 .map(trouble -> trouble.name().toLowerCase(Locale.ROOT)).toList();
         return JsonObject.of(member, member.id().equals(leader) ? "leader" : "replica",
@@ -193,7 +194,10 @@ public final class ClusterRoutes {
                 .with("lag_bytes", peer.lagBytes() < 0 ? null : peer.lagBytes())
                 .with("lag_ms", millis(peer.sinceLevel()))
                 .with("up", peer.isUp()).with("heard_ms", millis(peer.sinceHeard()))
-                .with("catch_up", catchUp(peer.catchUp())).with("troubles", troubles);
+                .with("catch_up", catchUp(peer.catchUp())).with("troubles", troubles)
+                .with("zone", placement.zone().isEmpty() ? null : placement.zone())
+                .with("preferred_leader", placement.isPreferredLeader())
+                .with("standby", placement.isStandby()).with("replaces", member.replaces());
     }
 
     private static @Nullable JsonObject catchUp(@Nullable CatchUp catchUp) {

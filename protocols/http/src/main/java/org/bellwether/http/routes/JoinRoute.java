@@ -12,6 +12,7 @@ import org.bellwether.api.KeyValueStore;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
+import org.bellwether.frontend.Capability;
 import org.bellwether.frontend.security.ClusterSecurity;
 import org.bellwether.frontend.security.Invitation;
 import org.bellwether.frontend.security.Right;
@@ -51,8 +52,17 @@ public final class JoinRoute {
         var name = parameters.optional("name");
         var join = new Command.Join(uuid(parameters.required("nonce")), name == null ? "" : name,
                 address("peer", parameters.required("peer")),
-                address("http", parameters.required("http")));
+                address("http", parameters.required("http")), parameters.flag("standby"));
         var timeout = parameters.remainingOptions(store).timeout();
+        if (join.standby() && !Capability.STANDBYS.isIn(store)) {
+            // A node that is catching up may not know the cluster's version yet.
+            var notReady = store.node().notReady();
+            exchange.answer(notReady != null
+                    ? ProblemResponse.notReady(notReady)
+                    : ProblemResponse.of(new Outcome.Refused(
+                            new Refusal.Conflict("a standby can join only after `bell upgrade`"))));
+            return;
+        }
         var secret = ConnectionLogin.invitation(exchange.head());
         var settings = security.settings();
         if (secret == null || settings == null) {

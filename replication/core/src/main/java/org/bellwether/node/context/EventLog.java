@@ -11,6 +11,7 @@ import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterEvent.Kind;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.Placement;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Position;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,10 @@ public final class EventLog {
             var old = before.find(member.id());
             if (old == null) {
                 add(Kind.NODE_JOINED, member.id(), at, isNew,
-                        member.name() + " joined, reached at " + addresses(member));
+                        member.name() + " joined, reached at " + addresses(member)
+                                + (member.replaces() == null
+                                        ? ""
+                                        : ", to replace node " + member.replaces()));
             }
             if (member.voter() && (old == null || !old.voter())) {
                 add(Kind.NODE_PROMOTED, member.id(), at, isNew, member.name() + " has a vote");
@@ -90,9 +94,21 @@ public final class EventLog {
             add(Kind.NODE_DEMOTED, now.id(), at, isNew,
                     now.name() + " lost its vote, and continues as a read replica");
         }
+        if (!old.placement().equals(now.placement()))
+            add(Kind.NODE_MOVED, now.id(), at, isNew,
+                    now.name() + " is " + describe(now.placement()));
         if (!old.http().equals(now.http()) || !old.peer().equals(now.peer())) {
             add(Kind.NODE_MOVED, now.id(), at, isNew, now.name() + " moved to " + addresses(now));
         }
+    }
+
+    private static String describe(Placement placement) {
+        var duty = switch (placement.duty()) {
+            case REGULAR -> "a regular node";
+            case PREFERRED_LEADER -> "a preferred leader";
+            case STANDBY -> "a standby";
+        };
+        return placement.zone().isEmpty() ? duty : duty + " in zone " + placement.zone();
     }
 
     private static String addresses(Member member) {

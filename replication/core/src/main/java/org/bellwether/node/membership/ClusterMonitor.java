@@ -22,6 +22,7 @@ import org.bellwether.raft.Entry;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Message;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowStorage;
 import org.bellwether.storage.Storage;
 import org.bellwether.transport.PeerMessage;
@@ -133,10 +134,11 @@ public final class ClusterMonitor {
         return links.isRemoved();
     }
 
-    /// Returns the command that corrects this node's addresses in the membership, or null if they are right.
+    /// Returns the command that corrects this node's addresses or placement in the membership, or null
+    /// if they are right.
     @Nullable
-    public Command addressChange(Raft core) {
-        return links.addressChange(core.membership());
+    public Command correction(Raft core) {
+        return links.correction(core.membership(), storage.metadata().version() >= RulesVersion.V6);
     }
 
     /// Returns null if no such member is known.

@@ -127,6 +127,8 @@ final class ClusterViewBuilder {
             warnings.add(voters + " voters survive the loss of no more nodes than " + (voters - 1)
                     + " do");
         }
+        warnings.addAll(
+                PlacementWarnings.of(peers.stream().map(ClusterView.Peer::member).toList()));
         if (undecided)
             warnings.add("the voters' data differs, and no majority agrees: see the events");
         for (var peer : peers) {

@@ -14,6 +14,7 @@ import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.api.Outcome;
 import org.bellwether.api.Outcome.Busy;
+import org.bellwether.api.Placement;
 import org.bellwether.api.Refusal;
 import org.bellwether.api.Result;
 import org.bellwether.log.LogStore;
@@ -26,6 +27,7 @@ import org.bellwether.node.requests.PendingWrite;
 import org.bellwether.raft.Event;
 import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
+import org.bellwether.request.RulesVersion;
 import org.bellwether.storage.RowStorage;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,9 @@ public final class MembershipChanges {
     private static final Outcome NO_ROOM_FOR_SCRIPTS = new Outcome.Refused(new Refusal.StorageFull(
             "the leader's disk has no space for more scripts; deletes and reads still work"));
 
+    /// Writes pause during a handover, so one that has failed is repeated only after this long.
+    private static final int HANDOVER_RETRY_HEARTBEATS = 100;
+
     private final ClusterConfig config;
     private final Supplier<NodeId> ids;
     private final RowStorage storage;
@@ -47,6 +52,7 @@ public final class MembershipChanges {
     private final BiConsumer<Raft, PendingWrite> appending;
     private final MembershipPlanner planner;
     private final Deque<PendingWrite> pending = new ArrayDeque<>();
+    private int heartbeatsUntilHandover;
 
     private sealed interface Decision {
         record Refuse(String why) implements Decision {}
@@ -65,7 +71,7 @@ public final class MembershipChanges {
 
     /// @param appending called before a membership is appended for this caller
     public MembershipChanges(NodeSettings settings, Supplier<NodeId> ids, RowStorage storage,
-            NodeContext context, EventLog events,
+            NodeContext context, EventLog events, VoterRules rules,
             BiConsumer<Raft, PendingWrite> appending) {
         this.config = settings.cluster();
         this.ids = ids;
@@ -74,7 +80,7 @@ public final class MembershipChanges {
         this.context = context;
         this.events = events;
         this.appending = appending;
-        this.planner = new MembershipPlanner(settings.self(), config);
+        this.planner = new MembershipPlanner(settings.self(), config, rules);
     }
 
     boolean isEmpty() {
@@ -93,6 +99,14 @@ public final class MembershipChanges {
     void onHeartbeat(Raft core) {
         planner.onHeartbeat(core);
         advance(core);
+        if (heartbeatsUntilHandover > 0) {
+            heartbeatsUntilHandover--;
+        } else if (pending.isEmpty() && core.acceptsReconfiguration()) {
+            var next = planner.nextLeader(core);
+            if (next == null) return;
+            heartbeatsUntilHandover = HANDOVER_RETRY_HEARTBEATS;
+            context.handle(new Event.Transfer(next));
+        }
     }
 
     /// Makes the next changes, as far as the core accepts them now.
@@ -169,6 +183,13 @@ public final class MembershipChanges {
                         ? new Decision.Answer(Result.Done.DONE)
                         : new Decision.Append(membership.withAddresses(node, peer, http, resp));
             }
+            case Command.Place(var node, var placement) -> {
+                var member = membership.find(node);
+                if (member == null) yield new Decision.Refuse(notAMember(membership, node));
+                yield member.placement().equals(placement)
+                        ? new Decision.Answer(Result.Done.DONE)
+                        : new Decision.Append(membership.withPlacement(node, placement));
+            }
             case Command.SetVoters(int target) -> membership.votersTarget() == target
                     ? new Decision.Answer(Result.Done.DONE)
                     : new Decision.Append(membership.withVotersTarget(target));
@@ -201,25 +222,35 @@ public final class MembershipChanges {
                     ? new Decision.Refuse(lostItsLog(membership, before))
                     : new Decision.Answer(joinResult(core, membership, before));
         }
-        if (membership.members().size() >= limits.membersMax()) {
+        var predecessors = storage.metadata().version() >= RulesVersion.V6
+                ? Succession.predecessorsAt(membership, join.peer())
+                : List.<Member>of();
+        boolean grows = predecessors.stream().allMatch(Member::voter);
+        if (grows && membership.members().size() >= limits.membersMax()) {
             return new Decision.Refuse("the cluster already has " + membership.members().size()
                     + " nodes, which is the limit");
         }
         for (var member : membership.members()) {
-            if (member.name().equals(join.name()))
+            if (member.name().equals(join.name()) && !predecessors.contains(member))
                 return new Decision.Refuse("there is a node named " + member.name() + " already");
             // A new node may take the address of a dead one, for example after a disk was replaced.
             // Nodes without a port for HTTP clients have port 0 there.
             boolean samePlace = member.peer().equals(join.peer())
                     || member.http().equals(join.http()) && join.http().port() != 0;
             if (samePlace && planner.mayBeAlive(core, member.id())) {
+                // The link of a machine that has just failed may still be open.
+                if (!planner.isAlive(core, member.id())) return new Decision.Wait();
+                planner.endLivenessCheck();
                 return new Decision.Refuse("node " + member.name() + " is at " + member.peer()
                         + " and " + member.http() + ", and is alive");
             }
         }
+        if (!predecessors.isEmpty())
+            return new Decision.Append(Succession.begin(membership, predecessors, ids.get(), join));
         var joined = new Member(ids.get(),
                 join.name().isEmpty() ? freeName(membership) : join.name(),
-                false, join.peer(), join.http());
+                false, join.peer(), join.http())
+                .withPlacement(new Placement("", Succession.dutyOf(join)));
         return new Decision.Append(membership.withLearner(joined, join.nonce()));
     }
 
@@ -245,8 +276,10 @@ public final class MembershipChanges {
 
     private Decision decideRemoval(Raft core, Membership membership, NodeId node) {
         if (membership.wasRemoved(node)) return new Decision.Answer(Result.Done.DONE);
-        if (membership.find(node) == null) return new Decision.Refuse(notAMember(membership, node));
-        if (!membership.isVoter(node)) return new Decision.Append(membership.without(node));
+        var member = membership.find(node);
+        if (member == null) return new Decision.Refuse(notAMember(membership, node));
+        if (!member.voter())
+            return new Decision.Append(Succession.withoutLearner(membership, member));
         // A replacement is promoted first, even if the cluster wants one voter only.
         if (membership.voters().size() <= membership.votersTarget()) {
             var learner = planner.caughtUpLearner(core, node);

@@ -119,12 +119,16 @@ final class MembershipLinks {
         return expelled || applied != null && applied.wasRemoved(self);
     }
 
-    /// Returns the command that corrects this node's addresses in the membership, or null if they are right.
+    /// See [ClusterMonitor#correction].
     @Nullable
-    Command addressChange(Membership inEffect) {
+    Command correction(Membership inEffect, boolean hasPlacements) {
         var here = joinRecord.self();
         var listed = inEffect.find(self);
-        boolean right = listed == null || listed.isAt(here.peer(), here.http(), here.resp());
-        return right ? null : new Command.Move(self, here.peer(), here.http(), here.resp());
+        if (listed == null) return null;
+        if (!listed.isAt(here.peer(), here.http(), here.resp()))
+            return new Command.Move(self, here.peer(), here.http(), here.resp());
+        return hasPlacements && !listed.placement().equals(here.placement())
+                ? new Command.Place(self, here.placement())
+                : null;
     }
 }

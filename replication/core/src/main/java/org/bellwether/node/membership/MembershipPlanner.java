@@ -1,7 +1,11 @@
 package org.bellwether.node.membership;
 
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.node.config.ClusterConfig;
@@ -9,12 +13,20 @@ import org.bellwether.raft.Membership;
 import org.bellwether.raft.Raft;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the membership changes that a leader makes by itself. It promotes learners that have caught up until
-/// the cluster has as many voters as wanted, and replaces voters that have been silent for long.
+/// Finds the membership changes that a leader makes by itself. It completes each [Succession], keeps
+/// as many voters as wanted, replaces those that have been silent for long, and moves votes to the
+/// nodes that the [VoterRules] favour.
 ///
-/// After each change a majority of the new voters is alive. A learner is promoted before a voter is
-/// removed.
+/// After each change a majority of the new voters is alive. A vote moves in two changes: a learner
+/// is promoted, and the worst voter is then one too many. Each step follows from the membership
+/// alone, so the next leader continues where this one stops.
 final class MembershipPlanner {
+    /// A learner must answer for this long before it takes the vote of a working node.
+    private static final int STEADY_HEARTBEATS = 100;
+
+    private final VoterRules rules;
+    /// For how many heartbeats in a row each member was heard, up to [#STEADY_HEARTBEATS].
+    private final Map<NodeId, Integer> heardHeartbeats = new TreeMap<>();
     private final NodeId self;
     private final int silentTicksMax;
     private final long deadTicks;
@@ -23,7 +35,8 @@ final class MembershipPlanner {
     private long commitIndexTwoHeartbeatsAgo = Long.MAX_VALUE;
     private long commitIndexOneHeartbeatAgo = Long.MAX_VALUE;
 
-    MembershipPlanner(NodeId self, ClusterConfig config) {
+    MembershipPlanner(NodeId self, ClusterConfig config, VoterRules rules) {
+        this.rules = rules;
         this.self = self;
         this.silentTicksMax = config.ticks(config.electionTimeout());
         this.deadTicks = config.deadAfter().isZero()
@@ -37,6 +50,9 @@ final class MembershipPlanner {
         commitIndexTwoHeartbeatsAgo = commitIndexOneHeartbeatAgo;
         commitIndexOneHeartbeatAgo = core.commitIndex();
         livenessCheck.onHeartbeat();
+        for (var member : core.membership().members())
+            heardHeartbeats.merge(member.id(), 1, (sum, _) -> Math.min(sum + 1, STEADY_HEARTBEATS));
+        heardHeartbeats.keySet().removeIf(node -> !isHeard(core, node));
     }
 
     /// Whether the leader received something from this node in its term, and within the last election timeout.
@@ -60,18 +76,38 @@ final class MembershipPlanner {
         return report != null && report.silentTicks() >= deadTicks;
     }
 
-    /// Returns the learner that can become a voter now, or null if none has caught up.
+    private boolean hasCaughtUp(Raft core, NodeId node) {
+        return isHeard(core, node) && matchOf(core, node) >= commitIndexTwoHeartbeatsAgo;
+    }
+
+    /// Returns the best learner that can become a voter now, or null if none has caught up.
     ///
-    /// @param except a learner that must not be chosen
+    /// @param leaving the voter whose place it takes, if any
     @Nullable
-    NodeId caughtUpLearner(Raft core, @Nullable NodeId except) {
-        return core.membership().members().stream().filter(member -> !member.voter())
-                .map(Member::id)
-                .filter(id -> !id.equals(except) && isHeard(core, id)
-                        && matchOf(core, id) >= commitIndexTwoHeartbeatsAgo)
-                .max(Comparator.<NodeId>comparingLong(id -> matchOf(core, id))
-                        .thenComparing(Comparator.reverseOrder()))
-                .orElse(null);
+    NodeId caughtUpLearner(Raft core, @Nullable NodeId leaving) {
+        var staying = votersWithout(core.membership(), leaving);
+        return candidates(core)
+                .min(Comparator.comparing((Member learner) -> learner.replaces() == null)
+                        .thenComparing(learner -> with(staying, learner), rules.bestFirst())
+                        .thenComparingLong(learner -> -matchOf(core, learner.id()))
+                        .thenComparing(Member::id))
+                .map(Member::id).orElse(null);
+    }
+
+    private Stream<Member> candidates(Raft core) {
+        var membership = core.membership();
+        return membership.members().stream().filter(member -> !member.voter()
+                && rules.mayVote(member) && hasCaughtUp(core, member.id())
+                && Succession.predecessorOf(membership, member) == null);
+    }
+
+    private static List<Member> votersWithout(Membership membership, @Nullable NodeId leaving) {
+        return membership.members().stream()
+                .filter(member -> member.voter() && !member.id().equals(leaving)).toList();
+    }
+
+    private static List<Member> with(List<Member> voters, Member learner) {
+        return Stream.concat(voters.stream(), Stream.of(learner)).toList();
     }
 
     /// Whether a membership may take effect.
@@ -95,9 +131,14 @@ final class MembershipPlanner {
         return safety;
     }
 
-    private boolean isAlive(Raft core, NodeId voter) {
-        return voter.equals(self)
-                || livenessCheck.hasAnswered(core, voter) && mayBeAlive(core, voter);
+    /// Whether the node has answered the running [LivenessCheck]; starts one if none runs.
+    boolean isAlive(Raft core, NodeId node) {
+        return node.equals(self) || livenessCheck.hasAnswered(core, node) && mayBeAlive(core, node);
+    }
+
+    /// The next decision needs new answers.
+    void endLivenessCheck() {
+        livenessCheck.reset();
     }
 
     private static boolean isMajority(Membership membership, Predicate<NodeId> which) {
@@ -114,23 +155,112 @@ final class MembershipPlanner {
     @Nullable
     PlannedChange nextChange(Raft core) {
         var membership = core.membership();
-        int voters = membership.voters().size();
-        if (voters > membership.votersTarget()) return withFewerVoters(core, membership);
-        boolean wanted = voters < membership.votersTarget() || deadVoter(core, membership) != null;
-        var learner = wanted ? caughtUpLearner(core, null) : null;
-        return learner == null
+        for (var member : membership.members()) {
+            var step = member.replaces() == null ? null : nextStepOfSuccessor(core, member);
+            if (step != null) return ifSafe(core, step, null);
+        }
+        int missing = membership.votersTarget() - membership.voters().size();
+        var dead = deadVoter(core, membership);
+        if (missing < 0 && dead != null)
+            return ifSafe(core, membership.without(dead), membership.find(dead));
+        if (missing >= 0) {
+            var leaving = dead != null ? dead : votingStandby(membership);
+            var learner = missing > 0 || leaving != null
+                    ? caughtUpLearner(core, leaving)
+                    : betterPlacedLearner(core);
+            if (learner != null) return ifSafe(core, membership.withVoter(learner, true), null);
+        }
+        var surplus = surplusVoter(core);
+        return surplus == null || surplus.equals(self)
                 ? null
-                : ifSafe(core, membership.withVoter(learner, true), null);
+                : ifSafe(core, membership.withVoter(surplus, false), null);
     }
 
-    /// Removes a dead voter for good. If all are alive, the one that is furthest behind becomes a learner.
-    private @Nullable PlannedChange withFewerVoters(Raft core, Membership membership) {
-        var dead = deadVoter(core, membership);
-        var leaving = dead != null ? dead : furthestBehind(core, membership);
-        if (leaving == null) return null;
-        return dead == null
-                ? ifSafe(core, membership.withVoter(leaving, false), null)
-                : ifSafe(core, membership.without(leaving), membership.find(dead));
+    /// Returns null while the successor must wait, or needs only its promotion.
+    ///
+    /// The predecessor is removed first. It cannot answer, so that costs no fault tolerance. In the
+    /// other order, a second loss of the same disk would leave two of four voters.
+    private @Nullable Membership nextStepOfSuccessor(Raft core, Member successor) {
+        var membership = core.membership();
+        var predecessor = Succession.predecessorOf(membership, successor);
+        if (predecessor == null) {
+            boolean isVoteFree = membership.voters().size() < membership.votersTarget();
+            return isVoteFree && rules.mayVote(successor)
+                    ? null
+                    : membership.withoutSuccession(successor.id());
+        }
+        if (!isHeard(core, predecessor.id())) {
+            return hasCaughtUp(core, successor.id()) && !mayBeAlive(core, predecessor.id())
+                    ? membership.without(predecessor.id())
+                    : null;
+        }
+        // The old disk is back: at another address, or in place of the successor.
+        if (!predecessor.peer().equals(successor.peer()))
+            return membership.withoutSuccession(successor.id());
+        return isSteady(predecessor) && !mayBeAlive(core, successor.id())
+                ? Succession.withoutLearner(membership, successor)
+                : null;
+    }
+
+    private boolean isSteady(Member member) {
+        return heardHeartbeats.getOrDefault(member.id(), 0) >= STEADY_HEARTBEATS;
+    }
+
+    /// Returns a learner that would be a better voter than one of the present ones, or null.
+    private @Nullable NodeId betterPlacedLearner(Raft core) {
+        var membership = core.membership();
+        var voters = votersWithout(membership, null);
+        if (!voters.stream().allMatch(this::isSteady)) return null;
+        var best = voters;
+        NodeId found = null;
+        for (var learner : candidates(core).filter(this::isSteady).toList()) {
+            // While only some nodes name a zone, the spread is unknown.
+            if (voters.stream().anyMatch(voter -> hasZone(voter) != hasZone(learner))) continue;
+            for (var voter : voters) {
+                var next = with(votersWithout(membership, voter.id()), learner);
+                if (rules.bestFirst().compare(next, best) < 0) {
+                    best = next;
+                    found = learner.id();
+                }
+            }
+        }
+        return found;
+    }
+
+    private static boolean hasZone(Member member) {
+        return !member.placement().zone().isEmpty();
+    }
+
+    /// Returns a voter that was restarted as a standby, or null.
+    private @Nullable NodeId votingStandby(Membership membership) {
+        return membership.members().stream()
+                .filter(member -> member.voter() && !rules.mayVote(member)).map(Member::id)
+                .min(Comparator.comparing(self::equals)).orElse(null);
+    }
+
+    /// Returns the voter that should become a learner, which may be this node; null if there is none.
+    private @Nullable NodeId surplusVoter(Raft core) {
+        var membership = core.membership();
+        var standby = votingStandby(membership);
+        if (standby != null && votersWithout(membership, null).stream().anyMatch(rules::mayVote))
+            return standby;
+        if (membership.voters().size() <= membership.votersTarget()) return null;
+        return membership.voters().stream()
+                .min(Comparator.comparing((NodeId id) -> isHeard(core, id))
+                        .thenComparing(id -> votersWithout(membership, id), rules.bestFirst())
+                        .thenComparing(self::equals)
+                        .thenComparingLong(id -> matchOf(core, id)).thenComparing(id -> id))
+                .orElse(null);
+    }
+
+    /// Returns the voter that should take over because this leader is to lose its vote, or null.
+    @Nullable
+    NodeId nextLeader(Raft core) {
+        if (!self.equals(surplusVoter(core))) return null;
+        return votersWithout(core.membership(), self).stream()
+                .filter(voter -> rules.mayVote(voter) && hasCaughtUp(core, voter.id()))
+                .max(Comparator.comparing(voter -> voter.placement().isPreferredLeader()))
+                .map(Member::id).orElse(null);
     }
 
     private @Nullable PlannedChange ifSafe(Raft core, Membership next, @Nullable Member dead) {
@@ -139,13 +269,6 @@ final class MembershipPlanner {
 
     private @Nullable NodeId deadVoter(Raft core, Membership membership) {
         return membership.voters().stream().filter(id -> isDead(core, id)).findFirst()
-                .orElse(null);
-    }
-
-    private @Nullable NodeId furthestBehind(Raft core, Membership membership) {
-        return membership.voters().stream().filter(id -> !id.equals(self))
-                .min(Comparator.<NodeId>comparingInt(id -> isHeard(core, id) ? 1 : 0)
-                        .thenComparingLong(id -> matchOf(core, id)).thenComparing(id -> id))
                 .orElse(null);
     }
 

@@ -569,7 +569,7 @@ public final class Writes {
         if (executor != null && context.tablesAreTrusted()) executor.onHeartbeat(core);
         sent.requestFence(core.term(), context::send);
         giveUpFormerLeaders(core);
-        if (core.leader() != null && !moveRequested) correctAddresses(core);
+        if (core.leader() != null && !moveRequested) correctMembership(core);
     }
 
     private Outcome whyNotAccepted(Raft core) {
@@ -589,9 +589,9 @@ public final class Writes {
                                 "no leader accepted the write in time");
     }
 
-    /// Asks the leader to correct the membership if this node was started with other addresses.
-    private void correctAddresses(Raft core) {
-        var move = cluster.addressChange(core);
+    /// Asks the leader to correct the membership if this node was started with other options.
+    private void correctMembership(Raft core) {
+        var move = cluster.correction(core);
         if (move == null) return;
         moveRequested = true;
         add(move, Ack.QUORUM, deadlines.nanosAfter(MOVE_TIMEOUT),

@@ -12,8 +12,11 @@ import java.util.List;
 import java.util.UUID;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
+import org.bellwether.api.Command;
 import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
+import org.bellwether.api.Placement;
+import org.bellwether.api.RespAddresses;
 import org.bellwether.node.config.ClusterConfig;
 import org.bellwether.node.membership.MembershipPlanner.Safety;
 import org.bellwether.raft.Ballot;
@@ -24,6 +27,7 @@ import org.bellwether.raft.Position;
 import org.bellwether.raft.Raft;
 import org.bellwether.raft.RaftConfig;
 import org.bellwether.raft.Synced;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Which membership changes a leader makes, and when. [Raft] is real; the test answers for the
@@ -32,6 +36,8 @@ class MembershipPlannerTest {
     private static final int HEARTBEAT = 10;
     private static final int TIMEOUT = 100;
     private static final int DEAD = 300;
+    private static final int STEADY = 100 * HEARTBEAT;
+    private static final Address LOST = new Address("lost", 1);
     private static final ClusterConfig CONFIG = ClusterConfig.DEFAULT
             .withDeadAfter(Duration.ofSeconds(3));
     private static final NodeId A = id(1);
@@ -39,7 +45,7 @@ class MembershipPlannerTest {
     private static final NodeId C = id(3);
     private static final NodeId D = id(4);
 
-    private MembershipPlanner planner = new MembershipPlanner(A, CONFIG);
+    private MembershipPlanner planner = new MembershipPlanner(A, CONFIG, new VoterRules());
     private final List<NodeId> alive = new ArrayList<>();
     private Membership membership = membership(A, B, C);
     private Raft core = start();
@@ -76,7 +82,7 @@ class MembershipPlannerTest {
         }
         while (!core.leads())
             tick();
-        planner = new MembershipPlanner(A, CONFIG);
+        planner = new MembershipPlanner(A, CONFIG, new VoterRules());
         run(3 * HEARTBEAT);
         for (var peer : alive)
             assertTrue(planner.isHeard(core, peer));
@@ -166,6 +172,124 @@ class MembershipPlannerTest {
         alive.remove(C);
         handle(new Event.Disconnected(C));
         assertEquals(Safety.UNSAFE, planner.safety(core, membership.without(B)));
+    }
+
+    /// Returns the next membership once the liveness check has passed, or null.
+    private @Nullable Membership plan() {
+        var planned = planner.nextChange(core);
+        if (planned != null) return planned.next();
+        run(HEARTBEAT);
+        planned = planner.nextChange(core);
+        return planned == null ? null : planned.next();
+    }
+
+    private void settle() {
+        for (var next = plan(); next != null; next = plan()) {
+            handle(new Event.Reconfigure(next));
+            run(HEARTBEAT);
+        }
+    }
+
+    /// A, B and C vote, and D is a learner.
+    private static Membership inZones(String... zones) {
+        var all = membership(A, B, C).withLearner(member(D, false), new UUID(0, 9));
+        for (int i = 0; i < zones.length; i++)
+            all = all.withPlacement(id(i + 1), new Placement(zones[i], Placement.Duty.REGULAR));
+        return all;
+    }
+
+    private static Membership succeed(Membership before, NodeId successor) {
+        var join = new Command.Join(successor.uuid(), "", LOST, LOST);
+        return Succession.begin(before, Succession.predecessorsAt(before, LOST), successor, join);
+    }
+
+    /// D replaces C.
+    private static Membership withSuccessor() {
+        return succeed(membership(A, B, C).withAddresses(C, LOST, LOST, RespAddresses.NONE), D);
+    }
+
+    private static List<String> names(Membership membership) {
+        return membership.members().stream().map(Member::name).toList();
+    }
+
+    @Test
+    void predecessorIsRemovedBeforeItsSuccessorVotes() {
+        lead(withSuccessor());
+        assertEquals(List.of("n1", "n2", "n3-old", "n3"), names(core.membership()));
+        alive.removeAll(List.of(C, D));
+        run(TIMEOUT);
+        assertNull(plan());
+        alive.add(D);
+        run(HEARTBEAT);
+        assertEquals(membership.without(C), plan());
+        settle();
+        assertEquals(List.of(A, B, D), core.membership().voters());
+        assertEquals(new Member(D, "n3", true, LOST, LOST), core.membership().find(D));
+    }
+
+    @Test
+    void secondSuccessorReplacesTheFirst() {
+        var next = succeed(withSuccessor(), id(5));
+        assertEquals(List.of("n1", "n2", "n3-old", "n3"), names(next));
+        assertEquals(List.of(D), next.removed());
+        assertEquals(C, next.members().getLast().replaces());
+    }
+
+    @Test
+    void predecessorThatReturnsKeepsItsNameAndVote() {
+        lead(withSuccessor());
+        alive.remove(D);
+        run(STEADY);
+        settle();
+        assertEquals(List.of(A, B, C), core.membership().voters());
+        assertEquals(List.of("n1", "n2", "n3"), names(core.membership()));
+    }
+
+    @Test
+    void predecessorThatReturnsElsewhereEndsTheSuccession() {
+        var elsewhere = new Address("elsewhere", 1);
+        lead(withSuccessor().withAddresses(C, elsewhere, elsewhere, RespAddresses.NONE));
+        settle();
+        assertEquals(List.of(A, B, C), core.membership().voters());
+        assertNull(core.membership().members().getLast().replaces());
+    }
+
+    @Test
+    void voteMovesToASteadyLearnerInAnotherZone() {
+        lead(inZones("a", "a", "b", "c"));
+        assertEquals(List.of("zone a has 2 of 3 voters: writes stop if it fails"),
+                PlacementWarnings.of(core.membership().members()));
+        assertNull(plan());
+        run(STEADY);
+        settle();
+        assertEquals(List.of(A, C, D), core.membership().voters());
+        assertEquals(List.of(), PlacementWarnings.of(core.membership().members()));
+    }
+
+    @Test
+    void learnerWithoutAZoneImprovesNoSpread() {
+        lead(inZones("a", "a", "b", ""));
+        run(STEADY);
+        assertNull(plan());
+    }
+
+    @Test
+    void leaderHandsOverToAPreferredLearnerOfItsZone() {
+        lead(inZones("a", "b", "c").withPlacement(D,
+                new Placement("a", Placement.Duty.PREFERRED_LEADER)));
+        run(STEADY);
+        assertNull(planner.nextLeader(core));
+        settle();
+        assertEquals(D, planner.nextLeader(core));
+    }
+
+    @Test
+    void standbyReplacesNoVoter() {
+        lead(inZones().withPlacement(D, new Placement("", Placement.Duty.STANDBY)));
+        alive.remove(C);
+        run(DEAD);
+        assertNull(plan());
+        assertNull(planner.caughtUpLearner(core, C));
     }
 
     /// If a dead learner was promoted, only one of two voters would be alive.

@@ -1,0 +1,80 @@
+package org.bellwether.cli.serve;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.bellwether.api.RemovedException;
+import org.bellwether.cli.client.NodeClient;
+import org.bellwether.cli.client.NodeClient.Call;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.server.Server;
+import org.bellwether.server.config.StartException;
+import org.bellwether.server.folder.RemovedFolder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import picocli.CommandLine.Option;
+
+/// The option `--rejoin`, for volumes that are kept when a cluster shrinks and used again when it grows.
+final class Rejoining {
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+
+    @Option(names = "--rejoin",
+            description = "With --join: if this node was removed, delete its data at the next start, and join as a new node. After its removal, the process idles until it is stopped.")
+    private boolean isEnabled;
+
+    private volatile @Nullable Server running;
+
+    void check(boolean hasContacts) {
+        if (isEnabled && !hasContacts) throw new Failure(Exit.USAGE, "--rejoin needs --join");
+    }
+
+    /// Empties the directory of a removed node, once another node is ready. Until then it may have
+    /// the last copy of the data, and must not count as empty for a new cluster.
+    void eraseIfRemoved(Path dir, Supplier<Contacts> contacts, Logger log) throws StartException {
+        if (!isEnabled || !RemovedFolder.isRemoved(dir)) return;
+        var client = contacts.get().client(TIMEOUT);
+        var logged = "";
+        for (var why = whyNotReady(client); why != null; why = whyNotReady(client)) {
+            if (!why.equals(logged))
+                log.info("this node was removed, and keeps its data until the cluster is ready: {}",
+                        why);
+            logged = why;
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+        }
+        log.info("this node was removed; deleting its data in {} to join again", dir);
+        RemovedFolder.erase(dir);
+    }
+
+    private static @Nullable String whyNotReady(NodeClient client) {
+        try {
+            var answer = client.ask(Call.get("/readyz"));
+            return answer.status() == 200 ? null : answer.node() + " is not ready";
+        } catch (Failure failed) {
+            return String.valueOf(failed.getMessage());
+        }
+    }
+
+    void started(Server server) {
+        running = server;
+    }
+
+    /// Closes a node that has just been removed, and keeps its process: a supervisor would restart it
+    /// at once, which would undo the removal. A node that was removed before its start exits.
+    /// Called on the loop.
+    ///
+    /// @return whether the process stays
+    boolean idleAfter(Throwable why, Logger log) {
+        var server = running;
+        if (!isEnabled || server == null || !(why instanceof RemovedException removed)
+                || removed.successor() != null || !server.hasCaughtUp())
+            return false;
+        Thread.ofPlatform().daemon().name("removed").start(() -> {
+            server.close();
+            log.info("this node was removed, and waits to be stopped; its next start joins again");
+        });
+        return true;
+    }
+}

@@ -1,0 +1,52 @@
+package org.bellwether.server.folder;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.bellwether.disk.FolderDisk;
+import org.bellwether.disk.Folders;
+import org.bellwether.log.SegmentedLog;
+import org.bellwether.server.config.StartException;
+
+/// Empties the data directory of a removed node, so that a new node can join from it.
+public final class RemovedFolder {
+    private static final String DISCARDED_LOG = "log.removed";
+
+    private RemovedFolder() {}
+
+    /// Whether the directory has a note that its node was removed. A node of a cluster that `bell
+    /// recover` has replaced does not count: it may have the only copy of the last writes.
+    public static boolean isRemoved(Path dir) throws StartException {
+        if (!Bootstrap.isNode(dir)) return false;
+        try (var disk = DataFolder.open(dir)) {
+            return isRemoved(dir, disk);
+        } catch (IOException broken) {
+            throw new StartException("cannot use " + dir + ": " + broken.getMessage(), broken);
+        }
+    }
+
+    private static boolean isRemoved(Path dir, FolderDisk disk) throws IOException {
+        var removal = DataFolder.readRemoved(dir, SegmentedLog.identify(disk).node());
+        return removal != null && removal.successor() == null;
+    }
+
+    /// Deletes the tables and the log if [#isRemoved] holds. The log goes last and at once, so that
+    /// the call can be repeated after a crash.
+    public static void erase(Path dir) throws StartException {
+        try (var disk = DataFolder.open(dir)) {
+            if (!isRemoved(dir, disk)) return;
+            Folders.delete(dir.resolve(Tables.FOLDER));
+            Files.deleteIfExists(dir.resolve(JoinFiles.MEMBERSHIP));
+            Folders.sync(dir);
+            Renames.run(renames -> renames.rename(dir.resolve(DataFolder.LOG),
+                    dir.resolve(DISCARDED_LOG)));
+        } catch (IOException broken) {
+            throw new StartException("cannot empty " + dir + ": " + broken.getMessage(), broken);
+        }
+        deleteLeftover(dir);
+    }
+
+    static void deleteLeftover(Path dir) {
+        Folders.deleteIfPossible(dir.resolve(DISCARDED_LOG));
+    }
+}
