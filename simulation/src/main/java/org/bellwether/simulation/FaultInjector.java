@@ -97,7 +97,8 @@ final class FaultInjector {
     /// A copy of the data folder is most valuable just before a truncation: its log ends with
     /// entries that no majority ever had.
     private void truncates(int node) {
-        if (over || !enabledFaults.contains(Fault.RESTORE_DISKS) || chance.percent(70)) return;
+        if (!started || over) return;
+        if (!enabledFaults.contains(Fault.RESTORE_DISKS) || chance.percent(70)) return;
         var copy = nodes.get(node).copyDisks();
         if (copy != null) restoreSoon(nodes.get(node), copy, RESTORE_TRIES);
     }
