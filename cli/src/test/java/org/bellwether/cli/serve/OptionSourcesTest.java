@@ -82,7 +82,8 @@ class OptionSourcesTest {
                     + ": expected true or false, got 'maybe'", refusal(Map.of(variable, "maybe")));
         }
         assertEquals(List.of("--bootstrap", "--insecure", "--new", "--open-metrics",
-                "--resp-all-masters", "--resp-cluster-all-masters", "--resp-flush"),
+                "--preferred-leader", "--rejoin", "--resp-all-masters",
+                "--resp-cluster-all-masters", "--resp-flush", "--standby"),
                 options.stream().sorted().toList());
     }
 
