@@ -1,5 +1,5 @@
 /** @fileoverview The page on which administrators manage users. */
-import {call, Cluster, Session} from './api.js';
+import {ApiError, call, Cluster, Session} from './api.js';
 import {field, fromText, show} from './bytes.js';
 import {ask, Field} from './dialog.js';
 import {html, Problem, Table, useLoaded} from './view.js';
@@ -24,12 +24,27 @@ function fitsTheForm({acl, rights}) {
   return !acl && Object.keys(RIGHTS).every(right => !rights[right + '_b64']?.length && rights[right].every(prefix => prefix !== ALL && !/[\r\n]/.test(prefix)));
 }
 
-/** @param {string} name @param {!Object} body @param {boolean} isNew @return {!Promise<(string|undefined)>} a new password */
-async function save(name, body, isNew) {
+/** @return {string} 130 random bits. A password that the node generates would be lost with its reply */
+function randomPassword() {
+  const bytes = new Uint8Array(26);
+  window.crypto.getRandomValues(bytes);
+  return [...bytes].map(each => 'abcdefghijklmnopqrstuvwxyz234567'.charAt(each % 32)).join('');
+}
+
+/**
+ * @param {string} name @param {!Object} body @param {boolean} isNew @param {(string|undefined)} password a new one
+ * @return {!Promise<(string|undefined)>} the text that shows the password
+ */
+async function save(name, body, isNew, password) {
   if (!/^[\w.@-]+$/.test(name) || /^\.+$/.test(name)) throw new Error('A name has letters, digits and the characters _ . @ -');
-  const saved = /** @type {{password: (string|undefined)}} */ (await call('PUT', '/v1/users/' + name,
-    {body, headers: {[isNew ? 'If-None-Match' : 'If-Match']: '*'}}));
-  return saved.password && `The password of ${name} is shown only once:\n\n${saved.password}`;
+  try {
+    await call('PUT', '/v1/users/' + name, {body: {...body, 'password': password}, headers: {[isNew ? 'If-None-Match' : 'If-Match']: '*'}});
+  } catch (failed) {
+    const isRejected = failed instanceof ApiError && ![0, 408, 500, 502, 504].includes(failed.status);
+    if (isRejected || !password) throw failed;
+    return `The outcome is unknown. If the change takes effect, the password of ${name} is:\n\n${password}`;
+  }
+  return password && `The password of ${name} is shown only once:\n\n${password}`;
 }
 
 /** @param {?User} user null for a new one @param {function()} done */
@@ -50,7 +65,7 @@ function edit(user, done) {
       }
       const prefixes = Object.keys(RIGHTS).map(name => [name, values[name].split(/\r?\n/).filter(Boolean).map(line => line === ALL ? '' : line)]);
       const rights = {...Object.fromEntries(prefixes), 'metrics': 'metrics' in values, 'admin': 'admin' in values};
-      return save(user?.name ?? values['name'], {rights, 'enabled': 'enabled' in values}, !user).finally(done);
+      return save(user?.name ?? values['name'], {rights, 'enabled': 'enabled' in values}, !user, user ? undefined : randomPassword()).finally(done);
     }});
 }
 
@@ -58,7 +73,7 @@ function edit(user, done) {
 function renewPassword({name}) {
   ask({title: `Give ${name} a new password?`, text: 'Its clients are logged out, unless the old passwords stay valid.', verb: 'Generate password',
     fields: [{name: 'keep', label: 'Keep the old passwords valid', kind: 'checkbox'}],
-    perform: values => save(name, {'new_password': true, 'keep_passwords': 'keep' in values}, false)});
+    perform: values => save(name, {'keep_passwords': 'keep' in values}, false, randomPassword())});
 }
 
 /** @param {!User} user @param {function()} done */
