@@ -64,8 +64,9 @@ public final class LoginOptions {
             authorities = local.dir().resolve(AccessFiles.AUTHORITIES);
         var caKey = path(variables, "BELLWETHER_CA_KEY_FILE");
         if (isImplicit && local == null && caKey != null) {
-            return new ClientLogin(node, Credentials.ofAuthority(SecretFiles.readAuthority(caKey)),
-                    null, name);
+            // The variable may be meant for `bell serve`, so insecure clusters stay reachable.
+            return new ClientLogin(node, Credentials.ofAuthority(SecretFiles.readAuthority(caKey))
+                    .allowing(plaintextFor(wanted)), null, name);
         }
         if (isImplicit) return new ClientLogin(node, implicit(local, wanted), authorities, name);
         var tls = authorities == null ? ClientTls.ofPublicAuthorities() : trusting(authorities);
@@ -76,14 +77,15 @@ public final class LoginOptions {
 
     /// Returns the credentials of a user that has given no option for them.
     private static Credentials implicit(@Nullable LocalNode local, List<NodeUrl> wanted) {
-        if (NodeUrl.demandTls(wanted)) {
-            return local == null
-                    ? Credentials.withoutLogin(ClientTls.ofPublicAuthorities())
-                    : ofNode(local).allowing(Plaintext.NEVER);
-        }
-        return NodeUrl.waiveTls(wanted)
-                ? ofNode(local).allowing(Plaintext.ANYWHERE)
-                : ofNode(local);
+        if (local != null) return ofNode(local).allowing(plaintextFor(wanted));
+        return NodeUrl.demandTls(wanted)
+                ? Credentials.withoutLogin(ClientTls.ofPublicAuthorities())
+                : Credentials.NONE;
+    }
+
+    private static Plaintext plaintextFor(List<NodeUrl> wanted) {
+        if (NodeUrl.demandTls(wanted)) return Plaintext.NEVER;
+        return NodeUrl.waiveTls(wanted) ? Plaintext.ANYWHERE : Plaintext.ON_LOOPBACK;
     }
 
     public static Credentials ofNode(@Nullable LocalNode local) {
