@@ -95,6 +95,11 @@ public final class NodeClient {
         this.http = new AuthenticatedHttp(Credentials.NONE, timeout.plus(GRACE));
     }
 
+    /// Returns a client that shares the connections of this one, and asks only that node.
+    public NodeClient only(Address node) {
+        return new NodeClient(List.of(node), timeout, http, hint);
+    }
+
     /// The answer of a node, or of another program at its address.
     public record Answer(Address node, int status, HttpHeaders headers, byte[] body) {
         public String text() {

@@ -4,7 +4,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.bellwether.api.ClusterId;
 import org.bellwether.api.RemovedException;
+import org.bellwether.cli.client.ClusterStatus;
 import org.bellwether.cli.client.NodeClient;
 import org.bellwether.cli.client.NodeClient.Call;
 import org.bellwether.cli.terminal.Exit;
@@ -31,15 +33,18 @@ final class Rejoining {
         if (isEnabled && !hasContacts) throw new Failure(Exit.USAGE, "--rejoin needs --join");
     }
 
-    /// Empties the directory of a removed node, once another node is ready. Until then it may have
+    /// Empties the directory of a removed node, once its cluster is ready. Until then it may have
     /// the last copy of the data, and must not count as empty for a new cluster.
     void eraseIfRemoved(Path dir, Supplier<Contacts> contacts, Logger log) throws StartException {
         if (!isEnabled || !RemovedFolder.isRemoved(dir)) return;
-        var client = contacts.get().client(TIMEOUT);
+        var listed = contacts.get();
+        var client = listed.client(TIMEOUT);
         var logged = "";
-        for (var why = whyNotReady(client); why != null; why = whyNotReady(client)) {
+        while (true) {
+            var why = whyKeep(dir, client, listed.isInvited());
+            if (why == null) break;
             if (!why.equals(logged))
-                log.info("this node was removed, and keeps its data until the cluster is ready: {}",
+                log.info("this node was removed, and keeps its data until its cluster is ready: {}",
                         why);
             logged = why;
             LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
@@ -48,10 +53,20 @@ final class Rejoining {
         RemovedFolder.erase(dir);
     }
 
-    private static @Nullable String whyNotReady(NodeClient client) {
+    /// Returns null if the data may be deleted.
+    ///
+    /// @param hasToken a token names its cluster by the CA, and does not permit reading the ID
+    static @Nullable String whyKeep(Path dir, NodeClient client, boolean hasToken)
+            throws StartException {
         try {
             var answer = client.ask(Call.get("/readyz"));
-            return answer.status() == 200 ? null : answer.node() + " is not ready";
+            if (answer.status() != 200) return answer.node() + " is not ready";
+            if (hasToken) return null;
+            var status = client.only(answer.node()).ask(Call.get("/v1/cluster"));
+            var cluster = ClusterId.parse(ClusterStatus.of(status).cluster());
+            if (RemovedFolder.isSupersededBy(dir, cluster)) return null;
+            return answer.node() + " belongs to another cluster, " + cluster
+                    + ". To join that one, stop this node and empty " + dir;
         } catch (Failure failed) {
             return String.valueOf(failed.getMessage());
         }

@@ -3,10 +3,12 @@ package org.bellwether.server.folder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.bellwether.api.ClusterId;
 import org.bellwether.disk.FolderDisk;
 import org.bellwether.disk.Folders;
 import org.bellwether.log.SegmentedLog;
 import org.bellwether.server.config.StartException;
+import org.bellwether.server.transport.Lineage;
 
 /// Empties the data directory of a removed node, so that a new node can join from it.
 public final class RemovedFolder {
@@ -28,6 +30,16 @@ public final class RemovedFolder {
     private static boolean isRemoved(Path dir, FolderDisk disk) throws IOException {
         var removal = DataFolder.readRemoved(dir, SegmentedLog.identify(disk).node());
         return removal != null && removal.successor() == null;
+    }
+
+    /// Whether this cluster has the node's data: it is the node's own, or was recovered from that.
+    public static boolean isSupersededBy(Path dir, ClusterId cluster) throws StartException {
+        try (var disk = DataFolder.open(dir)) {
+            var own = SegmentedLog.identify(disk).cluster();
+            return cluster.equals(own) || Lineage.succeeds(cluster, own);
+        } catch (IOException broken) {
+            throw new StartException("cannot use " + dir + ": " + broken.getMessage(), broken);
+        }
     }
 
     /// Deletes the tables and the log if [#isRemoved] holds. The log goes last and at once, so that
