@@ -68,6 +68,18 @@ class LargeRequestRespTest {
             assertEquals(reply, client.read());
     }
 
+    @Test
+    void aWriteWithVeryManyKeysWaitsForBothStepsOfAnEarlierOne() throws Exception {
+        assertEquals("+OK", client.call("SET", "k", JOB));
+        var delete = ("DEL" + " k".repeat(Limits.RESP_ARGUMENTS_MAX)).split(" ", -1);
+        // Both writes arrive during the BLPOP.
+        client.raw(RespClient.request("BLPOP", "absent", "0.5") + RespClient.request("GETDEL", "k")
+                + RespClient.request(delete));
+        client.read();
+        assertEquals(JOB, client.read());
+        assertEquals(0L, client.read());
+    }
+
     private static String[] withKeys(String command, int count) {
         return Stream
                 .concat(Stream.of(command), IntStream.range(0, count).mapToObj(i -> "key:" + i))

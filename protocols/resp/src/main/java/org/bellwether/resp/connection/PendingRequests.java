@@ -106,6 +106,8 @@ final class PendingRequests {
     }
 
     private boolean mayJoinWrites(RespRequest next) {
+        // While it is planned, an earlier write could begin a second step, which it would overtake.
+        if (LargePlans.takes(next)) return false;
         return next.runsAsWrite() && startedBytes + next.bytes() <= bounds.startedBytes();
     }
 
