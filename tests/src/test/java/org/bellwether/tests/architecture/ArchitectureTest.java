@@ -140,7 +140,7 @@ class ArchitectureTest {
                             "transport", "machine", "machine.keyspace", "machine.tree", "storage",
                             "raft", "api")
                     .outside(JDK, SLF4J),
-            module("node.membership").uses("request")
+            module("node.membership").uses("request", "memory")
                     .uses("node.state", "node.log", "node.requests", "node.context", "node.config",
                             "node.loop", "transport", "storage", "log", "raft", "api")
                     .outside(JDK, SLF4J),
