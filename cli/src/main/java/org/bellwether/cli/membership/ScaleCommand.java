@@ -56,6 +56,7 @@ public final class ScaleCommand implements Runnable {
             for (var node : leaving) {
                 remove(client, node);
                 System.out.println(node.name() + " is removed");
+                if (status.hasAuthority()) System.out.println(MembershipRequests.KEEPS_KEY);
             }
         }
         // Last, because a lower target could take the votes of nodes that stay.

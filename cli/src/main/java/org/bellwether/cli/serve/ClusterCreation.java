@@ -15,6 +15,7 @@ import org.bellwether.archive.backups.RestorePoint;
 import org.bellwether.archive.backups.format.ClusterArchive;
 import org.bellwether.archive.backups.store.ArchiveLocation;
 import org.bellwether.cli.options.ArchiveOptions;
+import org.bellwether.cli.options.PasswordFile;
 import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.cli.terminal.FailureReason;
@@ -92,7 +93,7 @@ final class ClusterCreation {
     String create(@Nullable String chosen) {
         if (chosen != null) password = chosen;
         try {
-            Files.deleteIfExists(config.dir().resolve(PASSWORD_FILE));
+            deleteStalePassword();
             if (restore != null) {
                 restore(restore);
             } else {
@@ -183,6 +184,14 @@ final class ClusterCreation {
                     "the users take more than " + Limits.SECURITY_BYTES_MAX + " bytes");
         }
         return inherited.next(encoded);
+    }
+
+    /// An interrupted attempt may have left one. The file may also be the operator's own.
+    private void deleteStalePassword() throws IOException {
+        var file = config.dir().resolve(PASSWORD_FILE);
+        if (Files.exists(file)
+                && (password == null || !PasswordFile.spellings(file).contains(password)))
+            Files.delete(file);
     }
 
     /// The password is durable before the cluster exists, so no crash or timeout loses it.

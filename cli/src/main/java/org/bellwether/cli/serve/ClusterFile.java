@@ -77,11 +77,15 @@ final class ClusterFile {
                     "cannot read " + file + ": " + FailureReason.of(broken), broken);
         } catch (IllegalArgumentException | TypeConversionException | Failure invalid) {
             throw new IllegalArgumentException(
-                    file + ", line " + parser.lineNumber + ": " + invalid.getMessage(), invalid);
+                    file + ", line " + Math.max(1, parser.lineNumber) + ": " + invalid.getMessage(),
+                    invalid);
         }
     }
 
     private List<FileSection> sectionsOf(String text) {
+        // A failed script leaves such a file, which would delete all declared users.
+        require(!SavedText.strip(text).isBlank(),
+                "the file is empty; to declare nothing, write a comment into it");
         var sections = new ArrayList<>(List.of(new FileSection(1, "", new ArrayList<>())));
         var headings = new HashSet<String>();
         for (var written : text.lines().toList()) {

@@ -64,6 +64,7 @@ class ClusterFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            ';'                               | line 1: the file is empty
             voters = 0                        | line 1: a cluster has
             voters = 3;voters = 3             | line 2: voters is set twice
             [setting]                         | line 1: expected [settings]
