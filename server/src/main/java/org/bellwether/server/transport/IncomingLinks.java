@@ -132,8 +132,9 @@ final class IncomingLinks {
             logRefusal(channel, reason);
             return HandshakeReply.refused(reason);
         }
-        var advice = "%s had the address %s, which a new node has taken; run `bell remove %1$s`"
-                .formatted(former.name(), former.peer());
+        // By ID, because the new node may have taken the name too.
+        var advice = "%s had the address %s, which a new node has taken; run `bell remove %s`"
+                .formatted(former.name(), former.peer(), former.id());
         // All other nodes dial it twice a second.
         if (reportedFormerMembers.add(former.id())) owner.warn(advice);
         return HandshakeReply.refused(advice);

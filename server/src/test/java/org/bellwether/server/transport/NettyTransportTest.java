@@ -250,7 +250,7 @@ class NettyTransportTest extends TransportContract {
         try (var a = new TestNode(loops, 1); var b = new TestNode(loops, 2)) {
             var dead = TestNode.member(TestNode.id(3), a.address());
             var advice = "n3 had the address " + a.address()
-                    + ", which a new node has taken; run `bell remove n3`";
+                    + ", which a new node has taken; run `bell remove " + dead.id() + "`";
             a.connect(a.member(), b.member(), dead);
             for (int attempt = 0; attempt < 2; attempt++) {
                 b.connect(a, b);
