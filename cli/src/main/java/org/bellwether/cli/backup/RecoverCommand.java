@@ -1,6 +1,8 @@
 package org.bellwether.cli.backup;
 
 import java.nio.file.Path;
+import java.util.UUID;
+import org.bellwether.api.ClusterId;
 import org.bellwether.cli.client.PortState;
 import org.bellwether.cli.options.StorageKinds;
 import org.bellwether.cli.terminal.Exit;
@@ -27,6 +29,10 @@ public final class RecoverCommand implements Runnable {
             description = "Storage engine, if the node has not stored any data yet: rocksdb or memory (default: its previous engine).")
     private @Nullable StorageKind storage;
 
+    @Option(names = "--cluster", paramLabel = "ID",
+            description = "Do nothing unless the node belongs to this cluster. A recovery changes the ID, so the command can then run before every start.")
+    private @Nullable UUID cluster;
+
     @Option(names = "--force", description = "Confirm that the old cluster is abandoned. Required.")
     private boolean force;
 
@@ -39,6 +45,11 @@ public final class RecoverCommand implements Runnable {
                     + " of voters is permanently lost. Nothing was changed");
         }
         try (var owner = FolderOwner.keep(dir)) {
+            if (cluster != null && !new ClusterId(cluster).equals(ClusterRecovery.clusterOf(dir))) {
+                System.out.println(
+                        dir + " has no node of cluster " + cluster + "; nothing was changed");
+                return;
+            }
             var done = ClusterRecovery.recover(dir, storage);
             System.out.println("%s is now node %s of a new cluster, %s, of one node (before: %s)"
                     .formatted(dir, done.self().name(), done.created(), done.lost()));

@@ -7,7 +7,9 @@ import java.util.List;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Member;
 import org.bellwether.api.SecurityRecord;
+import org.bellwether.disk.FolderDisk;
 import org.bellwether.log.Identity;
+import org.bellwether.log.SegmentedLog;
 import org.bellwether.machine.keyspace.Catalog;
 import org.bellwether.raft.Membership;
 import org.bellwether.server.config.StartException;
@@ -84,6 +86,18 @@ public final class ClusterRecovery {
         } catch (IOException | StorageException | IllegalStateException broken) {
             throw new StartException("cannot recover " + dir + ": " + broken.getMessage()
                     + (hasLog && Files.exists(log) ? "; nothing was changed" : ""), broken);
+        }
+    }
+
+    /// Returns the cluster that [#recover] would abandon, or null if the directory has no node.
+    public static @Nullable ClusterId clusterOf(Path dir) throws StartException {
+        var log = dir.resolve(Bootstrap.isNode(dir) ? DataFolder.LOG : DataFolder.OLD_LOG);
+        if (!Files.exists(log)) return null;
+        try (var disk = new FolderDisk(log)) {
+            return SegmentedLog.identify(disk).cluster();
+        } catch (IOException broken) {
+            throw new StartException("cannot read the node in " + dir + ": " + broken.getMessage(),
+                    broken);
         }
     }
 

@@ -3,6 +3,7 @@ package org.bellwether.server.offline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -70,6 +71,18 @@ class ClusterRecoveryTest {
             assertEquals(done.lost(), SegmentedLog.identify(first).cluster());
             assertEquals(done.created(), SegmentedLog.identify(second).cluster());
         }
+    }
+
+    @Test
+    void directoryBelongsToTheLostCluster_untilTheRecoveryIsComplete(@TempDir Path empty)
+            throws StartException, IOException {
+        assertNull(ClusterRecovery.clusterOf(empty));
+        var before = ClusterRecovery.clusterOf(dir);
+        Files.move(log, old);
+        assertEquals(before, ClusterRecovery.clusterOf(dir));
+        var done = recover();
+        assertEquals(done.lost(), before);
+        assertEquals(done.created(), ClusterRecovery.clusterOf(dir));
     }
 
     /// A restore writes no file that names the cluster of its tables, but the tables do.
