@@ -64,6 +64,7 @@ nav:
       - docs/java.md
   - Operations:
       - docs/production.md
+      - docs/kubernetes.md
       - docs/packages.md
       - docs/running-nodes.md
       - docs/unattended-start.md

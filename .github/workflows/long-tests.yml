@@ -14,7 +14,8 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - id: list
-        run: echo "parts=$(awk '$2 == "tests" { print $1 }' .ci/parts | jq -Rnc '[inputs] | unique')" >>"$GITHUB_OUTPUT"
+        # The kubelet of the parts chart and pods needs cgroups v1, which these runners lack.
+        run: echo "parts=$(awk '$2 == "tests" && $1 != "chart" && $1 != "pods" { print $1 }' .ci/parts | jq -Rnc '[inputs] | unique')" >>"$GITHUB_OUTPUT"
 
   part:
     needs: list

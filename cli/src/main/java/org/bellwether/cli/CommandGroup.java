@@ -15,6 +15,7 @@ import org.bellwether.cli.keys.DeleteCommand;
 import org.bellwether.cli.keys.GetCommand;
 import org.bellwether.cli.keys.ListCommand;
 import org.bellwether.cli.keys.PutCommand;
+import org.bellwether.cli.kubernetes.KubernetesCommand;
 import org.bellwether.cli.membership.LeaseCommand;
 import org.bellwether.cli.membership.LeaveCommand;
 import org.bellwether.cli.membership.RemoveCommand;
@@ -60,7 +61,7 @@ record CommandGroup(String heading, List<Class<?>> commands) {
                     RestoreCommand.class, VerifyCommand.class, CheckCommand.class,
                     RecoverCommand.class),
             of("Other commands", CompletionCommand.class, SimulateCommand.class,
-                    VersionCommand.class,
+                    VersionCommand.class, KubernetesCommand.class,
                     RehearseCommand.class, ManPagesCommand.class));
 
     private static CommandGroup of(String heading, Class<?>... commands) {

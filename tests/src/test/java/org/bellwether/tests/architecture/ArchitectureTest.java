@@ -356,6 +356,7 @@ class ArchitectureTest {
                             "frontend.security", "text", "frontend", "etcd")
                     .outside(SLF4J),
             commands("cli.keys").uses("frontend.json").outside("io.avaje.."),
+            commands("cli.kubernetes").uses("frontend.tls", "frontend.security"),
             commands("cli.monitoring"),
             commands("cli.coordination"),
             commands("cli.membership"),
@@ -370,7 +371,7 @@ class ArchitectureTest {
                             "server.folder", "frontend.tls", "etcd.importing")
                     .outside(JDK_SECURITY),
             cliPart("cli").uses("cli.coordination", "cli.moving", "cli.backup", "cli.security",
-                    "cli.membership",
+                    "cli.membership", "cli.kubernetes",
                     "cli.monitoring",
                     "cli.keys", "cli.serve", "cli.dev", "cli.options", "simulation", "server",
                     "server.config"));

@@ -1,0 +1,87 @@
+package org.bellwether.cli.kubernetes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.bellwether.cli.client.NodeJson;
+import org.bellwether.cli.terminal.Exit;
+import org.bellwether.cli.terminal.Failure;
+import org.bellwether.frontend.security.Secrets;
+import org.bellwether.frontend.tls.Certificates;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// With these commands, the chart needs no second image for `kubectl`.
+@Command(name = "kubernetes", hidden = true, description = "Runs a step of the Helm chart's hook.",
+        subcommands = {KubernetesCommand.GenerateSecret.class,
+                KubernetesCommand.PrintReplicas.class})
+public final class KubernetesCommand {
+    private static Map<?, ?> field(Map<?, ?> object, String name) {
+        return object.get(name) instanceof Map<?, ?> found ? found : Map.of();
+    }
+
+    @Command(name = "secret",
+            description = "Creates a Secret with a CA, and adds missing passwords.")
+    static final class GenerateSecret implements Runnable {
+        private static final String MANAGED_BY = "app.kubernetes.io/managed-by";
+        private static final String MANAGER = "bellwether";
+
+        @Parameters(index = "0", paramLabel = "SECRET", description = "Name of the Secret.")
+        private String name = "";
+
+        @Parameters(index = "1..*", paramLabel = "USER",
+                description = "A user that needs a password.")
+        private List<String> users = List.of();
+
+        @Override
+        public void run() {
+            var secrets = new KubernetesApi("api/v1", "secrets");
+            var data = new TreeMap<String, String>();
+            users.forEach(user -> data.put(user + "-password", base64(Secrets.random())));
+            var secret = secrets.get(name);
+            if (secret == null) {
+                var authority = Certificates.createAuthority(System.currentTimeMillis());
+                data.put("ca.key", base64(authority.secretPem()));
+                data.put("ca.pem", base64(authority.certificatePem()));
+                secrets.create(Map.of("apiVersion", "v1", "kind", "Secret", "data", data,
+                        "metadata", Map.of("name", name, "labels", Map.of(MANAGED_BY, MANAGER))));
+            } else {
+                var metadata = field(secret, "metadata");
+                requireGenerated(metadata);
+                data.keySet().removeIf(field(secret, "data")::containsKey);
+                if (data.isEmpty()) return;
+                // The version keeps a concurrent hook from replacing a password.
+                secrets.patch(name, Map.of("data", data, "metadata",
+                        Map.of("resourceVersion", NodeJson.text(metadata, "resourceVersion"))));
+            }
+            System.out.println("added " + String.join(", ", data.keySet()) + " to Secret " + name);
+        }
+
+        /// Another Secret may belong to a cluster whose users have passwords already.
+        private void requireGenerated(Map<?, ?> metadata) {
+            if (MANAGER.equals(field(metadata, "labels").get(MANAGED_BY))) return;
+            throw new Failure(Exit.NO, "the chart has not generated the Secret " + name
+                    + "; to use it, set existingSecret=" + name);
+        }
+
+        private static String base64(String text) {
+            return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+        }
+    }
+
+    @Command(name = "replicas",
+            description = "Prints the replicas of a StatefulSet, or 0 if it is absent.")
+    static final class PrintReplicas implements Runnable {
+        @Parameters(paramLabel = "STATEFULSET", description = "Name of the StatefulSet.")
+        private String name = "";
+
+        @Override
+        public void run() {
+            var set = new KubernetesApi("apis/apps/v1", "statefulsets").get(name);
+            System.out.println(set == null ? 0 : NodeJson.number(field(set, "spec"), "replicas"));
+        }
+    }
+}

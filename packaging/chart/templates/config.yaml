@@ -1,0 +1,30 @@
+{{- $users := include "bellwether.users" . | fromYaml -}}
+# A change here restarts no pod. Running nodes follow cluster.conf, and only an empty node needs bootstrap.conf.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "bellwether.metadata" (list . "") | nindent 2 }}
+data:
+  bootstrap.conf: |
+    bootstrap = true
+    {{- if not .Values.plainManifest }}
+    join = {{ include "bellwether.join" . }}
+    {{- end }}
+    {{- if hasKey $users "admin" }}
+    admin-password-file = /secrets/admin-password
+    {{- end }}
+    {{- range $name, $value := .Values.restore }}{{ if $value }}
+    restore-{{ $name }} = "{{ $value }}"
+    {{- end }}{{ end }}
+  cluster.conf: |
+    voters = {{ include "bellwether.voters" . }}
+    {{- range $section, $values := pick .Values "settings" "backups" }}{{ if $values }}
+
+    [{{ $section }}]
+    {{- include "bellwether.lines" $values | trim | nindent 4 }}
+    {{- end }}{{ end }}
+    {{- range $name, $user := $users }}
+
+    [user {{ $name }}]
+    {{- include "bellwether.lines" (set $user "password-file" (print "/secrets/" $name "-password")) | trim | nindent 4 }}
+    {{- end }}

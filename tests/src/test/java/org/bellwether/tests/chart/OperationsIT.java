@@ -1,0 +1,186 @@
+package org.bellwether.tests.chart;
+
+import static org.bellwether.tests.chart.HelmRelease.WAIT;
+import static org.bellwether.tests.chart.BashRunner.assertContains;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.bellwether.cli.client.ClusterStatus.Row;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Operates one release as `docs/kubernetes.md` says, while a job queue uses it. Each test begins
+/// and ends with three voters, so it can run alone. In a [LocalKubernetes] that runs already, the
+/// release stays for the next run.
+@Tag("long")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class OperationsIT {
+    private static final String VALUES = HelmRelease.VALUES + " -f " + LocalKubernetes.FILES
+            + "backups.yaml";
+
+    private static LocalKubernetes kubernetes;
+    private static HelmRelease release;
+    private static BashRunner shell;
+    private static JobTraffic traffic;
+
+    @BeforeAll
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    static void install(@TempDir Path work) throws IOException {
+        kubernetes = LocalKubernetes.start(work);
+        release = new HelmRelease(kubernetes, "store");
+        shell = release.shell;
+        shell.run("""
+                kubectl apply --server-side -f - <<END
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: backups}
+                spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+                END""");
+        if (!release.isInstalled()) release.install(VALUES + WAIT);
+        traffic = new JobTraffic(kubernetes, release,
+                "kubectl exec bellwether-0 -- bell ca show --timeout 60s");
+        release.awaitVoters(3);
+    }
+
+    @AfterEach
+    void saveLogs(TestInfo test) throws IOException {
+        release.saveLogs(test.getTestMethod().orElseThrow().getName());
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        try (var _ = kubernetes; var _ = traffic) {
+            if (release != null) release.saveLogs(release.namespace);
+        }
+    }
+
+    @Test
+    @Order(1)
+    void everyAdvertisedNameWorksFromAnotherNamespace() {
+        var names = traffic.call("names");
+        var host = "bellwether-2.bellwether-nodes.store.svc.cluster.local";
+        for (var kind : List.of("member", "cluster", "etcd"))
+            assertTrue(names.contains(kind + " " + host), names::toString);
+        assertContains(host, release.bell("connect app"));
+        assertContains("zone-a", release.bell("status"));
+    }
+
+    @Test
+    @Order(2)
+    void rollingUpgrade() {
+        shell.run("ctr -n k8s.io images tag --force $(kubectl get pod bellwether-0"
+                + " -o jsonpath='{.spec.containers[0].image}') localhost/next:1");
+        traffic.survives("rolling upgrade",
+                () -> release.upgrade(
+                        "--set-string image.repository=localhost/next,image.tag=1" + WAIT));
+        assertEquals("localhost/next:1 ".repeat(3).strip(), shell.run(
+                "kubectl get pod -l app=bellwether -o jsonpath='{..spec.containers[0].image}'"));
+        release.awaitVoters(3);
+    }
+
+    @Test
+    @Order(3)
+    void killedLeader() {
+        release.bell("transfer bellwether-1");
+        traffic.survives("killed leader", () -> {
+            release.kill("bellwether-1");
+            release.awaitVoters(3);
+        });
+    }
+
+    /// Pod 0 is the one that creates a cluster, and the last that a rollout reaches.
+    @Test
+    @Order(4)
+    void lostVolumeAndRollingRestart() {
+        var cluster = release.clusterId();
+        var before = release.members().stream().map(Row::id).toList();
+        traffic.survives("lost volume and rolling restart", () -> {
+            release.loseVolumes("bellwether-0");
+            shell.run("kubectl rollout restart statefulset/bellwether");
+            release.awaitRollout();
+        });
+        release.awaitVoters(3);
+        assertEquals(cluster, release.clusterId());
+        assertEquals(List.of("bellwether-0"), release.members().stream()
+                .filter(row -> !before.contains(row.id())).map(Row::name).toList());
+    }
+
+    @Test
+    @Order(5)
+    void scaling() {
+        var container = release.containers("bellwether-0");
+        int current = 3;
+        for (int replicas : List.of(5, 3, 1, 3)) {
+            if (replicas < current) release.bell("transfer bellwether-" + (current - 1));
+            traffic.survives("scaling from " + current + " to " + replicas, () -> {
+                release.upgrade("--set replicas=" + replicas + WAIT);
+                release.awaitVoters(replicas);
+            });
+            current = replicas;
+        }
+        assertEquals(container, release.containers("bellwether-0"), "scaling restarts no pod");
+    }
+
+    /// The survivor is the leader, so it has every acknowledged write.
+    @Test
+    @Order(6)
+    void twoLostVolumesAndRecovery() {
+        var lost = release.clusterId();
+        release.bell("transfer bellwether-1");
+        traffic.survives("two lost volumes and recovery", () -> {
+            release.loseVolumes("bellwether-0", "bellwether-2");
+            shell.await("kubectl logs bellwether-0", log -> log.contains("could not join yet"));
+            assertContains("cluster " + lost,
+                    shell.attempt("kubectl exec bellwether-1 -- bell status --timeout 60s")
+                            .output());
+            release.upgrade("--set recover.pod=bellwether-1,recover.cluster=" + lost);
+            shell.run("kubectl delete pod -l app=bellwether");
+            release.awaitVoters(3);
+        });
+        var recovered = release.clusterId();
+        assertNotEquals(lost, recovered);
+        release.kill("bellwether-1");
+        release.awaitVoters(3);
+        assertEquals(recovered, release.clusterId());
+        assertContains("nothing was changed", shell.run("kubectl logs bellwether-1 -c recover"));
+        awaitHealthyBackups();
+    }
+
+    @Test
+    @Order(7)
+    void uninstallAndRestore() {
+        var old = release.clusterId();
+        awaitHealthyBackups();
+        traffic.survives("uninstall and restore", () -> {
+            shell.run("helm uninstall bellwether --wait; kubectl delete pvc -l app=bellwether");
+            release.install(VALUES);
+            // Without the value `restore`, the nodes refuse to start empty beside the backups.
+            shell.await("kubectl logs bellwether-0", log -> log.contains("--restore-from"));
+            shell.run("helm uninstall bellwether --wait; kubectl delete pvc -l app=bellwether");
+            release.install(VALUES + " --set restore.from=/backups,restore.cluster=" + old + WAIT);
+        });
+        release.awaitVoters(3);
+        assertNotEquals(old, release.clusterId());
+        awaitHealthyBackups();
+    }
+
+    private static void awaitHealthyBackups() {
+        shell.await("kubectl exec bellwether-0 -- bell backups --timeout 60s",
+                text -> text.contains("/backups"));
+    }
+}

@@ -1,0 +1,5 @@
+backups: {to: /backups}
+extraVolumes:
+  - {name: backups, persistentVolumeClaim: {claimName: backups}}
+extraVolumeMounts:
+  - {name: backups, mountPath: /backups}
