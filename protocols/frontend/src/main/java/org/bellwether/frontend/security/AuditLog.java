@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /// Records logins and changes on a thread of its own, so that a slow disk delays no request. Used on the node's event loop.
 ///
 /// Clients can log in thousands of times a second. So a login that equals an earlier one of the same period is only counted,
-/// and the count is written when the period ends.
+/// and the count is written when the period ends. So is the join that a node repeats while it waits for a cluster.
 public final class AuditLog implements AutoCloseable {
     /// After this time, the caller calls [#endPeriod].
     public static final Duration PERIOD = Duration.ofMinutes(1);
@@ -35,7 +35,7 @@ public final class AuditLog implements AutoCloseable {
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(WAITING_MAX),
             task -> Thread.ofPlatform().name("audit").daemon().unstarted(task));
-    /// How often each login was repeated in this period.
+    /// How often each record was repeated in this period.
     private final Map<AuditRecord, Long> repeats = new LinkedHashMap<>();
     /// Records that could not be written, since the last one that could.
     private final AtomicLong lost = new AtomicLong();
@@ -47,7 +47,18 @@ public final class AuditLog implements AutoCloseable {
     }
 
     public void addChange(AuditRecord change) {
-        write(Kind.CHANGES, change, 1);
+        if (isRetriedJoin(change) && repeats.size() < LOGINS_MAX)
+            writeOrCount(change);
+        else
+            write(Kind.CHANGES, change, 1);
+    }
+
+    private static boolean isRetriedJoin(AuditRecord record) {
+        return record.action().equals("join") && record.result().equals(AuditRecord.UNAVAILABLE);
+    }
+
+    private static Kind kindOfRepeated(AuditRecord record) {
+        return isRetriedJoin(record) ? Kind.CHANGES : Kind.LOGINS;
     }
 
     /// @param login also a request that was refused for lack of a right
@@ -55,16 +66,20 @@ public final class AuditLog implements AutoCloseable {
         var key = repeats.size() < LOGINS_MAX || repeats.containsKey(login)
                 ? login
                 : new AuditRecord("", null, login.action(), "further clients", login.result());
+        writeOrCount(key);
+    }
+
+    private void writeOrCount(AuditRecord key) {
         if (repeats.putIfAbsent(key, 0L) == null)
-            write(Kind.LOGINS, key, 1);
+            write(kindOfRepeated(key), key, 1);
         else
             repeats.merge(key, 1L, Long::sum);
     }
 
-    /// Writes the counts of repeated logins.
+    /// Writes the counts of repeated records.
     public void endPeriod() {
-        repeats.forEach((login, count) -> {
-            if (count > 0) write(Kind.LOGINS, login, count);
+        repeats.forEach((record, count) -> {
+            if (count > 0) write(kindOfRepeated(record), record, count);
         });
         repeats.clear();
     }

@@ -87,4 +87,19 @@ class AuditLogTest {
         assertTrue(lines(Kind.CHANGES).getFirst().contains("records_lost"));
         assertTrue(lines(Kind.CHANGES).getLast().contains("second"));
     }
+
+    @Test
+    void joinsOfAWaitingNodeAreCounted() {
+        try (var log = new AuditLog(new AuditFiles(dir), Runnable::run)) {
+            for (int i = 0; i < 100; i++)
+                log.addChange(new AuditRecord("+node", FROM, "join", "n2", "unavailable"));
+            log.addChange(new AuditRecord("+node", FROM, "join", "n2", "ok"));
+            log.endPeriod();
+            var written = new CompletableFuture<byte @Nullable []>();
+            log.read(Kind.CHANGES, written::complete);
+            var lines = new String(requireNonNull(written.join()), UTF_8).lines().toList();
+            assertEquals(3, lines.size());
+            assertTrue(lines.getLast().endsWith("\"count\":99}"), lines.getLast());
+        }
+    }
 }
