@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import org.bellwether.api.Address;
+import org.bellwether.api.Member;
 import org.bellwether.api.NodeId;
 import org.bellwether.frontend.tls.TlsContexts.LinkFit;
 import org.bellwether.transport.PeerMessage;
@@ -32,10 +33,15 @@ final class IncomingLinks {
     private Set<NodeId> members = Set.of();
     private Set<NodeId> removed = Set.of();
     private final Set<NodeId> reportedFormerMembers = new HashSet<>();
+    private @Nullable Member ownMember;
     private int handshakes;
 
     IncomingLinks(NettyTransport owner) {
         this.owner = owner;
+    }
+
+    void setOwnMember(Member member) {
+        ownMember = member;
     }
 
     void setMembers(Set<NodeId> members, Set<NodeId> removed) {
@@ -132,12 +138,22 @@ final class IncomingLinks {
             logRefusal(channel, reason);
             return HandshakeReply.refused(reason);
         }
+        if (isPredecessor(former)) return HandshakeReply.refused("a new node is replacing it");
         // By ID, because the new node may have taken the name too.
         var advice = "%s had the address %s, which a new node has taken; run `bell remove %s`"
                 .formatted(former.name(), former.peer(), former.id());
         // All other nodes dial it twice a second.
         if (reportedFormerMembers.add(former.id())) owner.warn(advice);
         return HandshakeReply.refused(advice);
+    }
+
+    /// Whether the leader removes this member by itself. Until this node's log has its own join, only
+    /// the names show that.
+    private boolean isPredecessor(Member former) {
+        var own = ownMember;
+        return own != null
+                && (former.id().equals(own.replaces()) || former.name().equals(own.name())
+                        || former.name().startsWith(own.name() + "-old"));
     }
 
     void logRefusal(Channel channel, String reason) {

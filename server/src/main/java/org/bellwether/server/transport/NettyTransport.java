@@ -204,6 +204,8 @@ public final class NettyTransport implements Transport {
         var wanted = members.stream().filter(member -> !member.id().equals(settings.self().node()))
                 .map(this::atCurrentAddress)
                 .collect(Collectors.toMap(Member::id, member -> member));
+        members.stream().filter(member -> member.id().equals(settings.self().node()))
+                .forEach(incoming::setOwnMember);
         incoming.setMembers(wanted.keySet(), Set.copyOf(removed));
         unlistedNodes.removeAll(wanted.keySet());
         unlistedNodes.removeAll(removed);

@@ -20,6 +20,7 @@ import org.bellwether.api.Ack;
 import org.bellwether.api.Address;
 import org.bellwether.api.ClusterId;
 import org.bellwether.api.Limits;
+import org.bellwether.api.Member;
 import org.bellwether.frontend.loop.EventLoops;
 import org.bellwether.log.Identity;
 import org.bellwether.transport.PeerMessage;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks the promises of [org.bellwether.transport.Transport] over sockets, between nodes.
 ///
@@ -260,6 +262,19 @@ class NettyTransportTest extends TransportContract {
             }
             assertEquals(List.of("warning: " + advice),
                     a.seen().stream().filter(event -> event.startsWith("warning: ")).toList());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n1-old"})
+    void aSuccessorDoesNotAdviseRemovingItsPredecessor(String name) throws IOException {
+        try (var a = new TestNode(loops, 1); var b = new TestNode(loops, 2)) {
+            var lost = new Member(TestNode.id(3), name, true, a.address(), a.address());
+            a.connect(a.member(), b.member(), lost);
+            b.connect(a.member(), b.member(), lost);
+            b.awaitWarning("it refuses us: a new node is replacing it");
+            assertEquals(List.of(),
+                    a.seen().stream().filter(event -> event.contains("bell remove")).toList());
         }
     }
 
