@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What `helm` makes of the chart, without Kubernetes.
 @Tag("long")
@@ -66,9 +67,25 @@ class RenderingTest {
             options.new=true                          | options.new
             recover.pod=shop-bellwether-0             | cluster
             tls.issuerRef.name=a,tls.existingSecret=b | only one
+            settings.maxmemroy=1gb                    | maxmemroy
+            settings.maxmemory=1Gi                    | maxmemory
+            backups.to=/b,backups.every=daily         | every
+            options.zonee=a                           | zonee
+            options.drain=2m                          | must be shorter
+            resources.limits.memory=256Mi             | at least 512Mi
+            users.admin.enabled=false                 | administrator
+            ports.etcd=6401                           | already in use
             """)
     void wrongValuesAreRefused(String values, String message) {
         assertContains(message, HOST.refusal(TEMPLATE + "--set " + values));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"users.admin=null,options=null,resources.limits.memory=0.5Gi",
+            "users.admin.enabled=false,users.ops.admin=true,options.drain=500ms",
+            "options.drain=120,terminationGracePeriodSeconds=180,settings.maxmemory=4GB"})
+    void unusualValuesAreAccepted(String values) {
+        HOST.run(TEMPLATE + "--set " + values);
     }
 
     @Test
