@@ -19,6 +19,7 @@ import org.bellwether.api.Address;
 import org.bellwether.api.ChangeFeed;
 import org.bellwether.api.ClusterEvent;
 import org.bellwether.api.ClusterEvent.Kind;
+import org.bellwether.api.ClusterView;
 import org.bellwether.api.DuplicateNodeException;
 import org.bellwether.api.Member;
 import org.bellwether.api.RemovedException;
@@ -60,6 +61,7 @@ import org.bellwether.server.config.StartException;
 import org.bellwether.server.config.UncountedHeap;
 import org.bellwether.server.declared.ClusterFileWatch;
 import org.bellwether.server.declared.Declaration;
+import org.bellwether.server.declared.DeclaredPasswords;
 import org.bellwether.server.folder.Bootstrap;
 import org.bellwether.server.folder.FolderCluster;
 import org.bellwether.server.folder.NodeFolder;
@@ -105,7 +107,7 @@ public final class Server implements AutoCloseable {
     private final RefusedWrites refusedOfJava = new RefusedWrites("Java callers");
     private final CompletableFuture<Void> started = new CompletableFuture<>();
 
-    private List<String> loggedWarnings = List.of();
+    private final WarningLog warningLog = new WarningLog(warning -> log.warn("{}", warning));
     private boolean closed;
 
     private Server(NodeFolder folder, ServerConfig config, NodeTls tls,
@@ -385,13 +387,19 @@ public final class Server implements AutoCloseable {
         };
     }
 
-    /// Only the leader logs these warnings, and each only once while it lasts.
+    /// Only the leader logs these warnings.
     private void logWarnings() {
-        var warnings = store.node().leads() ? store.cluster().warnings() : List.<String>of();
-        for (var warning : warnings) {
-            if (!loggedWarnings.contains(warning)) log.warn("{}", warning);
+        if (!store.node().leads()) {
+            warningLog.clear();
+            return;
         }
-        loggedWarnings = warnings;
+        var cluster = store.cluster();
+        var zones = cluster.members().stream().map(ClusterView.Peer::member).filter(Member::voter)
+                .map(voter -> voter.placement().zone()).toList();
+        if (!warningLog.update(cluster.warnings(), zones, System.nanoTime())) {
+            var _ = loop.schedule(this::logWarnings, WarningLog.ZONE_DELAY.toMillis(),
+                    TimeUnit.MILLISECONDS);
+        }
     }
 
     /// Returns a client of this node for other threads. When the node is closed, the futures of new
@@ -403,8 +411,8 @@ public final class Server implements AutoCloseable {
     }
 
     /// Applies a cluster file now, and whenever it changes: see [ClusterFileWatch#start].
-    public void watchClusterFile(Supplier<Declaration> file) {
-        clusterFile.start(file);
+    public void watchClusterFile(Supplier<Declaration> file, DeclaredPasswords passwords) {
+        clusterFile.start(file, passwords);
     }
 
     /// Adds a follower, which is called on the event loop: [ChangeFeed]. Called off the loop; returns

@@ -9,6 +9,7 @@ import org.bellwether.cli.terminal.Exit;
 import org.bellwether.cli.terminal.Failure;
 import org.bellwether.server.Server;
 import org.bellwether.server.declared.Declaration;
+import org.bellwether.server.declared.DeclaredPasswords;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -37,6 +38,13 @@ final class BootstrapOptions {
     @Option(names = "--restore-key-file", paramLabel = "FILE",
             description = "With --restore-from: the encryption key of the backups (default: that of the schedule in --cluster-file).")
     private @Nullable Path restoreKeyFile;
+
+    private final DeclaredPasswords passwords = new DeclaredPasswords();
+
+    /// Passes what the creation of a cluster has hashed on to the running node.
+    DeclaredPasswords passwords() {
+        return passwords;
+    }
 
     boolean isEnabled() {
         return isEnabled;
@@ -78,6 +86,6 @@ final class BootstrapOptions {
 
     void watchClusterFile(Server server) {
         var file = clusterFile;
-        if (file != null) server.watchClusterFile(() -> ClusterFile.read(file));
+        if (file != null) server.watchClusterFile(() -> ClusterFile.read(file), passwords);
     }
 }

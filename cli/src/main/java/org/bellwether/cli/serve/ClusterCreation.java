@@ -29,6 +29,7 @@ import org.bellwether.frontend.tls.InitialSecurity;
 import org.bellwether.server.config.ServerConfig;
 import org.bellwether.server.config.StartException;
 import org.bellwether.server.declared.Declaration;
+import org.bellwether.server.declared.DeclaredPasswords;
 import org.bellwether.server.declared.DeclaredUser;
 import org.bellwether.server.folder.AtomicFile;
 import org.bellwether.server.folder.Bootstrap;
@@ -50,6 +51,7 @@ final class ClusterCreation {
     private final String name;
     private final @Nullable Authority authority;
     private final Declaration declared;
+    private final DeclaredPasswords passwords;
     private final RestorePoint.@Nullable Wish restore;
     private final int voters;
     private @Nullable String password;
@@ -61,6 +63,7 @@ final class ClusterCreation {
         this.authority = node.contacts().authority();
         this.password = node.contacts().adminPassword();
         this.declared = node.options().declaration();
+        this.passwords = node.options().passwords();
         this.restore = node.options().restore();
         this.voters = Objects.requireNonNullElse(declared.voters(), node.voters());
     }
@@ -178,7 +181,11 @@ final class ClusterCreation {
                         List.of(PasswordHash.digest(ofAdmin.getBytes(UTF_8)))).addTo(settings);
             }
         }
-        var encoded = declared.addUsersTo(settings).encode();
+        if (!declared.users().isEmpty())
+            log.info("hashing the passwords of the declared users ({})", declared.users().size());
+        for (var user : declared.users())
+            settings = passwords.add(user, settings);
+        var encoded = settings.encode();
         if (encoded.length() > Limits.SECURITY_BYTES_MAX) {
             throw new Failure(Exit.USAGE,
                     "the users take more than " + Limits.SECURITY_BYTES_MAX + " bytes");

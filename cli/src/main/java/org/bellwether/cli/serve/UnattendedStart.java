@@ -50,6 +50,8 @@ final class UnattendedStart {
                 case ReserveNode(var address, var id) ->
                     action = attempt.onReply(listed.reserve(address, id));
                 case CreateCluster _ -> {
+                    log.info("all nodes in --join run and are empty; creating the cluster");
+                    logged = "";
                     var failure = failureOf(creation -> creation.create(null));
                     if (failure == null) return true;
                     // With a log, the node must not answer that it is empty.

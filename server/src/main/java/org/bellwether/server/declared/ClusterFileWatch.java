@@ -27,13 +27,15 @@ public final class ClusterFileWatch implements AutoCloseable {
     private static final String APPLIED = "cluster-file.applied";
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration CLOSE_MAX = Duration.ofSeconds(5);
-    /// Each attempt may hash all passwords.
+    /// Each attempt hashes the new passwords.
     private static final int CHECKS_AFTER_REFUSAL = 30;
 
     private final DeclarationWriter writer;
     private final Path appliedFile;
     private volatile @Nullable Thread thread;
     private volatile @Nullable String problem;
+    /// Whether a change has been noticed, and is not applied yet.
+    private volatile boolean isPending;
 
     // Used only by the thread.
     private @Nullable Declaration lastRead;
@@ -51,11 +53,12 @@ public final class ClusterFileWatch implements AutoCloseable {
     }
 
     /// @param file reads the file, or throws an [IllegalArgumentException] that says what is wrong
-    public void start(Supplier<Declaration> file) {
+    /// @param passwords used only by this watch from here on
+    public void start(Supplier<Declaration> file, DeclaredPasswords passwords) {
         thread = Thread.ofPlatform().daemon().name("cluster-file").start(() -> {
             try {
                 while (true) {
-                    check(file);
+                    check(file, passwords);
                     Thread.sleep(INTERVAL);
                 }
             } catch (InterruptedException | RejectedExecutionException stopped) {
@@ -66,13 +69,15 @@ public final class ClusterFileWatch implements AutoCloseable {
 
     /// Whether this node's file is invalid, was rejected, or differs from the one that was last applied.
     public boolean isOutOfSync() {
-        return problem != null;
+        return isPending || problem != null;
     }
 
-    void check(Supplier<Declaration> file) throws InterruptedException {
+    void check(Supplier<Declaration> file, DeclaredPasswords passwords)
+            throws InterruptedException {
         try {
             var read = file.get();
             if (!read.equals(lastRead)) {
+                isPending = lastRead != null;
                 // A file that is being written lacks users, so two reads must agree.
                 lastRead = read;
                 fingerprint = "";
@@ -80,7 +85,7 @@ public final class ClusterFileWatch implements AutoCloseable {
             } else if (checksToSkip > 0) {
                 checksToSkip--;
             } else {
-                applyIfNew(read);
+                applyIfNew(read, passwords);
             }
         } catch (OutcomeException failed) {
             if (failed.outcome() instanceof Outcome.Refused) checksToSkip = CHECKS_AFTER_REFUSAL;
@@ -92,10 +97,12 @@ public final class ClusterFileWatch implements AutoCloseable {
         }
     }
 
-    private void applyIfNew(Declaration wanted) throws InterruptedException, IOException {
+    private void applyIfNew(Declaration wanted, DeclaredPasswords passwords)
+            throws InterruptedException, IOException {
         var cluster = writer.readyCluster();
         if (cluster == null) return;
-        if (fingerprint.isEmpty()) fingerprint = wanted.fingerprint(cluster);
+        if (fingerprint.isEmpty()) fingerprint = wanted.fingerprint(cluster, passwords);
+        writer.readProof(wanted, cluster, passwords);
         if (!Files.exists(appliedFile)
                 || !Files.readString(appliedFile, ISO_8859_1).equals(fingerprint)) {
             writer.catchUp();
@@ -103,15 +110,20 @@ public final class ClusterFileWatch implements AutoCloseable {
                 // If this attempt fails and the operator reverts the file, that is a change too.
                 Files.deleteIfExists(appliedFile);
                 isUnfinished = true;
-                writer.apply(wanted, fingerprint);
+                isPending = true;
+                if (problem == null) log.info("applying the cluster file");
+                writer.apply(wanted, fingerprint, passwords);
                 isUnfinished = false;
                 log.info("applied the cluster file");
             }
             AtomicFile.replace(appliedFile, fingerprint.getBytes(ISO_8859_1));
         }
-        report(writer.isApplied(fingerprint)
-                ? null
-                : "another node has applied a different version");
+        isPending = !writer.isApplied(fingerprint);
+        if (!isPending) {
+            report(null);
+        } else if (writer.isOvertaken(fingerprint)) {
+            report("another node has applied a different version");
+        }
     }
 
     private void report(@Nullable String current) {

@@ -3,7 +3,6 @@ package org.bellwether.server.declared;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,7 +11,6 @@ import org.bellwether.api.ClusterId;
 import org.bellwether.api.Setting;
 import org.bellwether.archive.backups.BackupSchedule;
 import org.bellwether.frontend.security.PasswordHash;
-import org.bellwether.frontend.security.SecuritySettings;
 import org.bellwether.frontend.security.User;
 import org.jspecify.annotations.Nullable;
 
@@ -33,14 +31,6 @@ public record Declaration(@Nullable Integer voters, Map<Setting, String> setting
         users = users.stream().sorted(Comparator.comparing(each -> each.user().name())).toList();
     }
 
-    /// Slow: must not run on the event loop.
-    public SecuritySettings addUsersTo(SecuritySettings before) {
-        var after = before;
-        for (var user : users)
-            after = user.addTo(after);
-        return after;
-    }
-
     /// Names what the file manages, and what is removed when it leaves the file.
     Set<String> items() {
         var items = new TreeSet<String>();
@@ -59,23 +49,19 @@ public record Declaration(@Nullable Integer voters, Map<Setting, String> setting
     }
 
     /// Identifies this content in one cluster, so a restored or recovered cluster applies it again.
-    /// With passwords, it is as slow to compute as their stored hashes.
-    String fingerprint(ClusterId cluster) {
-        var lines = new TreeSet<>(List.of("cluster " + cluster, "voters " + voters));
+    String fingerprint(ClusterId cluster, DeclaredPasswords passwords) {
+        var lines = new TreeSet<>(List.of("cluster " + cluster, "voters " + voters,
+                "passwords " + passwords.fingerprint(this, cluster)));
         settings.forEach((setting, value) -> lines.add(itemOf(setting) + " " + value));
         if (backups != null)
             backups.fields()
                     .forEach((name, value) -> lines.add(BACKUPS + " " + name + " " + value));
         for (var each : users) {
             var item = itemOf(each.user()) + " ";
-            lines.add(item + each.user().enabled() + " " + each.digests());
+            lines.add(item + each.user().enabled());
             for (var rule : each.user().rules())
                 lines.add(item + rule.right().name() + " " + rule.prefix().toUtf8());
         }
-        var digest = PasswordHash.digest(String.join("\n", lines).getBytes(UTF_8));
-        return users.isEmpty()
-                ? digest
-                : HexFormat.of().formatHex(
-                        PasswordHash.of(digest, cluster.toString().getBytes(UTF_8)).hash().array());
+        return PasswordHash.digest(String.join("\n", lines).getBytes(UTF_8));
     }
 }

@@ -36,22 +36,26 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A note of the cluster has the fingerprint of the last declaration, and the items that it manages.
 /// The note is changed before and after the other writes, each time by compare-and-set. So a crash
-/// forgets no item, and a node notices if another one has applied another file meanwhile.
+/// forgets no item, and a node notices if another one has applied another file meanwhile. Nodes
+/// with the same file work side by side, until one of them has finished.
 ///
 /// All methods block, and throw an [OutcomeException] if a request fails.
 final class DeclarationWriter {
     private static final String NOTE = "cluster-file";
     private static final String UNFINISHED = "applying ";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int ATTEMPTS_MAX = 3;
     private static final Outcome OVERTAKEN = new Outcome.Overloaded(Outcome.Busy.NOT_READY,
             "another node or an administrator is changing the cluster");
 
     private final KeyValueStore store;
+    private final ClusterSecurity security;
     private final UserStore audited;
     private final Executor loop;
 
     DeclarationWriter(KeyValueStore store, ClusterSecurity security, Executor loop) {
         this.store = store;
+        this.security = security;
         this.audited = new UserStore(store, security, Login.CLUSTER_FILE,
                 InetAddress.getLoopbackAddress());
         this.loop = loop;
@@ -68,12 +72,28 @@ final class DeclarationWriter {
         return note().startsWith(fingerprint);
     }
 
+    /// Whether the last declaration that a node has begun to apply is another one.
+    boolean isOvertaken(String fingerprint) throws InterruptedException {
+        var note = note();
+        return !note.startsWith(fingerprint) && !note.startsWith(UNFINISHED + fingerprint);
+    }
+
+    /// Passes on the proof of the node that has applied the last declaration.
+    void readProof(Declaration wanted, ClusterId cluster, DeclaredPasswords passwords)
+            throws InterruptedException {
+        var line = note().lines().findFirst().orElse("");
+        var settings = security.settings();
+        if (settings != null)
+            passwords.learn(line.substring(line.indexOf(' ') + 1), wanted, cluster, settings);
+    }
+
     void catchUp() throws InterruptedException {
         perform(done -> store.awaitCaughtUp(Consistency.LINEARIZABLE, TIMEOUT, done));
     }
 
     /// Called after [#catchUp].
-    void apply(Declaration wanted, String fingerprint) throws InterruptedException {
+    void apply(Declaration wanted, String fingerprint, DeclaredPasswords passwords)
+            throws InterruptedException {
         if (!get(() -> Capability.CLUSTER_SETTINGS.isIn(store)))
             throw refusal("the cluster version is too old; run `bell upgrade`");
         if (!wanted.users().isEmpty() && get(store::security).version() == 0)
@@ -83,12 +103,20 @@ final class DeclarationWriter {
         before.lines().skip(1).forEach(managed::add);
         var unfinished = noteOf(UNFINISHED + fingerprint, managed);
         replaceNote(before, unfinished);
+        if (isFinished(fingerprint)) return;
         applySettings(wanted, managed);
         applyVoters(wanted.voters());
         if (managed.contains(Declaration.BACKUPS)) applyBackups(wanted.backups());
-        applyUsers(wanted, managed);
-        replaceNote(unfinished, noteOf(fingerprint, wanted.items()));
-        catchUp();
+        var proof = applyUsers(wanted, managed, fingerprint, passwords);
+        if (proof == null) return;
+        replaceNote(unfinished, noteOf(fingerprint + " " + proof, wanted.items()));
+        if (isOvertaken(fingerprint)) throw new OutcomeException(OVERTAKEN);
+    }
+
+    /// Like [#isApplied], but fails if a node has begun to apply another declaration.
+    private boolean isFinished(String fingerprint) throws InterruptedException {
+        if (isOvertaken(fingerprint)) throw new OutcomeException(OVERTAKEN);
+        return isApplied(fingerprint);
     }
 
     private void applySettings(Declaration wanted, Set<String> managed)
@@ -128,9 +156,27 @@ final class DeclarationWriter {
         }));
     }
 
-    private void applyUsers(Declaration wanted, Set<String> managed) throws InterruptedException {
-        var before = SecuritySettings.of(get(store::security));
-        if (before == null) return;
+    /// Returns the proof of the passwords, or null if another node has finished first.
+    private @Nullable String applyUsers(Declaration wanted, Set<String> managed, String fingerprint,
+            DeclaredPasswords passwords) throws InterruptedException {
+        // Passwords cannot be hashed on the loop, so a concurrent change needs a new attempt.
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            var before = SecuritySettings.of(get(store::security));
+            if (before == null) return "";
+            var after = withoutDroppedUsers(before, wanted, managed);
+            for (var user : wanted.users()) {
+                if (!passwords.isVerified(user, after) && isFinished(fingerprint)) return null;
+                after = passwords.add(user, after);
+            }
+            if (isFinished(fingerprint)) return null;
+            if (after.equals(before) || replaceUsers(before, after))
+                return passwords.proof(wanted, get(store::cluster).id(), after);
+        }
+        throw new OutcomeException(OVERTAKEN);
+    }
+
+    private static SecuritySettings withoutDroppedUsers(SecuritySettings before, Declaration wanted,
+            Set<String> managed) {
         var dropped = new HashSet<>(managed);
         dropped.removeAll(wanted.items());
         var kept = before;
@@ -140,14 +186,18 @@ final class DeclarationWriter {
                     && !user.name().equals(InitialSecurity.ADMIN))
                 kept = kept.without(user.name());
         }
-        var after = wanted.addUsersTo(kept);
-        if (after.equals(before)) return;
-        // Passwords cannot be hashed on the loop, so a concurrent change needs a new attempt.
+        return kept;
+    }
+
+    /// Returns false if another change came first.
+    private boolean replaceUsers(SecuritySettings before, SecuritySettings after)
+            throws InterruptedException {
         var isOvertaken = new AtomicBoolean();
         perform(done -> SettingsChange.make(audited, TIMEOUT, current -> {
             isOvertaken.set(!current.equals(before));
             return isOvertaken.get() ? current : after;
-        }, outcome -> done.accept(isOvertaken.get() ? OVERTAKEN : outcome)));
+        }, done));
+        return !isOvertaken.get();
     }
 
     private String note() throws InterruptedException {
@@ -158,17 +208,15 @@ final class DeclarationWriter {
         return firstLine + "\n" + String.join("\n", items);
     }
 
+    /// Does nothing if another node has changed the note first. Afterwards, [#note] is up to date.
     private void replaceNote(String expected, String value) throws InterruptedException {
         if (value.equals(expected)) return;
         Outcome outcome = call(
                 done -> store.write(new NoteEdit(NOTE, expected, value), TIMEOUT, done));
-        if (outcome instanceof Outcome.Refused(Refusal.Conflict _)) {
-            // Nodes with the same file work side by side.
-            catchUp();
-            if (!note().equals(value)) throw new OutcomeException(OVERTAKEN);
-        } else if (!(outcome instanceof Outcome.Applied)) {
+        if (!(outcome instanceof Outcome.Applied
+                || outcome instanceof Outcome.Refused(Refusal.Conflict _)))
             throw new OutcomeException(outcome);
-        }
+        catchUp();
     }
 
     private static OutcomeException refusal(String why) {

@@ -22,14 +22,18 @@ public record DeclaredUser(User user, List<String> digests) {
     /// Adds or replaces the user. An unchanged password keeps its hash, because a new one would log
     /// its clients out. Slow: must not run on the event loop.
     public SecuritySettings addTo(SecuritySettings settings) {
-        var before = settings.user(user.name());
-        var stored = before == null ? List.<PasswordHash>of() : before.passwords();
+        var stored = hashesIn(settings);
         var hashes = new ArrayList<PasswordHash>();
         for (var digest : digests) {
             hashes.add(stored.stream().filter(hash -> hash.matches(digest)).findFirst()
                     .orElseGet(() -> PasswordHash.of(digest)));
         }
         return settings.withUser(user.withPasswords(hashes));
+    }
+
+    List<PasswordHash> hashesIn(SecuritySettings settings) {
+        var stored = settings.user(user.name());
+        return stored == null ? List.of() : stored.passwords();
     }
 
     /// Without the digests.

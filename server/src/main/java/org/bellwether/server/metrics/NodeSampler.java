@@ -165,7 +165,7 @@ final class NodeSampler {
                 "Nodes from before a recovery that have connected to this node in the last 15 minutes.",
                 returnedNodes.getAsLong());
         samples.gauge("bellwether_cluster_file_out_of_sync",
-                "Whether this node's cluster file is invalid, rejected or outdated.",
+                "Whether this node's cluster file is invalid, rejected, outdated or being applied.",
                 isClusterFileOutOfSync.getAsBoolean());
         // The others only know what the leader has told them.
         if (node.store().node().leads()) sampleCluster(samples, node.store().cluster());

@@ -186,6 +186,7 @@ class UnattendedStartTest {
         serve(1);
         serve(2);
         Await.until("the second node", () -> Files.exists(dir.resolve("n2/cluster-file.applied")));
+        awaitLog(1, "hashing the passwords of the declared users (2)");
         await("config timeout", "111");
         bellAs("app", "app", "put app:1 x");
         assertEquals("x", bell("get app:1"));

@@ -56,6 +56,8 @@ public final class BootstrapAttempt {
 
     public Action onReply(BootstrapReply reply) {
         return switch (reply) {
+            case BootstrapReply.NoReply(var detail) when next == 0 ->
+                giveUp("this node does not answer at its advertised address yet: " + detail);
             case BootstrapReply.NoReply(var detail) ->
                 giveUp("all nodes in --join must run, because one may have data: " + detail);
             case BootstrapReply.InCluster(var detail) -> giveUp(detail

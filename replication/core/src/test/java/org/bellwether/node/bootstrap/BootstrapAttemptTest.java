@@ -57,4 +57,11 @@ class BootstrapAttemptTest {
         attempt.onReply(first.reply());
         assertInstanceOf(BootstrapAttempt.CreateCluster.class, attempt.onBackups(null));
     }
+
+    @Test
+    void silenceAtTheOwnAddressIsNotBlamedOnOtherNodes() {
+        assertEquals(new BootstrapAttempt.RetryLater(
+                "this node does not answer at its advertised address yet: timeout"),
+                attempt.onReply(new BootstrapReply.NoReply("timeout")));
+    }
 }
