@@ -194,8 +194,10 @@ class UnattendedStartTest {
         bell("user add manual");
         bell("config acllog-max-len 9");
 
+        awaitSameVersion();
+        var before = appliedVersion(1);
         Files.writeString(dir.resolve("app"), "another password of app");
-        Await.until(() -> bell("audit"), () -> bell("audit").contains("user_"));
+        Await.until("the new password", () -> !List.of("", before).contains(appliedVersion(1)));
         assertEquals("x", bellAs("app", "app", "get app:1"));
         awaitSameVersion();
 
@@ -227,12 +229,16 @@ class UnattendedStartTest {
 
     private void awaitSameVersion() {
         Await.until("the same version on both nodes", () -> {
-            try {
-                return Files.mismatch(dir.resolve("n1/cluster-file.applied"),
-                        dir.resolve("n2/cluster-file.applied")) < 0;
-            } catch (IOException beingApplied) {
-                return false;
-            }
+            var version = appliedVersion(1);
+            return !version.isEmpty() && version.equals(appliedVersion(2));
         });
+    }
+
+    private String appliedVersion(int node) {
+        try {
+            return Files.readString(dir.resolve("n" + node + "/cluster-file.applied"));
+        } catch (IOException beingApplied) {
+            return "";
+        }
     }
 }
