@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /// which takes longer than an election timeout on a slow CPU. An election would not help, because the
 /// next leader gets the same requests.
 ///
-/// The leader warns its followers at each heartbeat, and they skip ticks for a while. A slow clock only
-/// makes a follower wait longer, so read leases stay safe. A crash closes the link, which ends that.
+/// The leader warns its followers at each heartbeat, and they skip ticks for a while. So does the leader,
+/// because its followers replay the same writes. Read leases stay safe: they end by the real clock, and
+/// a slow follower only withholds its vote for longer. A crash closes the link, which ends the wait.
 final class LeaderStrain {
     private static final int SLOWDOWN = 3;
     /// In election timeouts. It covers the longest wait for the leader.
@@ -37,6 +38,7 @@ final class LeaderStrain {
     /// Called only under version 6 of the rules.
     void onHeartbeat(Raft core) {
         if (!core.leads() || !context.memory().holdsLargeRequests()) return;
+        warnedBy(self);
         for (var member : core.membership().members())
             if (!member.id().equals(self))
                 context.send(member.id(), new PeerMessage.LeaderStrained());
@@ -50,6 +52,6 @@ final class LeaderStrain {
     /// Called at each tick. Returns whether the consensus core must miss it.
     boolean skipsTick(Raft core) {
         return ticksLeft > 0 && --ticksLeft % SLOWDOWN != 0 && strained != null
-                && strained.equals(core.leader()) && transport.isLinked(strained);
+                && strained.equals(core.leader()) && (core.leads() || transport.isLinked(strained));
     }
 }
