@@ -105,7 +105,7 @@ class ContainerLimitTest {
         var setUp = requests.setUp();
         Await.until("the keys for reads", () -> setUp.exchange(nodes.getFirst()) == null);
         var tally = new RequestTally(requests.all());
-        var leaders = leaders();
+        var terms = terms();
         for (var node : nodes)
             requests.listeners().forEach(listener -> clients.execute(() -> listen(listener, node)));
         clients.execute(() -> sendRounds(tally, random));
@@ -117,15 +117,16 @@ class ContainerLimitTest {
                         node.process.text() + "\npeak: " + (node.peakBytes() >> 20) + " MiB");
             System.out.println(tally);
         }
-        assertAll(() -> assertEquals(leaders, leaders()),
+        assertAll(() -> assertEquals(terms, terms()),
                 () -> assertEquals(List.of(), tally.withoutLateSuccess(),
                         "never succeeded in the second half"));
     }
 
-    /// Returns the log lines about new leaders.
-    private List<String> leaders() {
+    /// Returns the terms that had a leader. A replica logs the same one again after a lost contact.
+    private List<String> terms() {
         var lines = nodes.stream().flatMap(node -> node.process.lines().stream())
-                .filter(line -> line.contains(" leads ")).toList();
+                .filter(line -> line.contains(" leads in term "))
+                .map(line -> line.substring(line.indexOf(" in term "))).distinct().toList();
         assertNotEquals(List.of(), lines);
         return lines;
     }
