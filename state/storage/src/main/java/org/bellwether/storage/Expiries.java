@@ -13,6 +13,10 @@ final class Expiries {
     private final TreeSet<Expiry> all = new TreeSet<>();
 
     private record Expiry(long at, Bytes key) implements Comparable<Expiry> {
+        boolean isAfter(long deadline) {
+            return Long.compareUnsigned(at, deadline) > 0;
+        }
+
         @Override
         public int compareTo(Expiry other) {
             int order = Long.compareUnsigned(at, other.at);
@@ -38,13 +42,14 @@ final class Expiries {
 
     /// See [RowStorage#expiredKeys(long, int)].
     List<Bytes> through(long deadline, int keysMax) {
-        return keys(due(deadline, keysMax, _ -> false), keysMax);
+        return keys(due(deadline, keysMax), keysMax);
     }
 
     /// Like [#through(long, int)], while a commit is on its way into this object.
     List<Bytes> through(long deadline, int keysMax, LargeCommit commit) {
-        var both = due(deadline, keysMax, commit.rows::containsKey);
-        both.addAll(commit.expiries.due(deadline, keysMax, _ -> false));
+        var search = deadline < 0 ? commit.dates : commit.durations;
+        var both = search.due(all, deadline, keysMax);
+        both.addAll(commit.expiries.due(deadline, keysMax));
         both.sort(null);
         return keys(both, keysMax);
     }
@@ -53,12 +58,34 @@ final class Expiries {
         return due.isEmpty() ? List.of() : due.stream().limit(keysMax).map(Expiry::key).toList();
     }
 
-    private List<Expiry> due(long deadline, int keysMax, Predicate<Bytes> isReplaced) {
-        var due = new ArrayList<Expiry>();
-        for (var expiry : all.tailSet(new Expiry(deadline & Long.MIN_VALUE, Bytes.EMPTY))) {
-            if (Long.compareUnsigned(expiry.at, deadline) > 0 || due.size() == keysMax) break;
-            if (!isReplaced.test(expiry.key)) due.add(expiry);
+    private List<Expiry> due(long deadline, int keysMax) {
+        return new Search(_ -> false).due(all, deadline, keysMax);
+    }
+
+    /// Finds the first dates, or the first durations, of the keys that a commit leaves alone. These stay
+    /// the same until it is complete. So each call continues the last one, and does not pass over a million
+    /// replaced keys again.
+    static final class Search {
+        private final Predicate<Bytes> isReplaced;
+        private final List<Expiry> found = new ArrayList<>();
+        private @Nullable Expiry last;
+
+        Search(Predicate<Bytes> isReplaced) {
+            this.isReplaced = isReplaced;
         }
-        return due;
+
+        private List<Expiry> due(TreeSet<Expiry> all, long deadline, int keysMax) {
+            var rest = last == null
+                    ? all.tailSet(new Expiry(deadline & Long.MIN_VALUE, Bytes.EMPTY), true)
+                    : all.tailSet(last, false);
+            for (var expiry : rest) {
+                if (expiry.isAfter(deadline) || found.size() >= keysMax) break;
+                if (!isReplaced.test(expiry.key)) found.add(expiry);
+                last = expiry;
+            }
+            var due = new ArrayList<>(found);
+            due.removeIf(expiry -> expiry.isAfter(deadline));
+            return due;
+        }
     }
 }

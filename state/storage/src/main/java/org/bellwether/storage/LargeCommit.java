@@ -18,6 +18,8 @@ final class LargeCommit extends PreparedChanges {
     final NavigableMap<Bytes, @Nullable Versioned> rows = new TreeMap<>();
     /// The deadlines of the new rows.
     final Expiries expiries = new Expiries();
+    final Expiries.Search durations = new Expiries.Search(rows::containsKey);
+    final Expiries.Search dates = new Expiries.Search(rows::containsKey);
     private int taken;
     private long growthLeft;
 
