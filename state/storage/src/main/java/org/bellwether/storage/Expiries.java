@@ -2,6 +2,7 @@ package org.bellwether.storage;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.bellwether.api.Bytes;
@@ -74,7 +75,7 @@ final class Expiries {
             this.isReplaced = isReplaced;
         }
 
-        private List<Expiry> due(TreeSet<Expiry> all, long deadline, int keysMax) {
+        private List<Expiry> due(NavigableSet<Expiry> all, long deadline, int keysMax) {
             var rest = last == null
                     ? all.tailSet(new Expiry(deadline & Long.MIN_VALUE, Bytes.EMPTY), true)
                     : all.tailSet(last, false);
